@@ -25,8 +25,8 @@ export interface ConfirmRequest extends DrainTarget {
 /** A consumer's view of the drain. The strings are untrusted, so escape them before display. */
 export interface ConfirmResponse {
   /**
-   * False while the consumer's list state is `unknown`. It then leaves its files unchanged, even if
-   * it has seen the drain.
+   * Whether the consumer has a usable service list. False while its list state is `unknown`. In
+   * that state the consumer does not update its output files, even if it has seen the drain.
    */
   readonly hasList: boolean;
   readonly showsDrain: boolean;
@@ -48,7 +48,8 @@ export function encodeConfirmRequest({ member, service, id }: ConfirmRequest): U
 /**
  * Builds the response to a drain confirmation query.
  *
- * @param read - called lazily, because reading the catalogue makes the agent fetch documents.
+ * @param read - returns the catalogue. It is called only for a valid confirmation query, because
+ *   reading the catalogue makes the agent start fetching service documents.
  * @returns `undefined` for any other query, to which the caller must not respond.
  */
 export function confirmResponse(
@@ -60,17 +61,18 @@ export function confirmResponse(
   if (typeof member !== "string" || !isOptionalString(service) || !isOptionalString(id))
     return undefined;
   const { catalogue, state } = read();
-  const question = { member, service, id };
-  const answer: ConfirmResponse = {
+  const request = { member, service, id };
+  const response: ConfirmResponse = {
     hasList: state !== "unknown",
-    showsDrain: showsDrain(catalogue, question),
-    emptyServices: emptyServices(catalogue, question).slice(0, NAME_LIMIT),
+    showsDrain: showsDrain(catalogue, request),
+    emptyServices: emptyServices(catalogue, request).slice(0, NAME_LIMIT),
   };
-  return Buffer.from(JSON.stringify(answer));
+  return Buffer.from(JSON.stringify(response));
 }
 
 /**
- * Returns `undefined` for an unrelated payload, such as the output of a catch-all query handler.
+ * Parses a consumer's response. Returns `undefined` for an unrelated payload, such as the output of
+ * a catch-all query handler.
  */
 export function parseConfirmResponse(payload: Uint8Array): ConfirmResponse | undefined {
   const { hasList, showsDrain, emptyServices } = parsedObject(Buffer.from(payload).toString());
@@ -90,7 +92,8 @@ export function emptyServices(catalogue: CatalogueView, drain: ConfirmRequest): 
 }
 
 /**
- * An unlisted instance does not count as drained, because an older announcement could still add it.
+ * Whether the catalogue shows the drain. An instance that is absent from the catalogue does not
+ * count as drained, because an announcement from before the drain could still arrive and add it.
  */
 function showsDrain(catalogue: CatalogueView, { member, service, id }: ConfirmRequest): boolean {
   if (id === undefined)

@@ -16,12 +16,13 @@ import {
 import { INSTANCE_QUERY } from "../rpc/commands/service-queries.ts";
 
 /**
- * Kept short, because members of earlier releases never respond and always cost the full timeout.
+ * The query timeout. It is short because members that run earlier releases never respond, so a
+ * query to them always takes the full timeout.
  */
 const RESPONSE_TIMEOUT_MS = 1_000;
 /**
- * Caps the queries, because each instance needs one and members can announce any number of
- * instances.
+ * The maximum number of instances to query. Each instance needs its own query, and members can
+ * announce any number of instances.
  */
 const QUERIED_INSTANCE_LIMIT = 64;
 /** Drain reasons are truncated to this length, so that the JSON line always fits in a response. */
@@ -73,8 +74,8 @@ export function fetchInstanceDetails<Instance extends ServiceInstance>(
   ask: AskCluster,
 ): Promise<ReadonlyMap<Instance, InstanceDetails>> {
   const notable = instances.filter((each) => each.check !== "passing" || each.state === "draining");
-  // Prioritise instances from service documents, because a separate query already fetches the
-  // output for port tags.
+  // Only a limited number of instances are queried individually, so put those from service
+  // documents first. A separate query fetches the check output of port tag instances anyway.
   const first = notable.toSorted((left, right) => +hasDocument(right) - +hasDocument(left));
   return fetchDetails(notable, first, ask);
 }
@@ -104,7 +105,12 @@ function hasDocument({ member }: ServiceInstance): boolean {
   return DOCUMENT_TAG in member.tags;
 }
 
-/** @param singles - the instances to query individually. */
+/**
+ * Fetches details with one query per service for instances declared by port tags, and one query per
+ * instance for `singles`.
+ *
+ * @param singles - the instances to query individually, highest priority first.
+ */
 async function fetchDetails<Instance extends QueriedInstance>(
   instances: readonly Instance[],
   singles: readonly Instance[],
@@ -113,7 +119,7 @@ async function fetchDetails<Instance extends QueriedInstance>(
   const asked = singles
     .filter(({ member }) => member.status === "alive")
     .slice(0, QUERIED_INSTANCE_LIMIT);
-  const [outputs, answers] = await Promise.all([
+  const [outputs, responses] = await Promise.all([
     fetchPortTagOutputs(
       instances.filter((each) => !hasDocument(each)),
       ask,
@@ -125,8 +131,8 @@ async function fetchDetails<Instance extends QueriedInstance>(
   const details = new Map<Instance, InstanceDetails>();
   for (const [instance, output] of outputs) details.set(instance, { output });
   for (const [index, instance] of asked.entries()) {
-    const answer = answers[index];
-    if (answer !== undefined) details.set(instance, { ...details.get(instance), ...answer });
+    const response = responses[index];
+    if (response !== undefined) details.set(instance, { ...details.get(instance), ...response });
   }
   return details;
 }
@@ -137,15 +143,16 @@ async function queryDetails(
   ask: AskCluster,
 ): Promise<InstanceDetails | undefined> {
   const query = { name: INSTANCE_QUERY, payload: Buffer.from(id), timeoutMs: RESPONSE_TIMEOUT_MS };
-  const answer = await askMember(member, query, ask);
-  return answer && readDetails(answer.toString());
+  const response = await askMember(member, query, ask);
+  return response && readDetails(response.toString());
 }
 
 /**
- * Returns `undefined` for an unrelated payload, such as the output of a catch-all query handler.
+ * Parses a response, and converts its times to the local clock. Returns `undefined` for an
+ * unrelated payload, such as the output of a catch-all query handler.
  */
-function readDetails(answer: string): InstanceDetails | undefined {
-  const [, line = "", output] = /^([^\n]*)(?:\n(.*))?$/s.exec(answer) ?? [];
+function readDetails(response: string): InstanceDetails | undefined {
+  const [, line = "", output] = /^([^\n]*)(?:\n(.*))?$/s.exec(response) ?? [];
   const fields = parsedObject(line);
   if (typeof fields["nowMs"] !== "number") return undefined;
   const shiftMs = Date.now() - fields["nowMs"];

@@ -62,12 +62,12 @@ export async function watchHost(
 async function findUnwritable({ config, pid, writer }: AgentProcess): Promise<Host["unwritable"]> {
   const directory = writer === undefined ? "" : await readlink(`/proc/${pid}/cwd`);
   const paths = [config.snapshotPath, config.tagsFile, config.keyringFile].filter(Boolean);
-  const faults = paths.map(async (given) => {
+  const errors = paths.map(async (given) => {
     const path = resolve(directory, given);
-    const fault = await writeAccessError(path, writer);
-    return fault === undefined ? [] : [{ ...fault, path }];
+    const error = await writeAccessError(path, writer);
+    return error === undefined ? [] : [{ ...error, path }];
   });
-  return (await Promise.all(faults)).flat();
+  return (await Promise.all(errors)).flat();
 }
 
 async function readCertificate({ config, writer }: AgentProcess): Promise<Host["certificate"]> {

@@ -76,16 +76,16 @@ export async function fetchPrograms(
 function readProgram(text: string): MemberProgram {
   const printed = VERSION_OUTPUT.exec(text)?.[1];
   if (printed !== undefined) return { version: printed };
-  let answer: Partial<Record<keyof VersionResponse, unknown>> | null;
+  let response: Partial<Record<keyof VersionResponse, unknown>> | null;
   try {
-    answer = JSON.parse(text) as typeof answer;
+    response = JSON.parse(text) as typeof response;
   } catch {
     return {};
   }
-  const { program, version, runtime, packet_size: packetSizeBytes, build } = answer ?? {};
+  const { program, version, runtime, packet_size: packetSizeBytes, build } = response ?? {};
   if (!isShort(program) || !isShort(version) || !isShort(runtime)) return {};
   const size = typeof packetSizeBytes === "number" && { packetSizeBytes };
-  const keys = KEY_KEEPINGS.find((each) => each === answer?.keys);
+  const keys = KEY_KEEPINGS.find((each) => each === response?.keys);
   const more = { ...size, ...(isShort(build) && { build }), ...(keys && { keys }) };
   return { program, version, runtime, ...more };
 }

@@ -65,7 +65,7 @@ export function isPrompt(acks: Acks, name: string): boolean {
 export async function pingAll(
   ask: Ask,
   names: readonly string[],
-  { only, timeFactor = 1, ...question }: PingOptions = {},
+  { only, timeFactor = 1, ...queryOptions }: PingOptions = {},
 ): Promise<Acks> {
   const acks = new Map<string, Ack>();
   const awaited = only ?? names;
@@ -76,7 +76,7 @@ export async function pingAll(
     if (waiting.size === 0) break;
     if (attempt >= ATTEMPTS && !awaited.every((name) => acks.has(name))) break;
     const startMs = performance.now();
-    const query = { name: PING_QUERY, ack: true, timeoutMs, ...question };
+    const query = { name: PING_QUERY, ack: true, timeoutMs, ...queryOptions };
     for await (const { kind, from } of ask(query)) {
       const delayMs = performance.now() - startMs;
       if (kind !== "ack") continue;

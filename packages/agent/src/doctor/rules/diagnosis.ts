@@ -72,12 +72,12 @@ export function diagnosisOf(examination: Examination, rpcAddress?: string): Diag
 function clusterFindings(examination: Examination, serf: AgentCommand): readonly Finding[] {
   const misleading = findMisleadingAddresses(examination, serf);
   const paths = examination.paths.filter((path) => misleading?.paths.includes(path) !== true);
-  const others = faultFindings({ ...examination, paths }, serf);
+  const others = connectivityFindings({ ...examination, paths }, serf);
   if (misleading !== undefined) return [misleading.finding, ...others];
   return others.length > 0 ? others : healthFindings(examination);
 }
 
-function faultFindings(examination: Examination, serf: AgentCommand): readonly Finding[] {
+function connectivityFindings(examination: Examination, serf: AgentCommand): readonly Finding[] {
   const family = findIpFamilyMismatch(examination, serf);
   if (family !== undefined) {
     // Skip the join findings, because the IP family mismatch also explains failed joins.

@@ -29,12 +29,12 @@ export function hostFindings(
   const { host, members, nowMs, self } = facts;
   if (host === undefined) return [];
   const { droppedCount = 0, neighbours, openFiles, pid, receiveBufferBytes = 0, userId } = host;
-  const findings = host.unwritable.map((fault): Finding => ({
+  const findings = host.unwritable.map((error): Finding => ({
     kind: "file-not-writable",
     member: self.name,
-    problem: `The agent cannot write ${quoteIfNeeded(fault.path)}.`,
-    evidence: `Write access to ${quoteIfNeeded(fault.place)} failed for user ${userId}: ${fault.text}.`,
-    fix: fileRemedy(host, fault),
+    problem: `The agent cannot write ${quoteIfNeeded(error.path)}.`,
+    evidence: `Write access to ${quoteIfNeeded(error.place)} failed for user ${userId}: ${error.text}.`,
+    fix: fileRemedy(host, error),
   }));
   const add = (problem: string, evidence: string, fix: string): void =>
     void findings.push({ kind: "system-limit", member: self.name, problem, evidence, fix });
@@ -77,9 +77,9 @@ function certificateFindings({ certificate }: Host, member: string, nowMs: numbe
   // warning.
   const warningMs = Math.min(CERTIFICATE_WARNING_MS, (endMs - startMs) / 4);
   if (nowMs >= startMs && nowMs < endMs - warningMs) return [];
-  const fault =
+  const validity =
     nowMs < startMs ? "is not valid yet" : nowMs > endMs ? "has expired" : "expires soon";
-  const problem = `The HTTPS certificate ${fault}.`;
+  const problem = `The HTTPS certificate ${validity}.`;
   const evidence = `It is valid from ${new Date(startMs).toISOString()} until ${new Date(endMs).toISOString()}.`;
   const comment =
     "here: renew the certificate and its key; the agent picks them up without a reload";

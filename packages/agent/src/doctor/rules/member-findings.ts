@@ -38,10 +38,13 @@ export interface Group {
 const SEPARATE_LIMIT = 3;
 /** If at least this fraction of the members is unreachable, a partition is likely. */
 const PARTITION_FRACTION = 0.25;
-/** The maximum number of addresses in a suggested join, and of findings about wrong addresses. */
+/**
+ * Limits both the number of addresses in a suggested `serf join` command and the number of findings
+ * about wrong advertised addresses.
+ */
 const COMMAND_LIMIT = 5;
 
-/** Combines the paths into one group. */
+/** Groups the paths for a single finding, and formats their member names and addresses. */
 export function groupOf(paths: readonly Path[]): Group {
   const names = namesOf(paths);
   const places = formatNameList(paths.map(({ member }) => at(member)));
@@ -57,7 +60,10 @@ export function groupsOf(paths: readonly Path[]): readonly Group[] {
   return paths.length > SEPARATE_LIMIT ? [groupOf(paths)] : paths.map((path) => groupOf([path]));
 }
 
-/** Returns no findings for network symptoms, which `networkFindings` handles. */
+/**
+ * Returns the findings for members that share a symptom. The result is empty for symptoms of packet
+ * loss or latency, which `networkFindings` handles.
+ */
 export function memberFindings(
   examination: Examination,
   symptom: Symptom,
@@ -99,8 +105,8 @@ export function memberFindings(
 }
 
 /**
- * Reports members that respond but are not listed as alive. Members held by flap damping get a
- * separate finding, because a join would not help them.
+ * Reports members that respond but are not listed as alive. Members that flap damping keeps marked
+ * as failed get a separate finding, because a join would not help them.
  */
 function separatedMemberFindings(
   { log }: Examination,
@@ -144,7 +150,8 @@ function separatedMemberFinding(
 }
 
 /**
- * Reports unreachable members, distinguishing those whose address another member has taken over.
+ * Reports members that do not respond at their address. Those whose address another member has
+ * taken over get a separate finding.
  */
 function goneFindings(
   examination: Examination,
@@ -218,8 +225,9 @@ function silentFindings(
 }
 
 /**
- * Reports a wrong advertised address for an unresponsive member, but only if there is evidence for
- * it.
+ * Reports that an unresponsive member advertises the wrong address. This needs evidence: either the
+ * address is in a host-local network, or an agent keeps connecting from an address that no member
+ * advertises.
  */
 function addressFinding(
   examination: Examination,
@@ -270,7 +278,10 @@ function getsTraffic(examination: Examination, paths: readonly Path[]): boolean 
   );
 }
 
-/** Members that are still alive, or still get traffic, need a different remedy from dead members. */
+/**
+ * Groups unresponsive members by the remedy that they need: failed members that still get service
+ * traffic, other failed members, and members that are still listed as alive.
+ */
 function downGroups(examination: Examination, paths: readonly Path[]): readonly Group[] {
   const alive = paths.filter((path) => isStillAlive(examination, path));
   const failed = paths.filter((path) => !alive.includes(path));

@@ -9,7 +9,11 @@ import type { Finding } from "./finding.ts";
 import { groupOf } from "./member-findings.ts";
 import { type AgentCommand, remedy, restartWith } from "./remedies.ts";
 
-/** @returns the finding, and the paths that it explains. */
+/**
+ * Finds unreachable members that advertise a loopback address or this agent's own address.
+ *
+ * @returns the finding, and the broken paths that it explains.
+ */
 export function findMisleadingAddresses(
   { members, paths: all, self }: Examination,
   serf: AgentCommand,
@@ -17,8 +21,8 @@ export function findMisleadingAddresses(
   const isOwn = ({ member }: Path): boolean => at(member) === at(self);
   const works = (path: Path): boolean =>
     !isOwn(path) && isLiving(path.member) && path.udp === "works";
-  // If other members can reach this agent, then a member with the same address is just its
-  // predecessor.
+  // If other members can reach this agent, its address is fine. A member with the same address is
+  // then just an earlier agent that this agent has replaced.
   const isSuccessor = all.some(works);
   const paths = all.filter(
     (path) =>

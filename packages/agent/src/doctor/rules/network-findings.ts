@@ -24,8 +24,8 @@ const TCP_IN: Rule = { hook: "input", protocol: "tcp", field: "dport" };
 const TCP_OUT: Rule = { hook: "output", protocol: "tcp", field: "dport" };
 
 /**
- * A description of packet loss, and the firewall rules that fix it. `who` is "this machine" or a
- * list of members.
+ * A kind of packet loss: a function that describes the problem, followed by the firewall rules that
+ * fix it. `who` is "this machine" or a list of members.
  */
 type Loss = readonly [problem: (who: string) => string, ...rules: Rule[]];
 
@@ -35,8 +35,8 @@ const NO_UDP: Loss = [
   UDP_OUT,
 ];
 /**
- * Includes TCP, because the agent cannot tell whether its firewall blocks only UDP or the whole
- * port.
+ * Loss of UDP in both directions on this machine. The remedy opens inbound TCP too, because the
+ * agent cannot tell whether its firewall blocks only UDP or the whole port.
  */
 const NO_UDP_PERHAPS_TCP: Loss = [
   (who) =>
@@ -51,8 +51,8 @@ const NO_TCP_IN: Loss = [(who) => `TCP connections to ${who} fail, though UDP wo
 const NO_TCP_OUT: Loss = [(who) => `TCP connections from ${who} fail, though UDP works.`, TCP_OUT];
 
 /**
- * Maps each symptom to the diagnosis for a local cause, the diagnosis for a remote cause, and the
- * evidence.
+ * For each symptom: the problem to report if the cause is on this machine (`here`), the problem to
+ * report if it is on the peer (`there`), and the start of the evidence sentence.
  */
 const LOSSES: Partial<Record<Symptom, readonly [here: Loss, there: Loss, evidence: string]>> = {
   lost: [NO_UDP_PERHAPS_TCP, NO_UDP, "Direct UDP probes got no reply from"],
@@ -71,16 +71,23 @@ const LOSSES: Partial<Record<Symptom, readonly [here: Loss, there: Loss, evidenc
 
 /** The combined size of the IP and UDP headers. Source: RFC 791, RFC 8200, RFC 768. */
 const HEADER_BYTES = { 4: 28, 6: 48 } as const;
-/** With a lower MTU, an interface loses its IPv6 addresses. Source: RFC 8200 §5. */
+/**
+ * The minimum MTU for IPv6. An interface with a lower MTU loses its IPv6 addresses. Source: RFC
+ * 8200 §5.
+ */
 const MIN_IPV6_MTU = 1_280;
 /**
- * From this Lifeguard health score on, the agent takes several times longer to suspect a member.
+ * The lowest Lifeguard health score that is reported as a problem (0 is healthy). At this score,
+ * the agent takes several times longer to suspect a member.
  */
 const POOR_HEALTH_SCORE = 3;
 const BUSY = "check for high CPU load or memory pressure";
 const ELSEWHERE = "or open the port in whichever host or network firewall blocks it";
 
-/** Returns no findings for member symptoms, which `memberFindings` handles. */
+/**
+ * Returns the findings for paths that share a symptom of packet loss or latency. The result is
+ * empty for other symptoms, which `memberFindings` handles.
+ */
 export function networkFindings(
   examination: Examination,
   symptom: Symptom,
@@ -236,8 +243,9 @@ function mtuFinding(examination: Examination, group: Group, place: "here" | "the
 }
 
 /**
- * Suggests a smaller packet size or MTU. It avoids a restart if large TCP messages are lost,
- * because the agent might be unable to rejoin.
+ * Suggests a smaller `packet_size` or a smaller interface MTU. Changing `packet_size` needs a
+ * restart, so it is not suggested if large TCP messages are lost too: the agent might be unable to
+ * rejoin.
  */
 function mtuRemedy(
   { areStreamsLost, canShrinkPackets, network, self }: Examination,

@@ -21,7 +21,9 @@ export const SYMPTOMS = [
   "slow",
 ] as const;
 
-/** See {@link SYMPTOMS}. */
+/**
+ * What is wrong with the path to one member. {@link SYMPTOMS} lists the values in reporting order.
+ */
 export type Symptom = (typeof SYMPTOMS)[number];
 
 /**
@@ -39,8 +41,9 @@ export function symptomsOf(examination: Examination): readonly (readonly [Sympto
   const symptomOf = (path: Path): Symptom | undefined => {
     const { delayMs = 0, member, passingBytes, refusal, tcp, udp } = path;
     if (member.status === "left") {
-      // Another cluster's agent may have reused the address. That agent has a different name, so it
-      // fails the UDP probe.
+      // Something may be listening at the address of a member that has left. It could be that
+      // member, or another cluster's agent that reuses the address. Such an agent has a different
+      // name, so it fails the UDP probe.
       const isSame = udp !== "lost" || joinAddresses.has(at(member));
       return tcp === "answers" && refusal === undefined && isSame ? "apart" : undefined;
     }

@@ -16,15 +16,19 @@ export interface FirewallOpening extends Pick<FirewallChain, "hook"> {
 }
 
 /**
- * The chains to assume if the real chains are unknown, as in Debian's `/etc/nftables.conf` and the
- * nftables examples.
+ * The nftables chains to use in a remedy if the machine's real chains are unknown. They match
+ * Debian's `/etc/nftables.conf` and the nftables examples.
  */
 const DEFAULT_CHAINS: readonly FirewallChain[] = [
   { family: "inet", table: "filter", name: "input", hook: "input" },
   { family: "inet", table: "filter", name: "output", hook: "output" },
 ];
 
-/** @param comment - a single line that starts by saying where to run the commands. */
+/**
+ * Formats a remedy: the commands joined by `&&`, followed by a shell comment.
+ *
+ * @param comment - a single line that starts by saying where to run the commands.
+ */
 export function remedy(commands: string | readonly string[], comment: string): string {
   return `${[commands].flat().join(" && ")}    # ${comment}`;
 }
@@ -37,7 +41,10 @@ export function restartWith(...flags: readonly string[]): string {
 /** Builds a `serf` command that targets the examined agent. */
 export type AgentCommand = (name: string, flags: readonly string[], ...words: string[]) => string;
 
-/** @param rpcAddress - the RPC address to use in suggested commands. */
+/**
+ * Returns a builder of `serf` commands for the agent at `rpcAddress`. The commands include
+ * `-rpc-addr` unless the address is the default.
+ */
 export function agentCommand(rpcAddress: string = defaultRpcAddress): AgentCommand {
   const place = rpcAddress === defaultRpcAddress ? [] : [`-rpc-addr=${rpcAddress}`];
   return (name, flags, ...words) => {
@@ -57,7 +64,11 @@ export function forceLeave(serf: AgentCommand, names: readonly string[]): string
   return `for name in ${list}; do ${serf("force-leave", ["--"])} "$name"; done`;
 }
 
-/** @param chains - the firewall chains of the target machine, if known. */
+/**
+ * Builds the `nft` or `iptables` commands that allow the given traffic.
+ *
+ * @param chains - the firewall chains of the target machine, if known.
+ */
 export function openFirewall(
   openings: readonly FirewallOpening[],
   chains: readonly FirewallChain[] = [],
@@ -69,8 +80,8 @@ export function openFirewall(
       .filter(({ family }) => field !== "saddr" || family === "inet" || family === protocol)
       .filter((chain) => chain.hook === hook)
       .map(({ family, table, name }) => {
-        // Use iptables for the chains that it manages, because it cannot parse every rule that nft
-        // writes.
+        // Use iptables for the chains that iptables manages. If nft added the rule instead,
+        // iptables might be unable to parse the chain afterwards.
         if (name === hook.toUpperCase() && family !== "inet") {
           const program = family === "ip6" ? "ip6tables" : "iptables";
           const match = field === "saddr" ? "-s" : `-p ${protocol} --${field}`;
@@ -89,7 +100,10 @@ export function installKey(serf: AgentCommand): string {
   return `${serf("keys", ["-install=KEY"])} && ${serf("keys", ["-use=KEY"])}`;
 }
 
-/** The last step of a missed key rotation, without which the agent still accepts the retired key. */
+/**
+ * Advises removing the old key from an agent that has missed a key rotation. Without this last
+ * step, the agent would still accept the retired key.
+ */
 export function removeOldKeyAdvice(serf: AgentCommand): string {
   return `Afterwards, remove the retired key: ${serf("keys", ["-remove=OLD_KEY"])}`;
 }

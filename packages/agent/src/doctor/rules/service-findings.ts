@@ -10,15 +10,19 @@ import { type AgentCommand, agentCommand, remedy } from "./remedies.ts";
 type AffectedInstance = InstanceJson & { readonly service: ServiceJson };
 type Group = readonly [AffectedInstance, ...AffectedInstance[]];
 
-/** Caps the findings, because members can announce any number of services. */
+/**
+ * The maximum number of service findings. A limit is needed because members can announce any number
+ * of services.
+ */
 const FINDING_LIMIT = 32;
 const OLD_DRAIN_MS = 86_400_000;
 /** The instance states that can produce a finding, in reporting order. */
 const STATES: readonly string[] = ["critical", "held", "standby", "draining", "warning"];
 
 /**
- * Groups instances with the same check output into one finding. The earliest failure comes first,
- * as the likely root cause.
+ * Reports unhealthy and drained instances, services with several active instances, and missing
+ * service documents. Instances with the same check output share one finding. Among findings for the
+ * same state, the earliest failure comes first, as the likely root cause.
  */
 export function serviceFindings(examination: Examination, serf: AgentCommand): readonly Finding[] {
   const { nowMs, services } = examination;
@@ -41,8 +45,8 @@ export function serviceFindings(examination: Examination, serf: AgentCommand): r
 function needsFinding(each: AffectedInstance, nowMs: number): boolean {
   const [state, { instances, usable }] = [shownState(each), each.service];
   if (state === "draining") return usable === 0 || nowMs - startOf(each, nowMs) > OLD_DRAIN_MS;
-  // Do not report standbys while an instance is critical, because that instance is reported
-  // instead.
+  // Standbys are reported if the service has no usable instance. The exception is a service with a
+  // critical instance, because the finding for that instance already covers the outage.
   if (state === "standby")
     return usable === 0 && !instances.some((it) => shownState(it) === "critical");
   return STATES.includes(state);
@@ -60,8 +64,8 @@ function startOf({ drain, since, state }: AffectedInstance, nowMs: number): numb
 }
 
 /**
- * Returns the key by which instances are grouped. Addresses are stripped from the output so that
- * equal errors match.
+ * Returns the key that groups instances into findings. URLs and the instance's IP address are
+ * stripped from the check output, so that the same error on different instances gives the same key.
  */
 function causeOf(each: AffectedInstance): readonly unknown[] {
   const { ip, output = "", reason, service, state } = each;
@@ -97,12 +101,12 @@ function groupFinding(group: Group, examination: Examination, serf: AgentCommand
     const kind = lost.length === 0 ? "old-drain" : about.kind;
     return { ...about, kind, evidence, fix: remedy(command, isHere ? "here" : `on ${where}`) };
   }
-  const says =
+  const outputText =
     output === undefined ? "its output could not be fetched" : `its output is ${quoted(output)}`;
   const evidence =
     state === "held"
       ? `${instance} is flapping, and is held out of traffic${when("until", heldUntil)}.`
-      : `The health check of ${instance} has not passed${when("since", since)}; ${says}.`;
+      : `The health check of ${instance} has not passed${when("since", since)}; ${outputText}.`;
   const help =
     state === "standby" ? promotion(examination) : `fix or start the service on ${where}`;
   const fix = remedy(

@@ -10,8 +10,8 @@ import { commandOf } from "./probes.ts";
 
 const MYSQL_PORT = 3306;
 /**
- * Matches a command that starts with a path, quoted or not. Bare names are skipped because they may
- * be shell built-ins.
+ * Matches a command that starts with a path, quoted or not, and captures the path. A program name
+ * without a slash does not match, because it may be a shell built-in.
  */
 const PROGRAM_PATH =
   /^(?:'([^']*\/[^']*)'|"([^"$`]*\/[^"$`]*)"|([\w.+-]*\/[\w./+-]+))(?=[\s;|&]|$)/;

@@ -23,6 +23,8 @@ const PREFIX_BYTES = 5;
 const [TEXT_FIELD, NUMBER_FIELD] = [0x0a, 0x08];
 
 /**
+ * Calls the server's gRPC health service once. The check passes only if the status is `SERVING`.
+ *
  * @param probe - the check, with its default host already filled in.
  * @throws if the server does not respond.
  */

@@ -8,7 +8,10 @@
 /** A header. The name is empty if it refers to a table entry that this decoder does not know. */
 export type HeaderField = readonly [name: string, value: string];
 
-/** Higher indexes refer to the dynamic table, newest entry first. */
+/**
+ * The number of entries in HPACK's static table. Higher indexes refer to the dynamic table, newest
+ * entry first.
+ */
 const STATIC_TABLE_SIZE = 61;
 /** The `:status` values in the static table, starting at index 8. */
 const STATIC_TABLE_STATUSES = ["200", "204", "206", "304", "400", "404", "500"];
@@ -51,13 +54,19 @@ export function encodeVarint(value: number): readonly number[] {
 /** Decodes the header blocks of one connection, which must be passed in order. */
 export class HpackDecoder {
   /**
-   * Oldest entry first. Eviction is unnecessary, because a server never refers to an evicted entry.
+   * HPACK's dynamic table, oldest entry first. Entries are never evicted here. That is safe,
+   * because indexes count from the newest entry and a server never refers to an entry that it has
+   * evicted.
    */
   readonly #dynamicTable: HeaderField[] = [];
   #block: Buffer = Buffer.alloc(0);
   #offset = 0;
 
-  /** @throws {RangeError} if the block ends within a field. */
+  /**
+   * Decodes one header block.
+   *
+   * @throws {RangeError} if the block ends within a field.
+   */
   read(block: Buffer): readonly HeaderField[] {
     [this.#block, this.#offset] = [block, 0];
     const fields: HeaderField[] = [];

@@ -27,6 +27,9 @@ export function redactedUrl(url: string | URL): string {
 }
 
 /**
+ * Sends the check's request, follows redirects if the check allows it, and maps the final status to
+ * a check state.
+ *
  * @param probe - the check, with an absolute URL.
  * @throws if the server does not respond.
  */
@@ -77,8 +80,8 @@ function redirected(request: HttpProbe, status: number, url: URL): HttpProbe {
 }
 
 /**
- * Always opens a new connection, because a reused connection can still work after the server has
- * stopped listening.
+ * Sends one request on a new connection. Connections are never reused, because an existing
+ * connection can still work after the server has stopped listening.
  */
 async function send(request: HttpProbe, signal: AbortSignal): Promise<HttpResponse> {
   const url = new URL(request.url);
@@ -92,14 +95,16 @@ async function send(request: HttpProbe, signal: AbortSignal): Promise<HttpRespon
 
 function requestText({ method, headers, body }: HttpProbe, url: URL): string {
   const given = headers.filter(([name]) => !GENERATED_HEADERS.includes(name.toLowerCase()));
-  const account = unescape(`${url.username}:${url.password}`);
+  const credentials = unescape(`${url.username}:${url.password}`);
   const hasLength = body !== "" || (method !== "GET" && method !== "HEAD");
   const usual = Object.entries({
     Host: url.host,
     "User-Agent": "Serf Health Check",
     Accept: "text/plain, */*",
     Connection: "close",
-    ...(account !== ":" && { Authorization: `Basic ${Buffer.from(account).toString("base64")}` }),
+    ...(credentials !== ":" && {
+      Authorization: `Basic ${Buffer.from(credentials).toString("base64")}`,
+    }),
     ...(hasLength && { "Content-Length": Buffer.byteLength(body) }),
   }).filter(([name]) => !given.some(([other]) => other.toLowerCase() === name.toLowerCase()));
   const lines = [...usual, ...given].map(([name, value]) => `${name}: ${value}\r\n`);

@@ -21,9 +21,14 @@ export interface HttpResponse {
 const HEAD_BYTES = 257 * 1_024;
 /** Reading stops once the body exceeds this size. */
 const BODY_BYTES = 65_536;
-/** How long to wait for the body. Closing without reading it would make servers log errors. */
+/**
+ * How long to wait for the body after the headers. The body is read even if the status is enough,
+ * because servers log errors if the client disconnects early.
+ */
 const BODY_WAIT_MS = 100;
-/** Source: RFC 9112 §4. */
+/**
+ * Matches the status line, and captures the status code and the reason phrase. Source: RFC 9112 §4.
+ */
 const STATUS_LINE = /^\s*HTTP\/\d(?:\.\d)? +(\d{3})\b([^\n]*)\n/i;
 const SWITCHING_PROTOCOLS = 101;
 
@@ -76,11 +81,14 @@ interface ResponseParts {
   readonly status: number | undefined;
   readonly reason: string;
   readonly head: string;
-  /** `undefined` until the headers have ended. */
+  /** The body received so far, or `undefined` if the headers are still incomplete. */
   readonly body: string | undefined;
 }
 
-/** Skips interim responses, such as `103 Early Hints`. */
+/**
+ * Splits the received text into status, headers and body. Interim responses, such as
+ * `103 Early Hints`, are skipped.
+ */
 function finalResponse(text: string): ResponseParts {
   for (let rest = text; ;) {
     const [line = "", digits, reason = ""] = STATUS_LINE.exec(rest) ?? [];

@@ -16,7 +16,7 @@ export interface Http2Response {
   readonly body: Buffer;
 }
 
-/** The server does not speak HTTP/2, or has closed the connection without an answer. */
+/** The server does not speak HTTP/2, or has closed the connection without responding. */
 export class NoHttp2Error extends Error {}
 
 interface Frame {
@@ -35,7 +35,7 @@ const FLAGS = {
   priority: 0x20,
 } as const;
 const PREFACE = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n";
-/** The setting ENABLE_PUSH, with the value 0. */
+/** A SETTINGS payload that disables server push: ENABLE_PUSH with the value 0. */
 const NO_PUSH = Buffer.from([0, 2, 0, 0, 0, 0]);
 const STREAM = 1;
 /** A frame header holds the length, type, flags and stream ID. */
@@ -43,8 +43,8 @@ const FRAME_HEADER_BYTES = 9;
 /** The default maximum frame size, which this client never raises. */
 const PAYLOAD_BYTES_LIMIT = 16_384;
 /**
- * The limit for all frames combined. It is below the initial window size, so no flow control is
- * needed.
+ * The size limit for all received frames combined. It is below HTTP/2's initial window size, so
+ * this client never needs to send a flow control update.
  */
 const RESPONSE_BYTES_LIMIT = 61_440;
 
@@ -71,16 +71,16 @@ export async function callHttp2(
       frameBytes({ type: TYPES.data, flags: FLAGS.endStream, stream: STREAM, payload: body }),
     ]),
   );
-  const answer = new ResponseReader();
+  const response = new ResponseReader();
   for await (const frame of framesOf(socket)) {
     const { type, flags, payload } = frame;
     if ((type === TYPES.settings || type === TYPES.ping) && !(flags & FLAGS.ack)) {
       socket.write(frameBytes({ type, flags: FLAGS.ack, ...(type === TYPES.ping && { payload }) }));
     }
-    if (frame.stream !== STREAM || !answer.take(frame)) continue;
+    if (frame.stream !== STREAM || !response.take(frame)) continue;
     // Send GOAWAY, because servers log an error if a client disconnects without it.
     socket.write(frameBytes({ type: TYPES.goAway, payload: Buffer.alloc(8) }));
-    return answer;
+    return response;
   }
   throw new NoHttp2Error("connection closed without a response");
 }
@@ -112,7 +112,7 @@ class ResponseReader implements Http2Response {
   }
 }
 
-/** The payload of DATA or HEADERS, without padding and priority. */
+/** Returns the payload of a DATA or HEADERS frame, without its padding and priority fields. */
 function contentOf({ type, flags, payload }: Frame): Buffer {
   const [start, padding] = flags & FLAGS.padded ? [1, payload[0] ?? 0] : [0, 0];
   const priorityBytes = type === TYPES.headers && flags & FLAGS.priority ? 5 : 0;

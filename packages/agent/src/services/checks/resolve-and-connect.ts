@@ -3,8 +3,9 @@
  * checks.
  *
  * Node runs `getaddrinfo` on two threads and cannot cancel it, so two hung lookups would block all
- * later lookups. This file therefore reads the hosts file and queries DNS asynchronously. Only
- * names that DNS rejects go to `getaddrinfo`, which may have other sources.
+ * later lookups. This file therefore reads the hosts file and queries DNS asynchronously. It falls
+ * back to `getaddrinfo` only for names that DNS does not find, because the system resolver may have
+ * other sources of names.
  */
 import { Resolver } from "node:dns/promises";
 import { addAbortListener, once } from "node:events";
@@ -16,7 +17,9 @@ const HOSTS_FILE =
   process.platform === "win32"
     ? `${process.env["SystemRoot"]}\\System32\\drivers\\etc\\hosts`
     : "/etc/hosts";
-/** Source: RFC 6761 §6.3. */
+/**
+ * Matches `localhost` and its subdomains, which always resolve to loopback. Source: RFC 6761 §6.3.
+ */
 const LOCALHOST = /(?:^|\.)localhost\.?$/i;
 /**
  * The timeout per DNS server, short enough to try the next server within the default check timeout.
@@ -30,7 +33,9 @@ export interface HostPort {
 }
 
 /**
- * @param signal - closes the connection, also after it was opened.
+ * Resolves the host and opens a TCP connection to it.
+ *
+ * @param signal - aborts the attempt, or closes the connection if it is already open.
  * @throws the system's error, or the reason of `signal`.
  */
 export async function connectHost({ host, port }: HostPort, signal: AbortSignal): Promise<Socket> {
@@ -73,7 +78,12 @@ export function addressesInHosts(text: string, host: string): readonly string[] 
   return ipv4First(addresses);
 }
 
-/** @throws if no name server answers. */
+/**
+ * Queries DNS for the host's addresses, applying the search domains. Returns an empty array if the
+ * name is not found.
+ *
+ * @throws if no name server answers.
+ */
 async function queryNameServers(host: string, signal: AbortSignal): Promise<readonly string[]> {
   const resolver = new Resolver({ timeout: SERVER_TIMEOUT_MS });
   using _ = addAbortListener(signal, () => resolver.cancel());

@@ -5,7 +5,10 @@
 import type { CheckResult, CheckSettings, Probe } from "@x/services/internal";
 import { failedResult, type ProbeRun, runProbe } from "./probes.ts";
 
-/** After a first failure, the check is repeated after this fraction of its interval. */
+/**
+ * When a check starts to fail, it is repeated after this fraction of its interval, so that the
+ * failure is confirmed sooner.
+ */
 const CONFIRM_RATIO = 0.25;
 /** How long to wait for an aborted check to exit. */
 const KILL_WAIT_MS = 1_000;
@@ -13,8 +16,10 @@ const KILL_WAIT_MS = 1_000;
 /** The callbacks that a running check uses. */
 export interface CheckPorts {
   /**
-   * @param isFirst - whether `startOver` triggered this run.
-   * @returns whether this is a first failure, which should be confirmed soon.
+   * Receives the result of each run. `isFirst` is true if `startOver` triggered the run, in which
+   * case the result should replace the check's earlier results.
+   *
+   * @returns whether the check has just started to fail. If so, the next run comes early.
    */
   readonly onResult: (result: CheckResult & { readonly isFirst: boolean }) => boolean;
   readonly environment: () => ProbeRun["environment"];
@@ -43,7 +48,10 @@ export class RunningCheck {
     return this.#lastResult;
   }
 
-  /** Runs now, unless a run is under way. */
+  /**
+   * Runs the check immediately and reports the result with `isFirst` set. Does nothing if a run is
+   * in progress.
+   */
   async startOver(): Promise<void> {
     if (this.#run !== undefined || this.#isClosed) return;
     clearTimeout(this.#timer);
@@ -56,7 +64,11 @@ export class RunningCheck {
     this.#run?.abort();
   }
 
-  /** @param periodMs - the time from the start of this run to the start of the next run. */
+  /**
+   * Runs the check once, reports the result and schedules the next run.
+   *
+   * @param periodMs - the time from the start of this run to the start of the next run.
+   */
   async #runAndReschedule({
     periodMs = this.#definition.intervalMs,
     isFirst = false,

@@ -19,8 +19,10 @@ const FORM_ADVICE =
   'Use {"service": {"name": …}} for one service, or {"services": […]} for several';
 
 /**
+ * Reads and validates the service and health check definitions in configuration files.
+ *
  * @param paths - agent configuration files and directories. Unrelated settings are ignored.
- * @param more - additional entries, appended to those from the files.
+ * @param more - additional service entries, appended to those from the files.
  * @throws {Error} with one line per error, including the file name.
  */
 export function readDefinitionFiles(

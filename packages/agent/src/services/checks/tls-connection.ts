@@ -7,14 +7,19 @@ import type { TlsSettings } from "@x/services/internal";
 import { connectHost, type HostPort } from "./resolve-and-connect.ts";
 import { loadTrustStore } from "./trust-store.ts";
 
-/** Loaded on first use and shared by all checks, because parsing the certificates is slow. */
+/**
+ * The TLS context with the trusted CAs. It is loaded on first use and shared by all checks, because
+ * parsing the certificates is slow.
+ */
 let trustStore: SecureContext | undefined;
 /** Problems found in the configured CA files when the trust store was loaded. */
 let caFileProblems: readonly string[] = [];
 
 /**
+ * Connects to a check's target, and completes the TLS handshake if the check uses TLS.
+ *
  * @param tls - `undefined` for a plain connection.
- * @param signal - closes the connection, also after it was opened.
+ * @param signal - aborts the attempt, or closes the connection if it is already open.
  */
 export async function connectCheck(
   address: HostPort,

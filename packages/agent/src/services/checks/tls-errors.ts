@@ -1,20 +1,33 @@
 /** Explains the TLS errors of HTTPS and gRPC checks, with a remedy for each common cause. */
 
-/** Node adds `host` and `cert` to the error for a name mismatch. */
+/**
+ * A TLS connection error. Node adds `host` and `cert` if the certificate does not match the server
+ * name.
+ */
 interface TlsError extends NodeJS.ErrnoException {
   readonly host?: string;
   readonly cert?: { readonly subjectaltname?: string };
-  /** Added by `connectCheck`. A CA file that failed to load is the likely cause of a trust error. */
+  /**
+   * Problems with the configured CA files, added by `connectCheck`. If a CA file failed to load,
+   * that is the likely reason why a certificate is not trusted.
+   */
   readonly caFileProblems?: readonly string[];
 }
 
 const TRUST = "to the system's CA store or to SSL_CERT_FILE, and restart the agent";
-/** The reason in an OpenSSL error string. Unlike the code, it is also present in `write EPROTO`. */
+/**
+ * Captures the reason from an OpenSSL error message. The message is used instead of the error's
+ * `code`, because a `write EPROTO` error has the reason only in its message.
+ */
 const OPENSSL_REASON = /:SSL routines:[^:]*:([^:\n]+)/;
 
-/** Returns `undefined` if the error is unrelated to TLS, or if Node's own message is clear enough. */
+/**
+ * Describes a TLS error and how to fix it. Returns `undefined` if the error is unrelated to TLS, or
+ * if Node's own message is clear enough.
+ */
 export function explainTlsError(error: TlsError, kind: "http" | "grpc"): string | undefined {
-  // BoringSSL, in the standalone binary, spells the same reasons as WRONG_VERSION_NUMBER.
+  // Normalise the reason, because the standalone binary uses BoringSSL, which writes
+  // WRONG_VERSION_NUMBER where OpenSSL writes "wrong version number".
   const reason = OPENSSL_REASON.exec(error.message)?.[1]?.toLowerCase().replaceAll("_", " ");
   return reason === undefined ? explainCertificate(error) : explainHandshake(reason, kind);
 }

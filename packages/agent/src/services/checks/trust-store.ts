@@ -42,10 +42,12 @@ export function loadTrustStore(
     systemBundles.reduce((found, path) => found || readBundle(path).content, ""),
     ...(hasNativeStore ? (tls.getCACertificates?.("system") ?? []) : []),
     readConfigured("SSL_CERT_FILE"),
-    // Node 20 drops these certificates from a context as soon as another CA is added.
+    // Add these certificates explicitly, because Node 20 drops them from a context as soon as
+    // another CA is added.
     readConfigured("NODE_EXTRA_CA_CERTS"),
   ];
-  // The `ca` option would replace Node's defaults, including those from `--use-openssl-ca`.
+  // Add the CAs with `addCACert`, because the `ca` option would replace Node's default CAs,
+  // including those from `--use-openssl-ca`.
   const store = tls.createSecureContext();
   const context = store.context as { addCACert(pem: string): void };
   for (const pem of new Set(bundles.join("\n").match(PEM_CERTIFICATE))) context.addCACert(pem);

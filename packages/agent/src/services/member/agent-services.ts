@@ -45,7 +45,10 @@ export interface ServicesPorts {
   readonly log: WriteLine;
 }
 
-/** Call `start`, start the member with `startTags`, then call `attach`. */
+/**
+ * The services, drains and tags of one agent. To set it up, call `start`, start the Serf member
+ * with `startTags`, and then call `attach`.
+ */
 export class AgentServices {
   /** Additional environment variables for the agent's scripts. */
   environment: Environment;
@@ -55,8 +58,8 @@ export class AgentServices {
   #started: MemberState;
   #hasSkipped = false;
   /**
-   * Set by `attach`. Nothing is written before then, because startup may fail and the files may
-   * belong to another agent.
+   * The running member and its tag announcer, set by `attach`. No state file is written before
+   * then, because startup may still fail and the files may belong to another agent.
    */
   #running: { readonly serf: RunningSerf; readonly announcer: TagAnnouncer } | undefined;
   #lastTagChange: Promise<unknown> = Promise.resolve();
@@ -68,8 +71,9 @@ export class AgentServices {
   private constructor(config: StartConfig, found: StateFiles, ports: ServicesPorts) {
     const { log } = ports;
     this.#ports = ports;
-    // Set the address now, so that scripts cannot reach another agent by default. The token is
-    // added once the RPC port is open.
+    // Give scripts this agent's RPC address from the start. Otherwise a script that calls `serf`
+    // would use the default address, which may belong to another agent. The token is added once the
+    // RPC port is open.
     this.environment = rpcEnvironment(config.disableRpc ? "" : config.rpcAddress, "");
     this.#started = newMember({ protocol: config.protocol, keeps: found.keeps });
     this.#driver = new MemberDriver(this.#started, {
@@ -144,8 +148,8 @@ export class AgentServices {
   }
 
   /**
-   * Reruns failing script checks. Their first run precedes the RPC server, so any that call `serf`
-   * have failed.
+   * Reruns the failing script checks once the RPC server is listening. Checks first run before that
+   * server starts, so any script that calls `serf` has failed its first run.
    */
   async rpcStarted(environment: Environment): Promise<void> {
     this.environment = environment;
@@ -182,8 +186,8 @@ export class AgentServices {
   }
 
   /**
-   * Updates the client-editable tags, writing the tags file first. Resolves when the local member
-   * has the new tags.
+   * Updates the member's tags other than those generated for its services, writing the tags file
+   * first. Resolves when the local member has the new tags.
    *
    * @returns `told`, a promise that resolves when the tags have been broadcast.
    * @throws an error whose message is meant for the operator.
@@ -230,14 +234,14 @@ export class AgentServices {
   handleQuery(query: QueryEvent): boolean {
     if (this.#running === undefined || !SERVICE_QUERIES.includes(query.name)) return false;
     const { serf, announcer } = this.#running;
-    const answer = (byteLimit: number): Uint8Array | undefined =>
+    const buildResponse = (byteLimit: number): Uint8Array | undefined =>
       query.name === DOCUMENT_QUERY
         ? announcer.documents.answer(query.payload, byteLimit)
         : (instanceQueryResponse(this.state, query, byteLimit) ??
           this.#drainResponse(query, byteLimit));
     // Log failures at DEBUG level, because any member could flood the log by sending expired
     // queries.
-    return respondWithin(query, serf.localMember.name, answer, ({ message }) =>
+    return respondWithin(query, serf.localMember.name, buildResponse, ({ message }) =>
       this.#ports.log("DEBUG", `Failed to respond to ${query.name}: ${message}`),
     );
   }
@@ -265,7 +269,8 @@ export class AgentServices {
       documents,
       apply: (change) => RejectedChangeError.asRangeError(() => apply(change)),
       announce: () => this.announce({ isRepeated: true }),
-      // Only the withdrawals are applied here. `#adoptExternalTags` picks up the new tags later.
+      // Validate the new tags, but apply only the instance withdrawals. The caller sets the tags on
+      // the member, and `#adoptExternalTags` picks them up later.
       fit: (tags, withdrawn) =>
         RejectedChangeError.asRangeError(() => {
           const changes = withdrawn.map((id): MemberChange => ({ kind: "withdraw", id }));
@@ -285,8 +290,8 @@ export class AgentServices {
   }
 
   /**
-   * Omits a shutdown drain from the saved state, so that the application gets traffic after a
-   * restart.
+   * Returns the state to save. A drain that the embedding application started for its shutdown is
+   * left out, so that the application gets traffic again after a restart.
    */
   #persistentState(): MemberState {
     const isStop = this.#isStopping && this.#memberDrain()?.reason === STOP_REASON;
@@ -335,8 +340,10 @@ export class AgentServices {
   }
 
   /**
-   * Responds with the drain of the member, or of a service declared only by a tag. If `serf check`
-   * manages the services, it responds for them instead.
+   * Builds the response to a details query about the member itself (an empty ID) or about a service
+   * that is declared only by a tag. The response contains only the drain. Queries about a service
+   * are left unanswered if `serf check` manages the services, because that process responds to
+   * them.
    */
   #drainResponse({ name, payload }: QueryEvent, byteLimit: number): Uint8Array | undefined {
     const { otherTags, drains } = this.state;

@@ -6,8 +6,9 @@ import { advertisedAddress } from "@x/swim/internal";
 import type { AgentNetwork } from "../../config/agent-network.ts";
 
 /**
- * Prefers the advertised address, so that a service that listens only on loopback fails its check.
- * Falls back to loopback if the advertised address is not local, as behind NAT.
+ * Returns the default host for health checks. This is the advertised address, so that a service
+ * that listens only on loopback, where other machines cannot reach it, fails its check. If the
+ * advertised address is not local, as behind NAT, the result is the loopback address.
  *
  * @param advertised - the member's IP address.
  */
@@ -41,7 +42,8 @@ export function predictAdvertiseAddress({ bind, advertise }: AgentNetwork): stri
       bindAddress: bind.address,
       boundPort: bind.port,
       advertiseAddress: advertise?.address ?? "",
-      // Allow a public address here. Member startup rejects it later if encryption is off.
+      // Pretend that encryption is on, so that a public address is accepted here. If encryption is
+      // off, member startup rejects that address later.
       isEncrypted: true,
     }).address;
   } catch (error) {

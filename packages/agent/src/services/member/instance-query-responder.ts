@@ -19,7 +19,11 @@ export interface Question {
   readonly payload: Uint8Array;
 }
 
-/** @returns `undefined` if the query is not about one of these instances. */
+/**
+ * Builds the response to a query for an instance's check output or details.
+ *
+ * @returns `undefined` if the query is not about one of these instances.
+ */
 export function instanceQueryResponse(
   { instances, drains }: Pick<MemberState, "instances"> & { readonly drains: readonly Drain[] },
   { name, payload }: Question,
@@ -28,8 +32,8 @@ export function instanceQueryResponse(
   const asked = Buffer.from(payload).toString();
   if (name === CHECK_QUERY) {
     const named = instances.filter((each) => isSameService(each.definition.fields.service, asked));
-    // A requester that uses the service name sees only the port tag. Prefer a usable instance, as
-    // that tag does.
+    // This query names a service, so the requester sees only the service's port tag, which
+    // describes one instance. The tag prefers a usable instance, so do the same here.
     const found = named.find(({ state }) => state === "warning") ?? named[0];
     if (found === undefined) return undefined;
     const state = found.state === "held" || found.state === "standby" ? "critical" : found.state;

@@ -40,8 +40,8 @@ const REGISTER_WAIT_MS = 1_000;
 export type DeclaringChange = Extract<MemberChange, { readonly kind: "start" | "reload" }>;
 
 /**
- * A client request that may start new checks. A deregistration can do so by restoring a configured
- * check.
+ * A client request that may start new checks. This includes a deregistration, which can restore a
+ * check from the configuration.
  */
 export type RegisteringChange = Extract<
   MemberChange,
@@ -58,7 +58,8 @@ export interface ChecksModule {
 export interface MemberPorts {
   readonly log: WriteLine;
   /**
-   * Whether to log drains. Useful only if the owner knows more about a drain than its tag shows.
+   * Whether to log drains. Default `false`. This is useful only if the driver's owner starts the
+   * drains itself, and so knows more about them than their tags show.
    */
   readonly logsDrains?: boolean;
   /** Called synchronously after each state change. */
@@ -127,8 +128,9 @@ export class MemberDriver {
   }
 
   /**
-   * Runs a configuration's new checks once and only then applies it, so that healthy instances are
-   * not disrupted. Concurrent calls are serialised.
+   * Applies a complete configuration. Its new checks run once beforehand, so that a healthy
+   * instance does not lose traffic while it waits for a first result. Concurrent calls are
+   * serialised.
    *
    * @throws {RejectedChangeError}
    */
@@ -182,7 +184,10 @@ export class MemberDriver {
     this.#scheduleTimer();
   }
 
-  /** All callers await the same promise, so they resume in call order. */
+  /**
+   * Loads the check runners on first use. All callers await the same promise, so they resume in
+   * call order.
+   */
   #loadChecks(): Promise<void> {
     return (this.#loading ??= Promise.resolve(this.#ports.loadChecks()).then(
       (code) => void (this.#checksModule = code),
@@ -245,8 +250,8 @@ export class MemberDriver {
   }
 
   /**
-   * Schedules the next time-based change. An earlier timer is kept, because firing early is
-   * harmless.
+   * Sets the timer for the next time-based state change. If the existing timer is due earlier, it
+   * is kept, because firing early is harmless.
    */
   #scheduleTimer(): void {
     const present = now();

@@ -3,23 +3,29 @@
  */
 import { type MemberFault, ServiceError, ServiceEntryError } from "@x/services/internal";
 
-/** Holds one error per problem. Its message lists all the problems. */
+/**
+ * Thrown when a change to the member's services or tags is invalid. It holds one error per problem,
+ * and its message lists all the problems.
+ */
 export class RejectedChangeError extends AggregateError {
   readonly #changeErrors: readonly MemberFault[];
 
-  constructor(faults: readonly MemberFault[]) {
+  constructor(errors: readonly MemberFault[]) {
     super(
-      faults.map((fault) =>
-        "entry" in fault
-          ? new ServiceEntryError(fault.message, fault.entry)
-          : new RangeError(fault.message),
+      errors.map((error) =>
+        "entry" in error
+          ? new ServiceEntryError(error.message, error.entry)
+          : new RangeError(error.message),
       ),
-      faults.map(({ message }) => message).join("\n"),
+      errors.map(({ message }) => message).join("\n"),
     );
-    this.#changeErrors = faults;
+    this.#changeErrors = errors;
   }
 
-  /** Runs `call`, converting a rejection to the `RangeError` that `ServiceList` callers expect. */
+  /**
+   * Runs `call`, converting a `RejectedChangeError` to the `RangeError` that `ServiceList` callers
+   * expect.
+   */
   static asRangeError<Result>(call: () => Result): Result {
     try {
       return call();

@@ -33,7 +33,10 @@ const NO_EXPIRY_WARNING = "the drain will not expire automatically if the agent 
 
 /** Creates the services API of one agent. */
 export function createServiceCalls(own: AgentServices, serf: RunningSerf): ServiceCalls {
-  /** Looks up a service that the agent does not manage, since `serf check` may announce it. */
+  /**
+   * Finds the instances of a service that the agent does not manage, but that its tags announce,
+   * for example on behalf of `serf check`.
+   */
   const elsewhere = async ({ service }: DrainTarget): Promise<readonly NamedInstance[]> => {
     if (fieldsOf(own.state).some((each) => covers({ service }, each))) return [];
     const ask: AskCluster = ({ name, payload, ...options }) => serf.query(name, payload, options);
@@ -49,7 +52,8 @@ export function createServiceCalls(own: AgentServices, serf: RunningSerf): Servi
       withServiceErrors(async () => {
         const { warnings } = await own.register({ kind, id });
         const { instancesFault } = await own.save();
-        for (const text of [...warnings, ...unwritten(instancesFault)]) options?.onWarning?.(text);
+        for (const text of [...warnings, ...writeErrorWarnings(instancesFault)])
+          options?.onWarning?.(text);
       });
   return {
     register: (entries, { replacesChecks, isLimited } = {}) =>
@@ -58,7 +62,7 @@ export function createServiceCalls(own: AgentServices, serf: RunningSerf): Servi
         const { added, warnings } = await own.register({ kind: "register", ...change });
         const { definitionWarnings } = await import("../../services/internal.ts");
         const { hasFiles, instancesFault } = await own.save();
-        const lost = hasFiles ? unwritten(instancesFault) : [NOT_PERSISTED_WARNING];
+        const lost = hasFiles ? writeErrorWarnings(instancesFault) : [NOT_PERSISTED_WARNING];
         return {
           ids: added.map(({ fields }) => fields.id),
           warnings: [...added.flatMap(definitionWarnings), ...warnings, ...lost],
@@ -75,7 +79,7 @@ export function createServiceCalls(own: AgentServices, serf: RunningSerf): Servi
         );
         if (!hasChanged && state.tags === before.tags) return;
         const [{ instancesFault }] = await Promise.all([own.save(), own.tagsApplied()]);
-        for (const text of unwritten(instancesFault)) options?.onWarning?.(text);
+        for (const text of writeErrorWarnings(instancesFault)) options?.onWarning?.(text);
       }),
     drain: (request = {}) =>
       withServiceErrors(async () => {
@@ -86,12 +90,12 @@ export function createServiceCalls(own: AgentServices, serf: RunningSerf): Servi
         if (!stored.hasFiles) return { warnings: restartWarnings("false") };
         if (own.state.announced.some(({ fields }) => fields.id === drain?.id))
           return { warnings: [EMBEDDED_INSTANCE_WARNING] };
-        const fault = drainWriteError(drain, stored);
-        const isEndless = fault === undefined && request.forMs !== undefined;
+        const writeError = drainWriteError(drain, stored);
+        const isEndless = writeError === undefined && request.forMs !== undefined;
         return {
           warnings: isEndless
-            ? unwritten(stored.instancesFault, NO_EXPIRY_WARNING)
-            : unwritten(fault),
+            ? writeErrorWarnings(stored.instancesFault, NO_EXPIRY_WARNING)
+            : writeErrorWarnings(writeError),
         };
       }),
     endDrain: (target = {}) =>
@@ -105,9 +109,9 @@ export function createServiceCalls(own: AgentServices, serf: RunningSerf): Servi
         const { state, warnings } = own.apply(change);
         const ended = before.drains.find((each) => !state.drains.includes(each));
         const [stored] = await Promise.all([own.save(), own.announce()]);
-        // Report the write error even if no drain ended, so that a retry does not look like a
-        // success.
-        const lost = unwritten(drainWriteError(ended ?? target, stored));
+        // Report the write error even if this call ended no drain. An earlier call may have ended
+        // the drain without saving that change, and its retry must not look like a success.
+        const lost = writeErrorWarnings(drainWriteError(ended ?? target, stored));
         return {
           hasEnded: state.drains.length < before.drains.length,
           warnings: [...warnings, ...lost],
@@ -133,13 +137,13 @@ function drainWriteError(drain: DrainTarget | undefined, stored: Stored): string
   return drain?.id === undefined ? stored.tagsFault : stored.instancesFault;
 }
 
-function unwritten(
-  fault: string | undefined,
+function writeErrorWarnings(
+  writeError: string | undefined,
   result = UNDONE_BY_RESTART_WARNING,
 ): readonly string[] {
-  return fault === undefined
+  return writeError === undefined
     ? []
-    : [`${fault}. The agent keeps retrying. Until the write succeeds, ${result}.`];
+    : [`${writeError}. The agent keeps retrying. Until the write succeeds, ${result}.`];
 }
 
 /** Copies the entries, because the caller may mutate them while the checks module is loading. */

@@ -1,4 +1,7 @@
-/** Writes the files described in `state-files.ts`, and tracks their write errors. */
+/**
+ * Writes the files that persist an agent's tags, drains and registered instances, and tracks their
+ * write errors. `state-files.ts` describes the files.
+ */
 import { existsSync } from "node:fs";
 import { copyFile, rename } from "node:fs/promises";
 import type { Tags } from "@x/serf";
@@ -18,7 +21,7 @@ import { formatTagsFile } from "../../state/tags-file.ts";
 import { QUARANTINE_SUFFIX, stateFileErrorStats } from "../state-file-errors.ts";
 import type { StateFiles } from "./state-files.ts";
 
-/** Whether the current state has been persisted. */
+/** The outcome of the latest attempt to persist the state. */
 export interface Stored {
   /** False if the agent has no state files, so that nothing is persisted. */
   readonly hasFiles: boolean;
@@ -127,7 +130,10 @@ export class ServiceStore {
     });
   }
 
-  /** Never rejects: a machine with a full or broken disk must still announce and drain its services. */
+  /**
+   * Writes the current state to the files. Never rejects, because a machine with a full or broken
+   * disk must still announce and drain its services. Write errors are returned instead.
+   */
   async save(): Promise<Stored> {
     // Save the tags file first, because the drain file records whether that write succeeded.
     const saveTags = async (): Promise<void> => {

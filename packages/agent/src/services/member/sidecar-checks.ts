@@ -60,12 +60,15 @@ interface LocalMember {
 
 type Definitions = readonly (InstanceDefinition | LoneCheck)[];
 
-/** Checks for the agent at an RPC address. */
+/**
+ * Runs health checks on behalf of the agent at an RPC address, and publishes the results in that
+ * agent's tags.
+ */
 export class SidecarChecks {
   readonly #options: RemoteChecksOptions;
   /**
-   * The driver's state includes only the agent's drain tags. `#ownership` accounts for its other
-   * tags.
+   * Runs the checks and holds the state of the instances. Of the agent's existing tags, that state
+   * includes only the drain tags. `#ownership` accounts for the rest.
    */
   readonly #driver: MemberDriver;
   readonly #documents = new RecentDocuments();
@@ -116,7 +119,7 @@ export class SidecarChecks {
       while (!stop.aborted) {
         await this.#serve(stop).catch((error: unknown) => {
           if (stop.aborted) return;
-          if (!isLost(error) && !this.#hasStarted) throw error;
+          if (!isConnectionError(error) && !this.#hasStarted) throw error;
           this.#report(`Waiting for the agent: ${(error as Error).message}`);
         });
         await this.#pause(stop);
@@ -155,12 +158,17 @@ export class SidecarChecks {
     }
   }
 
-  /** @throws {RangeError} if the instances do not fit, even after stale tags are removed. */
+  /**
+   * Adopts the stale tags that an earlier `serf check` process left behind, so that they get
+   * deleted.
+   *
+   * @throws {RangeError} if the instances do not fit in the tags, even without the stale tags.
+   */
   async #takeOverTags(client: RpcClient, self: LocalMember, signal: AbortSignal): Promise<void> {
     const tags = await this.#readTags(client, signal);
     const { state } = this.#driver;
     const own = { names: namesOf(state), hash: state.document.hash };
-    const ask = silentWithoutQueries((query) => client.query(query, { signal }));
+    const ask = ignoreRejectedQueries((query) => client.query(query, { signal }));
     for (const tag of await this.#ownership.takeOver({ name: self.name, tags }, own, ask)) {
       const text = `Deleting the tag ${JSON.stringify(tag)}: that service is no longer checked`;
       this.#options.log("INFO", text);
@@ -189,8 +197,9 @@ export class SidecarChecks {
   }
 
   /**
-   * Returns whether any tags were updated. If so, reconcile again, because the state may have
-   * changed meanwhile.
+   * Updates the agent's tags to match the state of the instances. Returns whether an update was
+   * sent. If so, the caller should reconcile again at once, because the state may have changed
+   * during the update.
    */
   async #reconcileTags(client: RpcClient, signal: AbortSignal): Promise<boolean> {
     const tags = await this.#readTags(client, signal);
@@ -208,10 +217,10 @@ export class SidecarChecks {
       this.#ownership.hasSet(set);
       return deleted.length > 0;
     } catch (error) {
-      if (isLost(error) || signal.aborted) throw error;
+      if (isConnectionError(error) || signal.aborted) throw error;
       this.#report(`Failed to set the tags: ${(error as Error).message}`);
-      // The tags may have no room left for `critical`. Delete the outdated tags, which is safer
-      // than leaving a failing service marked as passing.
+      // The update may have failed because the longer value `critical` exceeds the tag size limit.
+      // Delete the outdated tags, which is safer than leaving a failing service marked as passing.
       const now = await this.#readTags(client, signal);
       const deleted = this.#ownership
         .differences(now, set)
@@ -228,30 +237,26 @@ export class SidecarChecks {
     });
   }
 
-  #responseFor(question: Question, byteLimit: number): Uint8Array | undefined {
-    if (question.name === DOCUMENT_QUERY)
-      return this.#documents.answer(question.payload, byteLimit);
+  #responseFor(query: Question, byteLimit: number): Uint8Array | undefined {
+    if (query.name === DOCUMENT_QUERY) return this.#documents.answer(query.payload, byteLimit);
     // The sidecar knows drains only from tags, so the response has no drain start time.
     const { instances } = this.#driver.state;
-    return instanceQueryResponse(
-      { instances, drains: drainsInTags(this.#tags) },
-      question,
-      byteLimit,
-    );
+    return instanceQueryResponse({ instances, drains: drainsInTags(this.#tags) }, query, byteLimit);
   }
 
   /** Responds to service queries until the connection closes. */
   async #serveQueries(client: RpcClient, self: LocalMember): Promise<void> {
     const report = (error: unknown): void => {
-      if (!isLost(error)) this.#report(`Failed to respond to a query: ${(error as Error).message}`);
+      if (!isConnectionError(error))
+        this.#report(`Failed to respond to a query: ${(error as Error).message}`);
     };
     try {
       for await (const event of client.events(
         SERVICE_QUERIES.map((name) => `query:${name}`).join(),
       )) {
         if (event.kind !== "query") continue;
-        const answer = this.#responseFor(event, answerBytes(self.name));
-        if (answer !== undefined) await client.respond(event.id, answer).catch(report);
+        const response = this.#responseFor(event, answerBytes(self.name));
+        if (response !== undefined) await client.respond(event.id, response).catch(report);
       }
     } catch (error) {
       report(error);
@@ -279,8 +284,8 @@ export class SidecarChecks {
 
   async #readTags(client: RpcClient, signal: AbortSignal): Promise<Tags> {
     this.#tags = (await client.stats({ signal }))["tags"] ?? {};
-    // The driver needs the drains so that changes during a drain do not count as flapping. Drop the
-    // reasons, which are irrelevant here and may be long.
+    // Pass the drain tags to the driver, so that health changes during a drain do not count as
+    // flapping. Drop the drain reasons, which are irrelevant here and may be long.
     const drains = Object.keys(tagsWhere(this.#tags, isDrainTag)).map((tag) => [tag, ""] as const);
     const tags = Object.fromEntries(drains);
     if (!isDeepStrictEqual(tags, this.#driver.state.otherTags)) this.#followDrains(tags);
@@ -311,9 +316,9 @@ export class SidecarChecks {
   }
 
   /** Logs an error, unless it repeats the previous error. */
-  #report(fault: string): void {
-    if (fault !== this.#lastError) this.#options.log("WARN", fault);
-    this.#lastError = fault;
+  #report(message: string): void {
+    if (message !== this.#lastError) this.#options.log("WARN", message);
+    this.#lastError = message;
   }
 }
 
@@ -348,22 +353,23 @@ function withoutTtl(definitions: Definitions): Definitions {
   );
 }
 
-function isLost(error: unknown): boolean {
+function isConnectionError(error: unknown): boolean {
   return error instanceof RpcError && error.code !== "remote";
 }
 
 /**
- * Treats a rejected query as unanswered, because old protocol versions lack queries. If this
- * deletes the tags of a running `serf check`, that process sets them again.
+ * Wraps `ask` so that a query that the agent rejects yields no responses instead of throwing.
+ * Agents on old protocol versions reject all queries. The tags of a running `serf check` then look
+ * orphaned and are deleted, but that process sets them again.
  */
-function silentWithoutQueries(ask: AskCluster): AskCluster {
+function ignoreRejectedQueries(ask: AskCluster): AskCluster {
   return async (query) => {
-    const answers = await ask(query);
+    const responses = await ask(query);
     return {
-      close: () => answers.close(),
+      close: () => responses.close(),
       async *[Symbol.asyncIterator]() {
         try {
-          yield* answers;
+          yield* responses;
         } catch (error) {
           if (!(error instanceof RpcError) || error.code !== "remote") throw error;
         }

@@ -49,8 +49,8 @@ export interface StateFiles {
   readonly fileTags: Tags;
   readonly drainFile: DrainFile;
   /**
-   * The persisted tags. `undefined` if their only source is a damaged drain file, in which case
-   * `saved` still has the drains.
+   * The persisted tags, or `undefined` if there is no tags file and the drain file is damaged. In
+   * that case, the drains are restored from `saved`.
    */
   readonly keptTags: Tags | undefined;
   /** Warnings about files that are ignored at startup. */
@@ -119,8 +119,8 @@ export async function readStateFiles(config: ServicesConfig, fileTags: Tags): Pr
 }
 
 /**
- * Warns about an instances file from before the snapshot was configured. It may be stale, so the
- * operator must decide whether to restore it.
+ * Warns if `TAGSFILE.instances` exists but is ignored, because a snapshot has been configured since
+ * it was written. The file may be stale, so the operator must decide whether to restore it.
  */
 function unreadWarnings({ snapshotPath, tagsFile }: ServicesConfig): readonly string[] {
   const [old, used] = [`${tagsFile}.instances`, `${snapshotPath}.instances`];

@@ -20,7 +20,8 @@ import {
 } from "@x/services/internal";
 
 /**
- * With a service document, the list of service names in `SERF_CHECK_TAG` is limited to this length.
+ * The maximum length of the list of service names in `SERF_CHECK_TAG`, in characters. It applies
+ * only if the services need a service document.
  */
 const LIST_LENGTH = 64;
 const RESPONSE_TIMEOUT_MS = 1_000;
@@ -36,8 +37,8 @@ export interface TagClaim {
 /** The tags that this process should set. */
 export interface TagPlan extends Announcement {
   /**
-   * Whether this process needs a service document but another process already publishes the
-   * member's only one.
+   * Whether this process needs a service document but cannot publish it. A member can have only one
+   * document, and another process already publishes it.
    */
   readonly isDocumentTaken: boolean;
 }
@@ -64,7 +65,8 @@ export class TagOwnership {
   ): Promise<readonly string[]> {
     const { name, tags } = member;
     for (const each of own.names) this.#portTags.add(serviceTagName(each));
-    // Two attempts, since a `serf check` that starts at the same moment misses the first.
+    // Query twice, because a `serf check` process that is starting at the same moment misses the
+    // first query.
     const isSilent = async (hasAnswered: () => Promise<boolean>): Promise<boolean> =>
       !(await hasAnswered()) && !(await hasAnswered());
     const findPortTag = async (service: string): Promise<readonly string[]> => {
@@ -88,14 +90,19 @@ export class TagOwnership {
     return found.flat();
   }
 
-  /** @throws {RangeError} if the instances do not fit beside the agent's other tags. */
+  /**
+   * Computes the tags that this process should set, given the agent's current tags.
+   *
+   * @throws {RangeError} if the instances do not fit beside the agent's other tags.
+   */
   plan(present: Tags, { names, announce }: TagClaim): TagPlan {
     const claimed = new Set(names.map(serviceTagName));
     const others = this.#others(present, claimed);
     const announceFor = (listed: readonly string[]): Announcement => {
       const { tags, hasRoomForDrain } = announce({ ...others, ...serfCheckTag(others, listed) });
-      // Set port tags only for listed services. An unlisted tag could never be cleaned up if this
-      // process were killed.
+      // Set port tags only for the services listed in `SERF_CHECK_TAG`. If this process is killed,
+      // the next process uses that list to find the leftover tags, so an unlisted tag would never
+      // be deleted.
       const given = listed.filter((name) => serviceTagName(name) in tags);
       const isWanted = ([tag, value]: [string, string]): boolean =>
         isStateTag(tag) ? !(tag in others) : given.includes(readServiceTag(tag, value)?.name ?? "");
@@ -125,7 +132,7 @@ export class TagOwnership {
     return [...all].filter((tag) => present[tag] !== wanted[tag]);
   }
 
-  /** Claims the tags. Call this before sending them to the agent. */
+  /** Records that these tags belong to this process. Call this before sending them to the agent. */
   willSet(wanted: Tags): void {
     for (const [tag, value] of Object.entries(wanted)) {
       if (readServiceTag(tag, value) !== undefined) this.#portTags.add(tag);

@@ -22,12 +22,15 @@ const NEW_FILE_MODE = 0o600;
 const MIN_WRITE_INTERVAL_MS = 3_000;
 const BYTES_PER_MS = 200;
 /**
- * An unchanged file is rewritten at this interval, so that its timestamp recovers from a system
- * clock jump.
+ * The file is rewritten at this interval even if nothing has changed. This corrects its saved
+ * timestamp after the system clock has jumped.
  */
 const REFRESH_MS = 300_000;
 
-/** The catalogue restored at startup. All of its members start out as missing. */
+/**
+ * The catalogue restored at startup. All of its members count as missing until the agent hears of
+ * them again.
+ */
 export interface SavedCatalogue {
   readonly parts: readonly Memories<RpcMember>[];
   /** Whether the list state was `complete` or `remembered` when the file was written. */
@@ -72,7 +75,7 @@ export async function readCatalogueFile(
   }
 }
 
-/** Where the content of the file comes from. */
+/** What `CatalogueFile` needs from the agent: the content to write, and a logger. */
 export interface CatalogueSource {
   /** Returns all members, in batches small enough to serialise without stalling the event loop. */
   readonly parts: () => Iterable<Memories<RpcMember>>;
@@ -136,12 +139,12 @@ export class CatalogueFile {
       if (lines.push(membersJson(part)) > 1) await longDelay(1, this.#closing.signal);
     }
     const text = [JSON.stringify({ ...head, sha256: hashOf(lines) }), ...lines].join("\n");
-    const fault = await replaceFile(this.#path, text, NEW_FILE_MODE).then(() => "", errnoText);
-    if (fault !== "" && fault !== this.#lastError) {
-      log("WARN", `Failed to write ${this.#path}: ${fault}. The agent keeps retrying`);
+    const writeError = await replaceFile(this.#path, text, NEW_FILE_MODE).then(() => "", errnoText);
+    if (writeError !== "" && writeError !== this.#lastError) {
+      log("WARN", `Failed to write ${this.#path}: ${writeError}. The agent keeps retrying`);
     }
-    this.#lastError = fault;
-    this.#isDirty ||= fault !== "";
+    this.#lastError = writeError;
+    this.#isDirty ||= writeError !== "";
     return text.length;
   }
 }

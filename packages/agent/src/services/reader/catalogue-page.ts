@@ -5,13 +5,13 @@ import type { RpcMember } from "../../rpc/client/client-records.ts";
 import type { LoggedChanges } from "./change-log.ts";
 import type { ListVerdict } from "./list-state-conversion.ts";
 
-/** The changes since a cursor. */
+/** One page of the catalogue changes that follow a consumer's cursor. */
 export interface CataloguePage extends Omit<LoggedChanges, "names"> {
   readonly self: string;
   readonly memories: Memories<RpcMember>;
   readonly removed: readonly string[];
   readonly suspects: readonly string[];
-  /** The agent's `reconnect_timeout`. */
+  /** The agent's `reconnect_timeout`, in milliseconds. */
   readonly absentMs: number;
   readonly knowledge: AgentKnowledge;
   readonly verdict: ListVerdict;

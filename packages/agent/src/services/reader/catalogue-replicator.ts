@@ -24,14 +24,19 @@ import { ConnectionWatchdog } from "./connection-watchdog.ts";
 /** The agent is polled at this interval even without changes, which also detects a hung agent. */
 const POLL_INTERVAL_MS = 500;
 /**
- * When polling full member lists, the interval is this time per member, but at least half of
+ * Scales the poll interval with the cluster size if the agent has no catalogue, so that each poll
+ * fetches the full member list. The interval is this time per member, but at least half of
  * `POLL_INTERVAL_MS`.
  */
 const POLL_PER_MEMBER_MS = 2;
-/** A cached full member list stays fresh for at least this time per member. */
+/**
+ * A cached full member list counts as fresh for at least this time per member, so that a larger
+ * list is fetched less often.
+ */
 const AGE_PER_MEMBER_MS = 0.2;
 /**
- * How long `refresh` waits before it settles for the cached list. DNS resolvers wait 1 s or more.
+ * How long `refresh` waits for the agent before it settles for the cached list. This is well below
+ * the timeout of DNS resolvers, which is 1 s or more.
  */
 const REFRESH_TIMEOUT_MS = 250;
 /** Changes within this interval are fetched in one call. */
@@ -41,7 +46,7 @@ const COALESCE_MS = 10;
 export interface CatalogueReplicatorOptions extends Dialer {
   /** Whether to test TCP connections to the instances of failed members. Default `true`. */
   readonly makesTries?: boolean | undefined;
-  /** Gets the warnings of the catalogue. */
+  /** Receives the catalogue's warnings. */
   readonly warn: (text: string) => void;
   /** Called for each new connection, before the members are read. */
   readonly onOpen?: (connection: ConnectionWatchdog) => Promise<void>;
@@ -64,7 +69,10 @@ export class CatalogueReplicator {
   #connection: ConnectionWatchdog | undefined;
   #self = "";
   #isDirect = (): boolean => false;
-  /** Empty unless the agent has a catalogue. */
+  /**
+   * The position in the agent's change log up to which changes have been fetched. Empty if the
+   * agent has no catalogue.
+   */
   #cursor = "";
   /** The member names received so far during a full sync. */
   #listed: Set<string> | undefined;
@@ -85,8 +93,8 @@ export class CatalogueReplicator {
     this.reader = new CatalogueReader({
       clock: systemClock,
       // Queries can share the main connection, because the agent accepts them immediately and
-      // streams the responses. A query with relays is gossiped, because RPC cannot request both
-      // relays and direct delivery.
+      // streams the responses. A query with a relay factor is gossiped instead of being sent
+      // directly, because the RPC protocol cannot request both.
       ask: async ({ name, payload, filterNodes, timeoutMs, relayFactor = 0 }) =>
         this.remote.client?.query({ name, payload, filterNodes, timeoutMs, relayFactor }),
       isDirect: () => this.#isDirect(),
@@ -108,7 +116,7 @@ export class CatalogueReplicator {
     return this.#connection;
   }
 
-  /** Whether an agent has ever sent its list. */
+  /** Whether the catalogue or member list has been fetched at least once. */
   get hasList(): boolean {
     return this.#hasList;
   }
@@ -226,8 +234,8 @@ export class CatalogueReplicator {
   }
 
   /**
-   * Callers that arrive during a fetch share the next fetch, so that no result predates its
-   * request.
+   * Fetches the catalogue from the agent. Callers that arrive during a fetch share the next fetch
+   * instead of the current one, so that no caller gets data from before its call.
    */
   #read(): Promise<void> {
     const readAfter = async (running: Promise<unknown> | undefined): Promise<void> => {

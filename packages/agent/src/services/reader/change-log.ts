@@ -5,8 +5,8 @@
 import { randomUUID } from "node:crypto";
 
 /**
- * The number of removed members that compaction retains. A consumer that is further behind must do
- * a full sync.
+ * The number of tombstones (entries for removed members) that compaction retains. A consumer that
+ * has missed a discarded tombstone must do a full sync.
  */
 export const TOMBSTONE_LIMIT = 4_096;
 
@@ -25,7 +25,10 @@ export class ChangeLog {
   readonly #epoch = randomUUID();
   readonly #exists: (name: string) => boolean;
   readonly #offsets = new Map<string, number>();
-  /** Sorted by offset. An entry is obsolete if the same name appears at a later offset. */
+  /**
+   * The log entries, sorted by offset. An entry is obsolete if the same name appears at a later
+   * offset.
+   */
   #entries: { readonly name: string; readonly offset: number }[] = [];
   #end = 0;
   /** Tombstones up to this offset may have been discarded. */
@@ -51,11 +54,15 @@ export class ChangeLog {
   }
 
   /**
+   * Returns one page of the members that changed after `cursor`. An invalid or expired cursor
+   * starts a full sync.
+   *
    * @param takes - called for each name in turn. Returning `false` ends the page before that name.
    */
   after(cursor: string, takes: (name: string) => boolean): LoggedChanges {
-    // The third field is the offset at which the sync began. The consumer does not need tombstones
-    // from before that offset, because it never saw those members.
+    // A cursor holds the epoch, the last offset read, and the offset at which the consumer's sync
+    // began. The consumer does not need tombstones from before its sync began, because it never saw
+    // those members.
     const [epoch, offset = NaN, syncStart = NaN] = cursor.split(" ");
     const isKnown =
       epoch === this.#epoch &&

@@ -15,7 +15,10 @@ const READ_GRACE_MS = 20;
 
 export interface SilenceListener {
   onSilent(error: RpcError): void;
-  /** The owner should close the connection. */
+  /**
+   * Called after `DISCONNECT_TIMEOUT_MS` without a response. The listener should close the
+   * connection.
+   */
   onGiveUp(error: RpcError): void;
 }
 
@@ -40,17 +43,21 @@ export class ConnectionWatchdog {
     return this.#silence.signal;
   }
 
-  /** How long calls have been waiting without any answer, in milliseconds. */
+  /** How long calls have been waiting without any response, in milliseconds. */
   get waitedMs(): number {
     return this.#pendingCount === 0 ? 0 : performance.now() - this.#waitingSinceMs;
   }
 
-  /** @throws {RpcError} `timed-out` if the agent becomes unresponsive, or the call's own error. */
+  /**
+   * Makes an RPC call under the watchdog's supervision.
+   *
+   * @throws {RpcError} `timed-out` if the agent becomes unresponsive, or the call's own error.
+   */
   call<Value>(call: (client: RpcClient) => Promise<Value>): Promise<Value> {
     const { silence } = this;
     return new Promise((resolve, reject) => {
       silence.throwIfAborted();
-      const answer = call(this.#client);
+      const response = call(this.#client);
       const onTimeout = (): void => reject(silence.reason);
       silence.addEventListener("abort", onTimeout);
       this.#pendingCount += 1;
@@ -61,7 +68,7 @@ export class ConnectionWatchdog {
         silence.removeEventListener("abort", onTimeout);
         this.#noteEnd();
       };
-      answer.finally(end).then(resolve, reject);
+      response.finally(end).then(resolve, reject);
     });
   }
 

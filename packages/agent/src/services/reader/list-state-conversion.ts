@@ -1,6 +1,6 @@
 /**
- * Converts between the internal list state and the released fields of the RPC protocol and the
- * public API.
+ * Converts the list state, which says how far the catalogue can be trusted, between its internal
+ * form and the fields that the RPC protocol and the public API have published.
  */
 import { type AgentFacts, describeListReason, type TaggedMember } from "@x/services/internal";
 import type { CatalogueReader, UpstreamStatus } from "@x/services/node/internal";
@@ -16,8 +16,11 @@ export interface ListVerdict {
 }
 
 /**
- * @param knowledge - `undefined` if the agent does not report its readiness, in which case the
- * facts are inferred from `memberCount`.
+ * Converts the agent's readiness report to the form from which the catalogue reader derives its
+ * list state.
+ *
+ * @param knowledge - `undefined` if the agent does not report its readiness. The agent then counts
+ *   as ready, and as having synced with a peer if `memberCount` is above 1.
  */
 export function agentFacts(knowledge: AgentKnowledge | undefined, memberCount = 0): AgentFacts {
   if (knowledge === undefined) {
@@ -49,7 +52,10 @@ export function toUpstreamStatus({
   return { state, expectsDocument: !isStalled };
 }
 
-/** Builds the link status for a reader whose agent is responding. */
+/**
+ * Describes whether a reader's catalogue is ready, and if not, why. It assumes that the agent is
+ * responding.
+ */
 export function linkOf<Member extends TaggedMember>({
   status,
   agent,
@@ -70,7 +76,8 @@ export function linkOf<Member extends TaggedMember>({
 }
 
 /**
- * If the list is `unknown` but still loading, returns a promise that resolves when loading ends.
+ * Returns a promise for the end of the initial load, if the list state is `unknown` and the
+ * catalogue is still loading. Otherwise returns `undefined`.
  */
 export function starting<Member extends TaggedMember>(
   reader: CatalogueReader<Member>,
@@ -80,8 +87,9 @@ export function starting<Member extends TaggedMember>(
 }
 
 /**
- * If the list is incomplete for a reason that expires by itself within about a minute, returns a
- * promise that resolves when that reason has gone.
+ * Returns a promise if the service list is incomplete for a temporary reason: the agent knows only
+ * itself, or service documents are outstanding. The promise resolves once neither reason applies,
+ * which takes about a minute at most. Otherwise returns `undefined`.
  */
 export function completing<Member extends TaggedMember>(
   reader: CatalogueReader<Member>,

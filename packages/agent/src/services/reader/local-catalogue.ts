@@ -44,7 +44,7 @@ export interface LocalCataloguePorts extends Partial<
   Pick<ReaderOptions, "clock" | "tryConnection">
 > {
   readonly serf: RunningSerf & Pick<LocalSerf, "giveUpMissing">;
-  /** `undefined` if the agent's settings are unknown. */
+  /** Returns the agent's readiness, or `undefined` if the agent's settings are unknown. */
   readonly knowledge: () => AgentKnowledge | undefined;
   readonly warn: (text: string) => void;
   readonly readyTimeoutMs?: number;
@@ -62,7 +62,7 @@ export class LocalCatalogue {
   /** The promise that all pending long polls share. */
   #nextChange: { readonly promise: Promise<void>; readonly end: () => void } | undefined;
   #hasReaders = false;
-  /** The members that `parts` returned last. */
+  /** The members in the catalogue file, as of the last call to `parts`. */
   #savedNames: ReadonlySet<string> = new Set();
 
   constructor(ports: LocalCataloguePorts) {
@@ -73,8 +73,8 @@ export class LocalCatalogue {
   /** Whether the current contents would be restored as a `remembered` list after a restart. */
   get hasFullList(): boolean {
     if (this.#reader === undefined || this.#reader.state === "unknown") return false;
-    // Without a consumer, missing documents are never fetched, so the list is full only if none is
-    // missing.
+    // Service documents are fetched only once a consumer has read the catalogue. Until then, the
+    // list counts as full only if no document is outstanding.
     return this.#hasReaders || !this.#reader.core.isWaiting;
   }
 
@@ -156,9 +156,13 @@ export class LocalCatalogue {
     await this.#nextChange.promise;
   }
 
-  /** Call this when `knowledge` may have changed. */
+  /**
+   * Passes the agent's readiness on to the catalogue and its consumers. Call this whenever the
+   * result of the `knowledge` callback may have changed.
+   */
   noteKnowledge(): void {
-    // Flush first, so that a push/pull is not reported before the members that it delivered.
+    // Flush pending member updates first. Otherwise the catalogue could learn that a push/pull has
+    // completed before it has the members from that push/pull.
     this.#feed?.flush();
     this.#observe({});
     this.#note([]);
@@ -224,13 +228,13 @@ export class LocalCatalogue {
     reader.update({
       memories: snapshotMemories(further, { areInherited: saved?.formerName !== undefined }),
     });
-    this.#feed = new MemberNewsFeed(serf, this.#clock, (news) => this.#observe(news));
+    this.#feed = new MemberNewsFeed(serf, this.#clock, (update) => this.#observe(update));
     return reader;
   }
 
-  #observe(news: MemberNews<Member>): void {
-    const members = Array.from(news.members ?? [], toRpcMember);
-    this.#reader?.observe({ ...news, memories: undefined, members }, agentFacts(this.#knowledge));
+  #observe(update: MemberNews<Member>): void {
+    const members = Array.from(update.members ?? [], toRpcMember);
+    this.#reader?.observe({ ...update, memories: undefined, members }, agentFacts(this.#knowledge));
   }
 
   #note(names: readonly string[]): void {
@@ -241,8 +245,8 @@ export class LocalCatalogue {
   }
 
   /**
-   * Whether a change to this member requires a write. Reaping a member that has left, for example,
-   * does not.
+   * Whether a change to this member requires rewriting the catalogue file. Reaping a member that
+   * has left, for example, does not.
    */
   #affectsFile(name: string): boolean {
     const member = this.#reader?.catalogue.member(name);

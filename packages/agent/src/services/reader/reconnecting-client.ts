@@ -16,7 +16,7 @@ export interface Dialer {
   readonly borrowed?: RpcClient;
 }
 
-/** Called when the connection is opened or lost. */
+/** Callbacks for when the connection is opened or lost. */
 export interface LinkListener {
   /** Called for each new connection. If the promise rejects, the client reconnects. */
   onOpen(client: RpcClient): Promise<void>;
@@ -104,8 +104,8 @@ export class ReconnectingClient {
   /** Runs one connection until it ends. @throws the error that ended the connection. */
   async #runConnection(client: RpcClient, onReady: () => void): Promise<void> {
     let unsubscribe = (): void => {};
-    // Use a removable subscription. A borrowed client outlives this object, so awaiting
-    // `client.closed` directly would leak memory.
+    // Subscribe to `client.closed` in a way that can be undone. A borrowed client outlives this
+    // object, so a plain `await` would keep this object in memory until that client closes.
     const closed = new Promise<void>((resolve) => {
       unsubscribe = onResolved(client.closed, resolve);
     });
