@@ -87,7 +87,7 @@ export function applyChange(before: MemberState, change: MemberChange, now: Now)
       ],
     };
   } catch (error) {
-    return { faults: faultsOf(error) };
+    return { faults: errorsOf(error) };
   }
 }
 
@@ -243,7 +243,7 @@ function applyElapsedTime(before: MemberState, context: DeriveContext): Step {
   }
 }
 
-function faultsOf(error: unknown): readonly MemberFault[] {
+function errorsOf(error: unknown): readonly MemberFault[] {
   if (error instanceof ServiceError) return [{ code: error.code, message: error.message }];
   if (error instanceof RangeError) return [{ code: "refused", message: error.message }];
   if (!(error instanceof AggregateError)) throw error;

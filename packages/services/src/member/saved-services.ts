@@ -162,11 +162,15 @@ function parsed(text: string): Readonly<Record<string, unknown>> {
 }
 
 /** Validates an array and copies its items, dropping unknown fields. */
-function items<Item>(name: string, list: unknown, tests: FieldValidators<Item>): readonly Item[] {
+function items<Item>(
+  name: string,
+  list: unknown,
+  validators: FieldValidators<Item>,
+): readonly Item[] {
   const throwInvalid = (): never => {
     throw new RangeError(`its '${name}' array is invalid`);
   };
-  const fields = Object.entries<(value: unknown) => boolean>(tests);
+  const fields = Object.entries<(value: unknown) => boolean>(validators);
   return (Array.isArray(list) ? list : throwInvalid()).map((item: unknown) => {
     if (!isObject(item) || !fields.every(([key, test]) => test(item[key]))) return throwInvalid();
     return Object.fromEntries(fields.map(([key]) => [key, item[key]])) as Item;

@@ -25,7 +25,10 @@ export class ServiceError extends Error {
     this.code = code;
   }
 
-  /** Matches by name, so that `instanceof` works across bundles that each contain this class. */
+  /**
+   * Makes `instanceof` compare the error's name, so that it also works across bundles that each
+   * contain their own copy of this class.
+   */
   static override [Symbol.hasInstance](value: unknown): value is ServiceError {
     return value instanceof Error && value.name === "ServiceError";
   }
@@ -43,13 +46,16 @@ export interface DrainTarget {
 export interface DrainRequest extends DrainTarget {
   /** The reason to display, up to 512 bytes. Default `maintenance`. */
   readonly reason?: string | undefined;
-  /** The drain expires after this many milliseconds. */
+  /** The duration of the drain in milliseconds. Default: until the drain is ended explicitly. */
   readonly forMs?: number | undefined;
   /** The user requesting the drain. The agent does not verify it. */
   readonly account?: string | undefined;
 }
 
-/** An active drain. Times are Unix milliseconds, and are unavailable with HashiCorp Serf. */
+/**
+ * An active drain. Its times are in Unix milliseconds, and are absent if the agent is HashiCorp
+ * Serf.
+ */
 export interface Drain extends DrainTarget {
   readonly reason: string;
   readonly sinceMs?: number | undefined;
@@ -80,7 +86,7 @@ export interface OwnCheck {
   readonly id: string;
   readonly name: string;
   readonly notes: string;
-  /** The field that defines the check type, such as `http`. */
+  /** The check type, such as `http` or `ttl`. */
   readonly kind: string;
   readonly state: CheckState;
   readonly output: string;
@@ -106,9 +112,9 @@ export interface RegisterOptions {
    */
   readonly replacesChecks?: boolean | undefined;
   /**
-   * Marks a caller that must not learn the secrets in health checks. Such a caller cannot redirect
-   * an existing check that may contain a secret to another address or port. Callers that use the
-   * services token always have this restriction. Default `false`.
+   * Whether the caller is not trusted with the secrets in health checks. Such a caller cannot
+   * change the address or port that an existing check connects to if the check may send a secret.
+   * Callers that use the services token always have this restriction. Default `false`.
    */
   readonly isLimited?: boolean | undefined;
 }
@@ -145,8 +151,8 @@ export interface ServiceCalls {
     },
   ): Promise<void>;
   /**
-   * Removes a registered health check. Only custom implementations of this interface may lack this
-   * method.
+   * Removes a registered health check. The method is optional only for the sake of custom
+   * implementations of this interface. The built-in implementations all have it.
    */
   deregisterCheck?(
     id: string,

@@ -34,12 +34,19 @@ import { DocumentFetcher, type DocumentSource } from "./document-fetcher.ts";
 
 /** How long to wait for the catalogue at startup, chosen to keep total startup under 10 s. */
 export const START_WAIT_MS = 9_000;
-/** The number of instances built before yielding to the event loop, after tens of milliseconds. */
+/**
+ * The number of instances that the catalogue builds in one batch before it yields to the event
+ * loop. A batch takes tens of milliseconds.
+ */
 const SLICE_SIZE = 4_096;
-/** Warnings are rate-limited because remote members can trigger any number of them. */
+/**
+ * The rate limit for warnings that remote members can trigger, which could otherwise flood the log.
+ */
 const WARNINGS_PER_SECOND = 20;
-/** The values to which the list facts are reset whenever the agent starts. */
-const INITIAL_FACTS = { agent: undefined, hasDocuments: false, startMs: Infinity };
+/**
+ * The inputs to the list state that are reset whenever the agent starts, with their initial values.
+ */
+const INITIAL_LIST_INPUTS = { agent: undefined, hasDocuments: false, startMs: Infinity };
 
 /** Options for `CatalogueReader`. @internal */
 export interface ReaderOptions extends DocumentSource {
@@ -63,7 +70,10 @@ export interface ReaderDuties {
   readonly isRead: boolean;
 }
 
-/** The progress of the upstream catalogue that this reader replicates. @internal */
+/**
+ * The progress of the upstream catalogue, if this reader is a replica of another reader's
+ * catalogue. @internal
+ */
 export interface UpstreamStatus {
   readonly state: ListState;
   /** Whether any pending service document is not yet overdue. */
@@ -72,7 +82,10 @@ export interface UpstreamStatus {
 
 /** Keeps a catalogue in sync with one source, and tracks the list state. @internal */
 export class CatalogueReader<Member extends TaggedMember> {
-  /** The underlying catalogue. Apply changes through this class's `update`, which resets timers. */
+  /**
+   * The underlying catalogue. Apply membership changes through `CatalogueReader.update` rather than
+   * directly, so that the reader reschedules its timers.
+   */
   readonly core: Catalogue<Member>;
   readonly #options: ReaderOptions;
   readonly #fetcher: DocumentFetcher<Member>;
@@ -83,9 +96,12 @@ export class CatalogueReader<Member extends TaggedMember> {
   readonly #watchers = new Set<() => void>();
   readonly #unsubscribe: () => void;
   #duties: ReaderDuties;
-  #facts: ListFacts;
+  #listInputs: ListFacts;
   #upstream: UpstreamStatus | undefined;
-  /** The members whose documents have been pending since the first push/pull. */
+  /**
+   * The members whose documents were pending when the first push/pull completed, and still are. The
+   * list is not complete until this set is empty.
+   */
   #membersAwaitingDocuments: Set<string> | undefined;
   /** The changed services whose warnings have not been logged yet. */
   #unreported: Set<string> | undefined;
@@ -109,7 +125,7 @@ export class CatalogueReader<Member extends TaggedMember> {
     this.core = core;
     this.#options = options;
     this.#duties = duties;
-    this.#facts = { ...INITIAL_FACTS, hasMemory: false, waitMs };
+    this.#listInputs = { ...INITIAL_LIST_INPUTS, hasMemory: false, waitMs };
     this.#warnAboutChanges = catalogueWarnings(core, { warn, warnRarely });
     this.#fetcher = new DocumentFetcher(core, {
       ...options,
@@ -134,21 +150,21 @@ export class CatalogueReader<Member extends TaggedMember> {
   }
 
   get status(): ListStatus {
-    return listStatus(this.#facts, this.#options.clock.nowMs());
+    return listStatus(this.#listInputs, this.#options.clock.nowMs());
   }
 
   get state(): ListState {
     return this.status.state;
   }
 
-  /** Shorthand for `status.isPending`. */
+  /** Whether the list is likely to become more complete within a minute. */
   get isPending(): boolean {
     return this.status.isPending;
   }
 
   /** The agent's most recently reported status. */
   get agent(): AgentFacts | undefined {
-    return this.#facts.agent;
+    return this.#listInputs.agent;
   }
 
   /** Explains why the list is incomplete and how to fix that. Empty if the list is complete. */
@@ -162,7 +178,10 @@ export class CatalogueReader<Member extends TaggedMember> {
     return this.#upstream?.expectsDocument ?? this.core.expectsDocument;
   }
 
-  /** Whether short-lived work is in progress. It finishes in seconds even if no peer responds. */
+  /**
+   * Whether the reader is still building instances, running first connection tests, or asking the
+   * local agent for a cached document. This work finishes within seconds even if no peer responds.
+   */
   get isBusy(): boolean {
     return (
       this.core.isBehind ||
@@ -172,13 +191,14 @@ export class CatalogueReader<Member extends TaggedMember> {
   }
 
   /**
-   * Enables or disables background work. A catalogue without consumers fetches no documents, so the
-   * list state may revert to `unknown` when the first consumer arrives.
+   * Enables or disables background work. A catalogue without consumers fetches no documents. When
+   * its first consumer arrives, the list state may therefore revert to `unknown` until the
+   * documents have been fetched.
    */
   setDuties(duties: ReaderDuties): void {
     const { fetches, isRead } = this.#duties;
     if (duties.isRead && !isRead && this.core.awaited.size > 0) {
-      this.#updateFacts({ hasDocuments: false, hasMemory: false });
+      this.#updateListInputs({ hasDocuments: false, hasMemory: false });
       this.#membersAwaitingDocuments = undefined;
     }
     this.#duties = duties;
@@ -186,48 +206,56 @@ export class CatalogueReader<Member extends TaggedMember> {
       this.#handleChangedServices(this.core.serviceNames());
   }
 
-  /** Applies a membership update that has no agent status, such as a chunk of the initial list. */
-  update(news: MemberNews<Member>): void {
-    this.core.update(news, this.#options.clock.nowMs());
+  /**
+   * Applies a membership update that does not come with the agent's status, such as one chunk of
+   * the initial member list.
+   */
+  update(membership: MemberNews<Member>): void {
+    this.core.update(membership, this.#options.clock.nowMs());
     this.lookAgain();
   }
 
   /** Applies a membership update together with the agent's status at the same moment. */
-  observe(news: MemberNews<Member>, agent: AgentFacts, original?: UpstreamStatus): void {
-    this.core.update(news, this.#options.clock.nowMs());
-    this.#updateFacts({
+  observe(membership: MemberNews<Member>, agent: AgentFacts, upstream?: UpstreamStatus): void {
+    this.core.update(membership, this.#options.clock.nowMs());
+    this.#updateListInputs({
       agent: this.agent?.exchange === "done" ? { ...agent, exchange: "done" } : agent,
     });
-    this.#upstream = original;
+    this.#upstream = upstream;
     this.lookAgain();
   }
 
   /** Records that the catalogue holds a complete list from before the agent started. */
   noteMemory(): void {
-    this.#updateFacts({ hasMemory: true });
+    this.#updateListInputs({ hasMemory: true });
   }
 
-  /** Signals a possible agent restart. Members absent from its next full list become missing. */
+  /**
+   * Signals that the agent may have restarted. Members that are absent from the agent's next full
+   * member list are marked as missing instead of being removed.
+   */
   noteRestart(): void {
     const nowMs = this.#options.clock.nowMs();
     this.core.noteRestart(nowMs, nowMs);
     this.core.keepsMissing = true;
-    this.#updateFacts({ ...INITIAL_FACTS, hasMemory: this.state !== "unknown" });
+    this.#updateListInputs({ ...INITIAL_LIST_INPUTS, hasMemory: this.state !== "unknown" });
     [this.#upstream, this.#membersAwaitingDocuments] = [undefined, undefined];
     this.#startWaitTimer.cancel();
   }
 
   /**
-   * Serves a cached document to another local consumer, which may have started after the document's
-   * member failed. The local member's own document is never served from the cache, because a
-   * response for that document is taken as proof that its health checks are still running.
+   * Responds to a document request from the cache. This serves another consumer on the same agent,
+   * which may have started after the member that announces the document failed.
+   *
+   * The local member's own document is never served from the cache. Consumers take a response for
+   * that document as proof that the member's health checks are still running.
    */
-  answer(question: Uint8Array, byteLimit: number): Uint8Array | undefined {
-    const hash = requestedHash(question);
+  answer(request: Uint8Array, byteLimit: number): Uint8Array | undefined {
+    const hash = requestedHash(request);
     const own = this.core.member(this.core.self);
     if (hash === readDocumentTag(own?.tags ?? {})?.hash) return undefined;
     const bytes = this.core.documentBytes(hash);
-    return documentAnswer(question, { hash, bytes }, byteLimit);
+    return documentAnswer(request, { hash, bytes }, byteLimit);
   }
 
   /**
@@ -283,7 +311,7 @@ export class CatalogueReader<Member extends TaggedMember> {
   /** Re-evaluates the list state, reschedules the timers and notifies the watchers. */
   lookAgain(): void {
     if (this.#isClosed) return;
-    if (this.agent !== undefined) this.#gatherFacts();
+    if (this.agent !== undefined) this.#refreshListInputs();
     const warningsDueMs = this.#flushWarnings();
     this.#expiryTimer.set(Math.min(this.core.nextDeadlineMs(), warningsDueMs));
     for (const watcher of this.#watchers) watcher();
@@ -299,39 +327,40 @@ export class CatalogueReader<Member extends TaggedMember> {
     for (const watcher of this.#watchers) watcher();
   }
 
-  #updateFacts(facts: Partial<ListFacts>): void {
-    this.#facts = { ...this.#facts, ...facts };
+  #updateListInputs(inputs: Partial<ListFacts>): void {
+    this.#listInputs = { ...this.#listInputs, ...inputs };
   }
 
-  #gatherFacts(): void {
+  #refreshListInputs(): void {
     const { isRead } = this.#duties;
     if (this.status.reason === "no-documents" && this.#hasDocuments() && !this.isBusy)
-      this.#updateFacts({ hasDocuments: true });
+      this.#updateListInputs({ hasDocuments: true });
     const { state, reason } = this.status;
     if (state === "unknown" && (this.#upstream?.state ?? state) !== "unknown" && !this.isBusy)
       this.noteMemory();
     if (state === "complete") this.#startWaitTimer.cancel();
-    else if (isRead && this.#facts.startMs === Infinity) {
-      this.#updateFacts({ startMs: this.#options.clock.nowMs() });
-      this.#startWaitTimer.set(this.#facts.startMs + this.#facts.waitMs);
+    else if (isRead && this.#listInputs.startMs === Infinity) {
+      this.#updateListInputs({ startMs: this.#options.clock.nowMs() });
+      this.#startWaitTimer.set(this.#listInputs.startMs + this.#listInputs.waitMs);
     }
-    // Retain missing members until the list is complete, because a pending document may contain
-    // their replacements. A catalogue without consumers fetches no documents, so it does not wait
-    // for them.
+    // Retain missing members until the list is complete, because the instances that replace theirs
+    // may be in a document that has not arrived yet. A catalogue without consumers fetches no
+    // documents, so it does not wait for documents.
     this.core.keepsMissing = state !== "complete" && (isRead || reason !== "no-documents");
   }
 
   /**
-   * Until a restarted agent has rejoined, all remembered members are missing, which looks like a
-   * partition. Warnings are therefore deferred for the duration of an ordinary restart.
+   * Logs the pending warnings about changed services, unless the agent is still rejoining after a
+   * restart. Until it has rejoined, all remembered members are missing, which would be reported as
+   * a partition. The warnings are therefore deferred by up to `RESTART_GRACE_MS`.
    *
-   * @returns when the deferred warnings are due; `Infinity` if no timer is needed.
+   * @returns when the deferred warnings are due, or `Infinity` if no timer is needed.
    */
   #flushWarnings(): number {
     const services = this.#unreported;
     if (services === undefined) return Infinity;
     const { missing, inherited } = this.core;
-    const dueMs = this.#facts.startMs + RESTART_GRACE_MS;
+    const dueMs = this.#listInputs.startMs + RESTART_GRACE_MS;
     const isRejoining = missing.size + inherited.size > 0 && this.state !== "complete";
     if (isRejoining && this.#options.clock.nowMs() < dueMs) return dueMs;
     this.#unreported = undefined;
@@ -352,7 +381,7 @@ export class CatalogueReader<Member extends TaggedMember> {
 
   #endWait(): void {
     const { clock, warn } = this.#options;
-    const endMs = this.#facts.startMs + this.#facts.waitMs;
+    const endMs = this.#listInputs.startMs + this.#listInputs.waitMs;
     // Timers can fire slightly early.
     if (clock.nowMs() < endMs) return this.#startWaitTimer.set(endMs);
     this.lookAgain();

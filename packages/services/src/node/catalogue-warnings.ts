@@ -1,4 +1,7 @@
-/** Logs when a catalogue enters or leaves a degraded mode: isolated, full or using a fallback. */
+/**
+ * Logs when a catalogue enters or leaves a degraded mode: the local member is isolated, the
+ * instance limit is reached, or a service is falling back to unusable instances.
+ */
 import {
   type Catalogue,
   CATALOGUE_INSTANCE_LIMIT,

@@ -11,7 +11,10 @@ import {
 } from "../internal.ts";
 import { DeadlineTimer } from "./deadline-timer.ts";
 
-/** Allows for one SYN retransmission, which the kernel sends after one second. */
+/**
+ * The timeout of a connection test. It allows for one SYN retransmission, which the kernel sends
+ * after one second.
+ */
 const CONNECT_TIMEOUT_MS = 1_500;
 /** The test interval during the first minute. After that, tests run once a minute. */
 const INITIAL_INTERVAL_MS = 10_000;
@@ -43,7 +46,10 @@ export function tryTcp(host: string, port: number, signal: AbortSignal): Promise
 /** Options for `ConnectionTester`. */
 export interface ConnectionTesterOptions {
   readonly clock: Clock;
-  /** Returns the cluster size. It scales the jitter, since all members may test one instance. */
+  /**
+   * Returns the cluster size. A larger cluster needs more jitter, because all its members may test
+   * the same instance.
+   */
   readonly memberCount: () => number;
   /** Returns a uniform random number in [0, 1). */
   readonly random: () => number;
@@ -96,8 +102,8 @@ export class ConnectionTester<Member extends TaggedMember> {
     stop.signal.addEventListener("abort", () => timer.cancel());
     this.#running.set(instance, stop);
     this.#awaitingFirstResult.add(instance);
-    // Add jitter to avoid a thundering herd, because all consumers see the failure at the same
-    // time. Later tests keep the same offset.
+    // Delay the first test by a random jitter to avoid a thundering herd, because all consumers see
+    // the failure at the same time. Later tests are timed from the first, so they stay spread out.
     const waitMs = clusterJitterMs(memberCount(), random);
     if (waitMs > 0) timer.set(startMs + waitMs);
     else void runTest();

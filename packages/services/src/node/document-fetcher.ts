@@ -14,11 +14,17 @@ import { DeadlineTimer } from "./deadline-timer.ts";
 import { type AskMember, type DocumentFetch, fetchDocumentPages } from "./fetch-document-pages.ts";
 
 const RESPONSE_TIMEOUT_MS = 2_000;
-/** A short timeout is enough, because the local agent responds immediately or not at all. */
+/**
+ * The timeout for requesting a cached document from the local agent. It is short because the agent
+ * responds immediately or not at all.
+ */
 const LOCAL_RESPONSE_TIMEOUT_MS = 300;
 /** The maximum number of concurrent document fetches. */
 const CONCURRENCY_LIMIT = 32;
-/** Gossiped queries reach every member, so they have a lower rate limit than direct queries. */
+/**
+ * The rate limit for gossiped document queries. It is lower than the limit for direct queries,
+ * because a gossiped query reaches every member.
+ */
 const GOSSIPED_PER_SECOND = 20;
 const DIRECT_PER_SECOND = 200;
 /** The delay before the first retry. It doubles after each failure. */
@@ -30,8 +36,9 @@ const REJECTED_BACKOFF_MS = 60_000;
 const TIMEOUT_WARNING_THRESHOLD = 2;
 
 /**
- * Alternate attempts request small pages through relays. Large responses need a direct path to the
- * member, and that path may be broken.
+ * The query options for every second attempt, which fetches the document in small pages that other
+ * members relay. A large response needs a direct network path to the member, and earlier attempts
+ * may have failed because that path is broken.
  */
 const THROUGH_RELAYS = { relayFactor: 2, staysDirect: true };
 
@@ -45,7 +52,10 @@ export interface DocumentSource {
 /** Options for `DocumentFetcher`. */
 export interface DocumentFetcherOptions extends DocumentSource {
   readonly clock: Clock;
-  /** Returns the cluster size. It scales the jitter, since every member may be a consumer. */
+  /**
+   * Returns the cluster size. A larger cluster needs more jitter, because all its members may
+   * request the same document.
+   */
   readonly memberCount: () => number;
   /** Returns a uniform random number in [0, 1). */
   readonly random: () => number;
@@ -176,12 +186,12 @@ export class DocumentFetcher<Member extends TaggedMember> {
           clock.startTimer(resolve, 1_000 / GOSSIPED_PER_SECOND),
         );
       }
-      const answers = isWanted() ? await this.#options.ask(query) : undefined;
-      if (answers !== undefined && !isLater && members.has(member) && !this.#isClosed) {
+      const replies = isWanted() ? await this.#options.ask(query) : undefined;
+      if (replies !== undefined && !isLater && members.has(member) && !this.#isClosed) {
         this.#catalogue.noteQuestion(hash, clock.nowMs());
         onProgress();
       }
-      return answers;
+      return replies;
     };
     try {
       const timeoutMs = members.has(member) ? RESPONSE_TIMEOUT_MS : LOCAL_RESPONSE_TIMEOUT_MS;
@@ -194,7 +204,8 @@ export class DocumentFetcher<Member extends TaggedMember> {
   }
 
   /**
-   * Hashes the local member's name, to spread consumers across the members that have a document.
+   * Returns a hash of the local member's name, which determines the member that is asked first for
+   * a document. This spreads consumers across the members that announce the same document.
    */
   #firstChoice(): number {
     return encodeName(this.#catalogue.self).reduce((sum, byte) => (sum * 31 + byte) % 1_000_003, 0);
@@ -215,8 +226,9 @@ export class DocumentFetcher<Member extends TaggedMember> {
   }
 
   /**
-   * Scales the jitter by the number of consumers per member that can serve the document. The local
-   * member's document needs no jitter, because there are few local consumers.
+   * Returns a random delay before requesting a document. The delay grows with the number of
+   * consumers per member that can serve the document. The local member's own document is requested
+   * without delay, because there are few local consumers.
    */
   #jitterMs({ members }: MissingDocument): number {
     const { memberCount, random } = this.#options;

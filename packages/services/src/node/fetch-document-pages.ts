@@ -11,13 +11,22 @@ import { documentHash } from "./hashed-document.ts";
 
 /** The maximum number of concurrent page requests. */
 const PAGE_WINDOW = 10;
-/** The download is abandoned after this many consecutive rounds without progress. */
+/**
+ * The download is abandoned after this many consecutive rounds of page requests that make no
+ * progress.
+ */
 const STALL_LIMIT = 3;
 /** The timeout for the whole download, excluding time spent waiting for the rate limiter. */
 const DEADLINE_MS = 30_000;
-/** Later pages carry up to this many fewer bytes, because the offset in their header is longer. */
+/**
+ * How many bytes shorter than the first page a later page can be. A later page has less space for
+ * content, because the offset in its header line has more digits.
+ */
 const OFFSET_BYTES = 5;
-/** Smaller pages are ignored, so that one member cannot use up the query rate limit for hours. */
+/**
+ * The minimum size of any page but the last. Smaller pages are ignored, because a member that sent
+ * tiny pages could use up the query rate limit for hours.
+ */
 const MIN_PAGE_BYTES = 256;
 
 /** A query addressed to the members in `filterNodes`. */
@@ -26,12 +35,15 @@ export interface MemberQuery {
   readonly payload: Uint8Array;
   readonly filterNodes: readonly string[];
   readonly timeoutMs: number;
-  /** Set together with `staysDirect` to have other members relay the response as well. */
+  /**
+   * The number of other members that also relay the response. It is set together with
+   * `staysDirect`.
+   */
   readonly relayFactor?: number;
   readonly staysDirect?: boolean;
 }
 
-/** An ack or a response. */
+/** An acknowledgement of a query, or a response to it. */
 export type MemberAnswer =
   | { readonly kind: "ack"; readonly from: string }
   | { readonly kind: "response"; readonly from: string; readonly payload: Uint8Array };
@@ -52,8 +64,9 @@ export interface DocumentFetch {
   readonly timeoutMs: number;
   readonly clock: Pick<Clock, "nowMs">;
   /**
-   * Sends a query, subject to the rate limit. `isLater` marks pages after the first, which are
-   * needed only when queries are gossiped.
+   * Sends a query, subject to the rate limit. `isLater` is set for every page after the first.
+   * Those pages count against the limit for gossiped queries, because only gossiped queries need
+   * several pages.
    */
   readonly ask: (query: MemberQuery, page: { readonly isLater: boolean }) => ReturnType<AskMember>;
 }
@@ -75,10 +88,10 @@ export async function fetchDocumentPages({
   const fetchPage = async (offset: number): Promise<DocumentPage | undefined> => {
     const payload = documentRequest(hash, offset);
     const query = { name: DOCUMENT_QUERY, payload, filterNodes: [member], timeoutMs };
-    const answers = await ask(query, { isLater: offset > 0 });
-    const askedMs = clock.nowMs();
-    const response = await firstResponse(answers, member);
-    slowestMs = Math.max(slowestMs, clock.nowMs() - askedMs);
+    const replies = await ask(query, { isLater: offset > 0 });
+    const sentMs = clock.nowMs();
+    const response = await firstResponse(replies, member);
+    slowestMs = Math.max(slowestMs, clock.nowMs() - sentMs);
     const page = response && parseDocumentResponse(response, hash, offset);
     const isTiny = page && page.bytes.length < Math.min(MIN_PAGE_BYTES, page.totalBytes - offset);
     return isTiny === true ? undefined : page;
@@ -110,15 +123,15 @@ export async function fetchDocumentPages({
 }
 
 async function firstResponse(
-  answers: MemberAnswers | undefined,
+  replies: MemberAnswers | undefined,
   member: string,
 ): Promise<Uint8Array | undefined> {
   try {
-    for await (const answer of answers ?? []) {
-      if (answer.kind === "response" && answer.from === member) return answer.payload;
+    for await (const reply of replies ?? []) {
+      if (reply.kind === "response" && reply.from === member) return reply.payload;
     }
     return undefined;
   } finally {
-    await answers?.close();
+    await replies?.close();
   }
 }

@@ -41,8 +41,8 @@ export interface FollowedServices<Member extends TaggedMember = TaggedMember>
    */
   nearest(service: string): Promise<readonly Instance<Member>[]>;
   /**
-   * Whether the list is complete, remembered or unknown. Any entry may be missing from an unknown
-   * list.
+   * How far the service list can be trusted. A `remembered` list dates from before the agent
+   * restarted, and an `unknown` list may lack any service or instance.
    */
   readonly state?: ListState | undefined;
   /** Explains why the list is incomplete and how to fix that. Empty if the list is complete. */

@@ -3,7 +3,10 @@ import { createHash } from "node:crypto";
 import type { HashedDocument } from "../announcement/document-query.ts";
 import { encodeDocument, type ServiceDocument } from "../announcement/service-document.ts";
 
-/** 16 characters hold 96 bits, which resists second-preimage attacks and still fits in a tag. */
+/**
+ * The length of a document hash in base64url characters. The 96 bits that they hold resist
+ * second-preimage attacks, and still fit in a tag.
+ */
 const HASH_LENGTH = 16;
 
 /** Returns the first 16 characters of the document's base64url-encoded SHA-256 hash. */

@@ -7,8 +7,8 @@ import type { CatalogueService } from "./instance-selection.ts";
 /** The services and members affected by one catalogue update. */
 export interface CatalogueChange {
   /**
-   * The lower-case names of the changed services. A service counts as changed when any of its
-   * members' records or its last resort changes.
+   * The lower-case names of the changed services. A service counts as changed if the record of any
+   * member that hosts it has changed, or if its last-resort fallback has changed.
    */
   readonly services: ReadonlySet<string>;
   /** The names of the members that were added or removed, or whose record or instances changed. */
@@ -36,8 +36,8 @@ export interface CatalogueView<Member extends TaggedMember = TaggedMember> {
   /** @deprecated Use `missing`. */
   readonly absent?: ReadonlySet<string> | undefined;
   /**
-   * Missing members loaded from files written under another node name, for example in a machine
-   * image. They are not included in `missing`.
+   * The missing members that were loaded from state files written under another node name, for
+   * example files included in a machine image. These members are not listed in `missing`.
    */
   readonly inherited?: ReadonlySet<string> | undefined;
   /**
@@ -56,13 +56,15 @@ export interface CatalogueView<Member extends TaggedMember = TaggedMember> {
   /** Returns a member's instances, sorted by service and then by ID. */
   instancesOn(member: string): readonly Instance<Member>[];
   /**
-   * Returns the members that failed or went missing in the last hour, sorted by name, since they
-   * may be alive across a partition. The result is empty unless `isAlone` is true.
+   * Returns the members that may still be alive on the other side of a partition, sorted by name.
+   * These are the members that failed or went missing in the last hour. The result is empty unless
+   * `isAlone` is true.
    */
   presumedAlive(): readonly Member[];
   /**
-   * Service documents that are announced but unavailable. Their members keep their previous
-   * instances, and after a delay their port tags apply.
+   * Returns the service documents that members have announced but that the catalogue does not have.
+   * The catalogue keeps listing the previous instances of those members. Once a document is
+   * overdue, it also lists the instances in their latest port tags.
    */
   missingDocuments(): Iterable<MissingDocument>;
   /**
@@ -86,7 +88,10 @@ export interface MemberNews<Member extends TaggedMember = TaggedMember> {
   readonly isComplete?: boolean | undefined;
   /** The names of members whose records were delivered in earlier updates. */
   readonly listed?: Iterable<string> | undefined;
-  /** State exported by another catalogue, which replaces the local state of the same members. */
+  /**
+   * Per-member state exported by another catalogue's `memoriesOf`. It replaces this catalogue's
+   * state for the same members.
+   */
   readonly memories?: Memories<Member> | undefined;
   /** How many milliseconds to retain a missing member (`reconnect_timeout`). Default: 24 hours. */
   readonly absentMs?: number | undefined;

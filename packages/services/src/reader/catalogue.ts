@@ -49,8 +49,8 @@ export interface CatalogueOptions {
   /** Whether the caller tests connections to the instances of failed members. Default `false`. */
   readonly makesTries?: boolean;
   /**
-   * The maximum number of instances built per call. `handleTimeout` processes the remainder.
-   * Default: unlimited.
+   * The maximum number of instances that one update builds, which bounds how long it blocks the
+   * event loop. `handleTimeout` builds the rest in later batches. Default: unlimited.
    */
   readonly sliceSize?: number;
 }
@@ -109,8 +109,8 @@ export class Catalogue<
   }
 
   /**
-   * Set this until the agent has heard from its cluster. While it is set, missing members do not
-   * expire.
+   * Whether to stop missing members from expiring. Keep it set until the agent has heard from its
+   * cluster.
    */
   set keepsMissing(keepsMissing: boolean) {
     this.#members.keepsMissing = keepsMissing;
@@ -121,12 +121,18 @@ export class Catalogue<
     return this.#members.leftOut;
   }
 
-  /** Whether instances may still be pending, in a service document or in the next batch. */
+  /**
+   * Whether more instances may be about to appear, because a service document is awaited or because
+   * some instances have not been built yet.
+   */
   get isWaiting(): boolean {
     return this.#members.awaitingDocument.size > 0 || this.isBehind;
   }
 
-  /** Whether instances are waiting for the next batch. */
+  /**
+   * Whether some instances have not been built yet because an update exceeded `sliceSize`.
+   * `handleTimeout` builds the next batch.
+   */
   get isBehind(): boolean {
     return this.#members.deferred.size > 0;
   }
@@ -209,22 +215,22 @@ export class Catalogue<
   }
 
   /** Applies the agent's current view of the cluster. Unchanged records are cheap to process. */
-  update(news: MemberNews<Member>, nowMs: number): void {
+  update(membership: MemberNews<Member>, nowMs: number): void {
     const entries = this.#members;
-    entries.self = news.self ?? entries.self;
-    entries.reconnectTimeoutMs = news.absentMs ?? entries.reconnectTimeoutMs;
-    const given = new Set(news.listed);
-    if (news.memories !== undefined) this.#restoreMemories(news.memories, nowMs);
-    for (const member of news.members ?? []) {
+    entries.self = membership.self ?? entries.self;
+    entries.reconnectTimeoutMs = membership.absentMs ?? entries.reconnectTimeoutMs;
+    const given = new Set(membership.listed);
+    if (membership.memories !== undefined) this.#restoreMemories(membership.memories, nowMs);
+    for (const member of membership.members ?? []) {
       given.add(member.name);
       const before = entries.get(member.name);
       if (isEqual(member, before?.heard.member) && before?.missedMs === undefined) continue;
       const heard = withRecord(before?.heard, member, entries.documentCache);
       entries.put({ ...before, heard, missedMs: undefined, isInherited: false }, nowMs);
     }
-    for (const name of news.removed ?? []) if (!given.has(name)) entries.remove(name, nowMs);
-    if (news.isComplete === true) this.#keepOnly(given, nowMs);
-    if (news.suspects !== undefined) this.#setSuspects(new Set(news.suspects), nowMs);
+    for (const name of membership.removed ?? []) if (!given.has(name)) entries.remove(name, nowMs);
+    if (membership.isComplete === true) this.#keepOnly(given, nowMs);
+    if (membership.suspects !== undefined) this.#setSuspects(new Set(membership.suspects), nowMs);
     this.#publish();
   }
 
@@ -283,8 +289,8 @@ export class Catalogue<
   }
 
   /**
-   * Records that a request returned no document. Members that have a newer document stop waiting
-   * for the requested document.
+   * Records that a request for a document went unanswered. If a member has announced a newer
+   * document since, the catalogue stops waiting for the requested one.
    */
   noteSilence(hash: string, nowMs: number): void {
     const members = this.#members.documentCache.setFetchStatus(hash, { isAsked: false });
@@ -292,8 +298,9 @@ export class Catalogue<
   }
 
   /**
-   * Stops waiting for a document. Until `addDocument` supplies it, its members' previous instances
-   * are deprioritised and their port tags also apply.
+   * Stops waiting for a document. Until `addDocument` supplies it, the previous instances of the
+   * members that announce it are deprioritised, and the instances in their latest port tags are
+   * listed too.
    *
    * @param refusal - why the document was rejected, or `undefined` if it never arrived.
    */
@@ -319,7 +326,10 @@ export class Catalogue<
     this.#publish();
   }
 
-  /** Expires waits and last resorts, and processes the next batch. It is safe to call early. */
+  /**
+   * Processes the timeouts that are due, such as those for overdue documents and for fallbacks to
+   * failed members, and builds the next batch of instances. It is safe to call early.
+   */
   handleTimeout(nowMs: number): void {
     this.#services.forgetReplaced(this.#members.change, nowMs);
     for (const name of this.#unneededInherited()) this.#members.remove(name, nowMs);
@@ -327,7 +337,10 @@ export class Catalogue<
     this.#publish();
   }
 
-  /** Returns the members inherited from a machine image that no service needs as a fallback. */
+  /**
+   * Returns the members that were loaded from another node's state files, such as a machine image,
+   * and that no service needs as a fallback.
+   */
   #unneededInherited(): readonly string[] {
     const { inherited, keepsMissing } = this.#members;
     if (keepsMissing || this.isBehind) return [];
@@ -363,8 +376,9 @@ export class Catalogue<
   #restoreMemories({ members, documents }: Memories<Member>, nowMs: number): void {
     const entries = this.#members;
     const { documentCache: cache } = entries;
-    // Pin the documents in the cache until their members are restored. The pin uses the empty name,
-    // which no real member can have.
+    // Pin the documents in the cache until their members are restored, because the cache holds only
+    // documents that a member references. The temporary reference uses the empty string as its
+    // member name, which no real member can have.
     const hashes = documents.map(([hash]) => hash);
     cache.updateReferences("", [], hashes);
     const waiting = documents.flatMap(([hash, text]) =>
@@ -372,7 +386,8 @@ export class Catalogue<
     );
     for (const { refusal, ...memory } of members) {
       const own = entries.get(memory.member.name);
-      // Prefer the local state, because a restarted agent's state file may be a few seconds stale.
+      // After an agent restart, prefer what this catalogue already knows about a missing member.
+      // The imported state comes from the agent's state file, which may be a few seconds stale.
       const isOlder = memory.isAbsent === true && own !== undefined && this.#hasRestarted;
       if (isOlder && !mayBeRemembered(own.heard.member)) continue;
       const heard = isOlder
@@ -409,8 +424,9 @@ export class Catalogue<
   }
 
   /**
-   * Whether all other members are gone or suspected. Suspects are included because a partitioned
-   * agent declares its peers failed only one at a time.
+   * Whether all other members are gone or suspected. Suspected members count as gone because a
+   * partitioned agent declares its peers failed only one at a time, so waiting for every failure
+   * would detect the partition late.
    */
   #isIsolated(): boolean {
     const { alive, self, suspects } = this.#members;

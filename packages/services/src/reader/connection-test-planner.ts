@@ -46,19 +46,28 @@ export class ConnectionTestPlanner<Member extends TaggedMember> {
   readonly isListed = (instance: Instance<Member>): boolean =>
     this.#isAlone ? !this.#exclusions.isRefused(instance) : this.#wanted.has(instance);
 
-  /** Records that a service has changed, and invalidates the plan if necessary. */
+  /**
+   * Records that a service has changed. The set of instances to test becomes stale if the service
+   * needs, or has just stopped needing, a fallback to failed members.
+   */
   noteService(entry: ServiceTraffic<Member>): void {
     if (entry.needsFailedMemberFallback) this.#servicesNeedingFallback.add(entry);
     else if (!this.#servicesNeedingFallback.delete(entry)) return;
     this.#isPlanCurrent = false;
   }
 
-  /** Invalidates the plan. Call this when the exclusions may have changed. */
+  /**
+   * Marks the set of instances to test as stale. Call this when the results of the `TestExclusions`
+   * callbacks may have changed.
+   */
   invalidate(): void {
     if (this.#servicesNeedingFallback.size > 0) this.#isPlanCurrent = false;
   }
 
-  /** Recomputes the plan if it is stale, and returns the services whose selection changed. */
+  /**
+   * Recomputes the set of instances to test if it is stale, and returns the services whose
+   * selection changed.
+   */
   replan({ isAlone }: { readonly isAlone: boolean }): ReadonlySet<ServiceTraffic<Member>> {
     const changed = new Set(isAlone === this.#isAlone ? [] : this.#servicesNeedingFallback);
     if (this.#isPlanCurrent && isAlone === this.#isAlone) return changed;

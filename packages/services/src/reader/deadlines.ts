@@ -5,7 +5,10 @@ export class Deadlines {
   readonly #byName = new Map<string, number>();
   #nextMs = Infinity;
 
-  /** A lower bound on the earliest deadline. It can be too early after a deadline is replaced. */
+  /**
+   * A lower bound on the earliest deadline. It can be earlier than any actual deadline after one is
+   * postponed or removed.
+   */
   get nextMs(): number {
     return this.#byName.size === 0 ? Infinity : this.#nextMs;
   }

@@ -19,7 +19,7 @@ interface Slot extends MissingDocument {
   refusal: string | undefined;
   isAsked: boolean;
   document: ServiceDocument | undefined;
-  /** Empty until the document arrives. */
+  /** The encoded document, or an empty array until the document arrives. */
   bytes: Uint8Array;
 }
 

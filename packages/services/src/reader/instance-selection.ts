@@ -15,7 +15,10 @@
 import type { Instance, TaggedMember } from "../instance/instance.ts";
 import { compare, type Service } from "../announcement/instances-from-tags.ts";
 
-/** A failed instance stops being a fallback once another instance has been usable for this long. */
+/**
+ * An instance on a failed member counts as replaced, and stops being a fallback, once the service
+ * has had a usable instance for this long since the failure.
+ */
 export const REPLACED_MS = 30_000;
 
 /** The reasons for falling back to unusable instances as a last resort. */
@@ -31,8 +34,8 @@ export interface CatalogueService<
   /** All instances regardless of state, sorted by member name and then by ID. */
   readonly instances: readonly Instance<Member>[];
   /**
-   * The instances that receive traffic, in the same order: the usable instances, or else the
-   * `lastResort` fallback.
+   * The instances that receive traffic, in the same order as `instances`. These are the usable
+   * instances or, if there are none, the instances of the `lastResort` fallback.
    */
   readonly serving: readonly Instance<Member>[];
   /** The fallback in use, or `undefined` if `serving` is empty or contains usable instances. */
@@ -75,7 +78,7 @@ export class ServiceTraffic<Member extends TaggedMember> {
   readonly #isListed: (stranded: Instance<Member>) => boolean;
   readonly #byMember = new Map<string, readonly Instance<Member>[]>();
   readonly #byFailedMember = new Map<string, FailedMemberInstances<Member>>();
-  /** Includes deprioritised instances. */
+  /** The number of usable instances, including deprioritised ones. */
   #usableCount = 0;
   #heldCount = 0;
   #usableSinceMs = 0;
@@ -83,7 +86,7 @@ export class ServiceTraffic<Member extends TaggedMember> {
   #earliestFailedMs = Infinity;
   #service: CatalogueService<Member> | undefined;
 
-  /** @param isListed - whether an instance of a failed member may get traffic. */
+  /** @param isListed - returns whether an instance on a failed member may get fallback traffic. */
   constructor(key: string, isListed: (stranded: Instance<Member>) => boolean) {
     this.key = key;
     this.#isListed = isListed;
@@ -133,7 +136,8 @@ export class ServiceTraffic<Member extends TaggedMember> {
   /**
    * Replaces the instances of one member.
    *
-   * @param times - `failedMs` is when the member failed, if its instances may be a last resort.
+   * @param times - the current time, and the time when the member failed. `failedMs` is `undefined`
+   *   if the member's instances must not be used as a fallback.
    */
   set(
     member: string,
@@ -146,8 +150,9 @@ export class ServiceTraffic<Member extends TaggedMember> {
     this.#heldCount += instances.filter(isHeld).length - before.filter(isHeld).length;
     if (instances.length > 0) this.#byMember.set(member, instances);
     else this.#byMember.delete(member);
-    // A member with an overdue document can have both failed instances and a usable port tag. It
-    // must become eligible as a fallback again when the member itself fails.
+    // A member that was removed from the fallback stays removed while its instances remain failed.
+    // There is one exception. A live member with an overdue document can have both failed instances
+    // and a usable port tag, and it becomes eligible again when the member itself fails.
     const hasJustFailed = before.some(isUsable) && instances.every(isFailed);
     const isForgotten =
       !hasJustFailed && before.some(isFailed) && !this.#byFailedMember.has(member);
@@ -163,8 +168,9 @@ export class ServiceTraffic<Member extends TaggedMember> {
   }
 
   /**
-   * Removes failed members from the fallback once they have been replaced, so that traffic cannot
-   * return to an old primary after a failover.
+   * Removes failed members from the fallback once the service has had a usable instance for
+   * `REPLACED_MS` since their failure. This stops traffic from returning to an old primary after a
+   * failover.
    *
    * @returns the names of the removed members.
    */

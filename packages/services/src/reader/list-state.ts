@@ -10,9 +10,15 @@
  * ended.
  */
 
-/** The default `ready_timeout`, and the time that a HashiCorp Serf agent gets to find a peer. */
+/**
+ * The default `ready_timeout`. It is also how long consumers wait for a HashiCorp Serf agent to
+ * find a peer before they assume that it runs alone.
+ */
 export const DEFAULT_READY_TIMEOUT_MS = 60_000;
-/** The time allowed for a normal agent restart, during which generated files should not change. */
+/**
+ * How long a normal agent restart is expected to take. During this time, files generated from the
+ * service list should not be rewritten.
+ */
 export const RESTART_GRACE_MS = 12_000;
 
 /** Whether a service list is complete, remembered or unknown. */
@@ -24,16 +30,18 @@ export type ListReason = "no-members" | "no-exchange" | "only-itself" | "no-docu
 /** The status that the local agent reports. */
 export interface AgentFacts {
   /**
-   * Whether the first push/pull has completed. An agent with no peers to join reports `done`.
+   * Whether the agent has completed its first push/pull. An agent with no peers to join reports
+   * `done`.
    *
-   * Some agents, such as HashiCorp Serf, do not report this. They are `only-itself` until they list
-   * another member, and are assumed to be in sync once the wait times out.
+   * Some agents, such as HashiCorp Serf, do not report this. For those agents, the value is
+   * `only-itself` until they list another member. If the wait for a complete list times out first,
+   * the agent is assumed to be in sync.
    */
   readonly exchange: "done" | "no-exchange" | "only-itself";
   readonly isReady: boolean;
   /**
-   * The agent expects peers but has not reached any. If it is ready anyway, its own timeout has
-   * expired, so its consumers do not wait a second time.
+   * Whether the agent expects peers but has not reached any. If such an agent is ready, it has
+   * already waited for its own `ready_timeout`, so its consumers do not wait a second time.
    */
   readonly hasReachedNoPeer: boolean;
   /** A human-readable explanation of why the agent has reached no peer. It may be empty. */
@@ -42,7 +50,10 @@ export interface AgentFacts {
 
 /** The inputs that determine the list state. Times are monotonic milliseconds. */
 export interface ListFacts {
-  /** `undefined` until the current agent process has sent its member list. */
+  /**
+   * The agent's latest status, or `undefined` until the current agent process has sent its member
+   * list.
+   */
   readonly agent: AgentFacts | undefined;
   /** Whether all documents that were pending at the first push/pull are fetched or abandoned. */
   readonly hasDocuments: boolean;
@@ -61,7 +72,10 @@ export interface ListStatus {
   readonly reason: ListReason | undefined;
   /** Whether the startup wait has ended. The list may still be incomplete. */
   readonly isReady: boolean;
-  /** Whether the list is likely to improve within a minute, so that file writers should wait. */
+  /**
+   * Whether the list is likely to become more complete within a minute. If so, consumers that write
+   * files from it, such as templates, should wait.
+   */
   readonly isPending: boolean;
 }
 

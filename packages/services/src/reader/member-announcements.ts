@@ -23,18 +23,24 @@ import { isDrainTag, tagsWhere } from "../instance/service-tags.ts";
  */
 export const DOCUMENT_OVERDUE_MS = 2_000;
 /**
- * If the document is still missing after this long, the previous instances are treated as failed.
+ * A member's previous instances are treated as failed if its new document has not arrived this long
+ * after the first request.
  */
 const DOCUMENT_TIMEOUT_MS = 60_000;
 
-/** An announcement, with any restrictions that newer announcements have imposed on it. */
+/**
+ * One version of a member's address, tags and document hash. Drains and failures from newer
+ * versions are applied to it too, so that they take effect before the newer document arrives.
+ */
 export interface HeardAnnouncement<Member extends TaggedMember> {
   readonly member: Member;
   /** The document hash, or `undefined` if the member uses only port tags. */
   readonly hash: string | undefined;
   /**
-   * Set once a newer announcement marks every instance in its document as unusable. Lists the
-   * lower-case names of the services that are still usable according to port tags.
+   * The lower-case names of the services whose instances in this announcement may still receive
+   * traffic. It is `undefined`, meaning no restriction, until a newer announcement marks all the
+   * instances in its document as unusable. From then on, it lists only the services that the newer
+   * port tags show as usable.
    */
   readonly spared?: readonly string[] | undefined;
   /**
@@ -48,9 +54,12 @@ export interface HeardAnnouncement<Member extends TaggedMember> {
 export interface MemberAnnouncements<Member extends TaggedMember> {
   /** The latest member record. */
   readonly member: Member;
-  /** The newest announcement whose document is available. */
+  /** The announcement that consumers see, which is the newest one whose document is available. */
   readonly shown?: HeardAnnouncement<Member> | undefined;
-  /** Up to two pending announcements: the announcement being fetched, and the newest. */
+  /**
+   * The announcements whose documents have not arrived. There are at most two: the one whose
+   * document is being fetched, and the newest.
+   */
   readonly waiting: readonly HeardAnnouncement<Member>[];
   /** When a pending document was first requested. */
   readonly askedMs?: number | undefined;
@@ -60,8 +69,9 @@ export interface MemberAnnouncements<Member extends TaggedMember> {
    */
   readonly isOverdue?: boolean | undefined;
   /**
-   * Whether the document was rejected or its request is overdue. Unlike `isOverdue`, this is not
-   * set by a member failure, so consumers still wait for a member that has just recovered.
+   * Whether the pending document was rejected, or was requested more than `DOCUMENT_OVERDUE_MS`
+   * ago. Unlike `isOverdue`, this is not set merely because the member failed. Consumers therefore
+   * still wait for the document of a member that has just recovered.
    */
   readonly isLate?: boolean | undefined;
   /** Whether consumers have stopped waiting because the document was rejected or timed out. */
@@ -83,14 +93,14 @@ export function withRecord<Member extends TaggedMember>(
   documents: DocumentLookup,
 ): MemberAnnouncements<Member> {
   const hash = readDocumentTag(member.tags)?.hash;
-  const asked = (before?.waiting ?? [])
+  const requested = (before?.waiting ?? [])
     .filter((each) => each.hash !== hash && documents.isAsked(each.hash ?? ""))
     .slice(0, 1);
   return {
     ...before,
     member,
     shown: before?.shown && withLaterRestrictions(before.shown, member),
-    waiting: [...asked.map((each) => withLaterRestrictions(each, member)), { member, hash }],
+    waiting: [...requested.map((each) => withLaterRestrictions(each, member)), { member, hash }],
   };
 }
 
@@ -105,15 +115,15 @@ export function advanceAnnouncements<Member extends TaggedMember>(
   const next =
     at < 0 ? heard : { member, shown: heard.waiting[at], waiting: heard.waiting.slice(at + 1) };
   if (next.waiting.length === 0) return next;
-  const isRefused = documents.refusalOf(next.waiting.at(-1)?.hash ?? "") !== undefined;
-  const isAsked = isRefused || next.waiting.some(({ hash = "" }) => documents.isAsked(hash));
-  const askedMs = next.askedMs ?? (isAsked ? nowMs : undefined);
+  const isRejected = documents.refusalOf(next.waiting.at(-1)?.hash ?? "") !== undefined;
+  const isRequested = isRejected || next.waiting.some(({ hash = "" }) => documents.isAsked(hash));
+  const askedMs = next.askedMs ?? (isRequested ? nowMs : undefined);
   const hasWaited = (limitMs: number): boolean => nowMs >= (askedMs ?? Infinity) + limitMs;
-  const isLate = isRefused || hasWaited(DOCUMENT_OVERDUE_MS);
+  const isLate = isRejected || hasWaited(DOCUMENT_OVERDUE_MS);
   // A member that is not alive cannot serve its document, so the document is overdue immediately.
   const isOverdue = next.isOverdue === true || isLate || member.status !== "alive";
   const shown = next.shown && hasWaited(DOCUMENT_TIMEOUT_MS) ? asFailed(next.shown) : next.shown;
-  const isGivenUp = isRefused || hasWaited(DOCUMENT_TIMEOUT_MS);
+  const isGivenUp = isRejected || hasWaited(DOCUMENT_TIMEOUT_MS);
   return { ...next, shown, askedMs, isLate, isOverdue, isGivenUp };
 }
 
@@ -172,8 +182,9 @@ export function isStopped(
 }
 
 /**
- * Applies the drains and failures in a newer record to an earlier announcement. These restrictions
- * are never lifted from the earlier announcement.
+ * Applies the drains and failures in a newer member record to an earlier announcement. They are
+ * never undone on the earlier announcement, so a recovery becomes visible only together with the
+ * newer document.
  */
 function withLaterRestrictions<Member extends TaggedMember>(
   earlier: HeardAnnouncement<Member>,

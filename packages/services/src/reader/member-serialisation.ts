@@ -23,15 +23,21 @@ export interface MemberMemory<Member extends TaggedMember> {
   /** Why the latest document was rejected. */
   readonly refusal?: string | undefined;
   readonly failedAgoMs?: number | undefined;
-  /** The lower-case names of the services for which this member is no longer a fallback. */
+  /** The lower-case names of the services that no longer use this failed member as a fallback. */
   readonly forgotten?: readonly string[] | undefined;
   /** The IDs of instances that failed a connection test while the agent was not isolated. */
   readonly refused?: readonly string[] | undefined;
   /** Whether the member is missing. The field name is kept for file and RPC compatibility. */
   readonly isAbsent?: boolean | undefined;
-  /** The time since the agent started. Set only for a missing member. */
+  /**
+   * How long ago the member was marked as missing, which happens when the agent restarts. Set only
+   * for a missing member.
+   */
   readonly missedAgoMs?: number | undefined;
-  /** Whether this missing member was loaded from files written under another node name. */
+  /**
+   * Whether this missing member was loaded from state files written under another node name, for
+   * example files included in a machine image.
+   */
   readonly isInherited?: boolean | undefined;
 }
 

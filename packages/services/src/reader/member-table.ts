@@ -28,13 +28,22 @@ export interface MemberFacts<Member extends TaggedMember> {
   readonly heard: MemberAnnouncements<Member>;
   /** When the member, or its visible announcement, was marked as failed. */
   readonly failedMs?: number | undefined;
-  /** The services for which imported state says that this member is no longer a fallback. */
+  /**
+   * The services that no longer use this failed member as a fallback, according to state imported
+   * from another catalogue.
+   */
   readonly forgotten?: readonly string[] | undefined;
   /** The IDs of the member's instances that failed a connection test. */
   readonly refused?: readonly string[] | undefined;
-  /** When the agent restarted without this member. Set only for a missing member. */
+  /**
+   * When the member was marked as missing because the restarted agent did not list it. Set only for
+   * a missing member.
+   */
   readonly missedMs?: number | undefined;
-  /** Whether this missing member was loaded from files written under another node name. */
+  /**
+   * Whether this missing member was loaded from state files written under another node name, for
+   * example files included in a machine image.
+   */
   readonly isInherited?: boolean | undefined;
 }
 
@@ -63,7 +72,9 @@ export class CatalogueMemberTable<Member extends TaggedMember> {
   readonly inherited: Set<string> = new Set();
   /** Live members whose latest document has been neither received nor abandoned. */
   readonly awaitingDocument: Set<string> = new Set();
-  /** Members whose instances will be built in a later batch. */
+  /**
+   * Members whose instances have not been built yet because the current batch reached `sliceSize`.
+   */
   readonly deferred: Set<string> = new Set();
   /** Members whose instances are omitted because the catalogue is full. */
   readonly leftOut: Set<string> = new Set();
@@ -140,8 +151,9 @@ export class CatalogueMemberTable<Member extends TaggedMember> {
   }
 
   /**
-   * Records failed connection tests. The instances are not rebuilt, because running tests are
-   * tracked by object identity and would restart.
+   * Records which of a member's instances failed a connection test. The instance objects are not
+   * rebuilt, because running tests are tracked by object identity, so new objects would restart the
+   * tests.
    */
   setRefused(name: string, refused: readonly string[] | undefined): void {
     const entry = this.#entries.get(name);
@@ -172,8 +184,8 @@ export class CatalogueMemberTable<Member extends TaggedMember> {
     const next = this.suspects.has(name) ? asSuspected(newest) : newest;
     const heard = this.#settings.fetchesDocuments ? next : withoutWait(next);
     const hasFailed = status === "failed" || heard.shown?.member.status === "failed";
-    // Reset the failure time when the member really fails, since a document timeout may have set it
-    // earlier.
+    // Reset the failure time when a live member fails. The time may already be set, because a
+    // member's previous instances are also treated as failed when its document times out.
     const failsNow =
       status === "failed" && this.alive.has(name) && facts.failedMs === before?.failedMs;
     const failedMs = failsNow ? nowMs : hasFailed ? (facts.failedMs ?? nowMs) : undefined;
@@ -250,7 +262,8 @@ export class CatalogueMemberTable<Member extends TaggedMember> {
   }
 
   /**
-   * Rebuilds a member's instances if needed. If the batch is full, the old instances stay for now.
+   * Rebuilds a member's instances if their inputs have changed. If the current batch has reached
+   * `sliceSize`, the member keeps its old instances until a later batch.
    */
   #withInstances(entry: MemberEntry<Member>, nowMs: number): MemberEntry<Member> {
     const { heard, failedMs, forgotten, instances: before } = entry;

@@ -47,7 +47,8 @@ export interface InstanceJson {
   readonly address: string;
   readonly state: InstanceState;
   /**
-   * Set if the check is `critical` because of flap damping or because the instance is a standby.
+   * Why the check is `critical` although the instance is not known to be broken: flap damping has
+   * suppressed it (`held`), or it is a `standby`. Otherwise absent.
    */
   readonly withheld?: "held" | "standby";
   /**
@@ -55,8 +56,8 @@ export interface InstanceJson {
    */
   readonly serving: boolean;
   /**
-   * Why the instance is deprioritised, receiving traffic only if the service has no other usable
-   * instance. More values may be added.
+   * Why the instance is deprioritised. Such an instance receives traffic only if the service has no
+   * other usable instance. More values may be added.
    */
   readonly doubt?: NonNullable<Instance["doubt"]>;
   readonly weight: number;
@@ -67,8 +68,8 @@ export interface InstanceJson {
   /** The drain reason, if the instance is drained. */
   readonly reason?: string;
   /**
-   * The latest health check output. This field and those below are present only if they were
-   * fetched.
+   * The latest health check output. Like `since`, `held_until` and `drain`, it is present only if
+   * it was fetched from the instance's member.
    */
   readonly output?: string;
   /** When the health check stopped passing. */

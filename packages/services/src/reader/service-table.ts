@@ -15,7 +15,7 @@ export interface PendingChange {
 /** One member's instances, before and after a change. */
 export interface Replacement<Member extends TaggedMember> {
   readonly name: string;
-  /** `undefined` if the member was removed. */
+  /** The member's latest record, or `undefined` if the member was removed. */
   readonly member: Member | undefined;
   readonly before: readonly Instance<Member>[];
   readonly instances: readonly Instance<Member>[];
@@ -110,7 +110,11 @@ export class ServiceTable<Member extends TaggedMember> {
     change.members.add(name);
   }
 
-  /** Removes replaced instances from the fallback candidates. Current routing is unaffected. */
+  /**
+   * Stops treating failed members as a fallback for services that have had a usable instance for
+   * `REPLACED_MS` since the failure. Current routing is unaffected, because those services are not
+   * using a fallback.
+   */
   forgetReplaced(change: PendingChange, nowMs: number): void {
     if (nowMs < this.#forgetDeadlines.nextMs) return;
     for (const key of this.#forgetDeadlines.take(nowMs)) {
@@ -121,8 +125,9 @@ export class ServiceTable<Member extends TaggedMember> {
   }
 
   /**
-   * Restarts the replacement timers after a gap in updates, because instances may not have been
-   * usable throughout the gap.
+   * Restarts each service's measurement of how long it has had a usable instance, which determines
+   * when failed members stop being a fallback. Call this after a gap in updates, because the
+   * instances may not have been usable throughout the gap.
    */
   restartUsableTimes(nowMs: number): void {
     for (const traffic of this.#services.values()) traffic.restartUsableTime(nowMs);

@@ -8,10 +8,13 @@ import type { ListState } from "../../internal.ts";
  */
 export class ServiceClientError extends Error {
   override readonly name = "ServiceClientError";
-  /** More codes may be added. */
+  /** Why the call failed. More codes may be added. */
   readonly code: "no-instance" | "attempt-timeout";
   readonly service: string;
-  /** Unless this is `complete`, the service may have instances that are not listed. */
+  /**
+   * The state of the service list when the call failed. Unless it is `complete`, the service may
+   * have instances that are not listed.
+   */
   readonly listState: ListState;
 
   constructor(message: string, fields: Pick<ServiceClientError, "code" | "service" | "listState">) {

@@ -3,7 +3,10 @@ import type { AttemptOutcome } from "../../internal.ts";
 
 const REFUSED = new Set<unknown>(["ECONNREFUSED", "ConnectionRefused"]);
 const NOT_CONNECTED = new Set([...REFUSED, "ENOTFOUND", "EAI_AGAIN", "UND_ERR_CONNECT_TIMEOUT"]);
-/** These errors can also occur on an established connection, after the request was sent. */
+/**
+ * The codes of connection errors that do not prove that the request was never sent, because they
+ * can also occur on an established connection.
+ */
 const BROKEN = new Set<unknown>([
   "ECONNRESET",
   "ECONNABORTED",
@@ -20,7 +23,7 @@ const INVALID_REQUEST = new Set<unknown>([
   "UND_ERR_NOT_SUPPORTED",
   "UND_ERR_REQ_CONTENT_LENGTH_MISMATCH",
 ]);
-/** Guards against a cycle of causes. */
+/** How far to follow an error's chain of causes. The limit guards against cycles. */
 const MAX_CAUSE_DEPTH = 5;
 
 interface ErrorFields {

@@ -5,14 +5,21 @@
  * can be garbage-collected before it fires, and each call leaks an entry in a long-lived signal.
  */
 
-/** Each signal gets one listener for all attempts, since Node warns about more than ten. */
+/**
+ * The controllers to abort when each signal is aborted. They share one listener per signal, because
+ * Node warns if a signal has more than ten listeners.
+ */
 const dependants = new WeakMap<AbortSignal, Set<AbortController>>();
 
 function abortDependants(this: AbortSignal): void {
   for (const controller of dependants.get(this) ?? []) controller.abort(this.reason);
 }
 
-/** @returns a function that stops forwarding. */
+/**
+ * Aborts `controller` when `signal` is aborted.
+ *
+ * @returns a function that stops forwarding.
+ */
 export function forwardAbort(signal: AbortSignal, controller: AbortController): () => void {
   const controllers = dependants.get(signal) ?? new Set();
   if (controllers.size === 0) signal.addEventListener("abort", abortDependants);

@@ -17,7 +17,10 @@ const ORIGIN_HEADERS = ["authorization", "cookie", "host", "proxy-authorization"
 interface HttpRequest {
   readonly fetch: (url: string, init: RequestInit) => Promise<Response>;
   readonly scheme: string;
-  /** Must start with a slash, so that the path cannot alter the host part of the URL. */
+  /**
+   * The path and query. It must start with a slash, so that it cannot alter the host part of the
+   * URL.
+   */
   readonly path: string;
   readonly init: RequestInit;
   readonly idempotent: boolean | undefined;
@@ -68,8 +71,9 @@ export class HttpOperation implements Operation<TaggedMember, Response> {
   }
 
   /**
-   * Follows the first redirect here. If `fetch` followed it to a dead port, the error would look
-   * as if the request had never been sent, and a retry would run the request twice.
+   * Sends a non-idempotent request and follows its first redirect manually, to record that the
+   * instance received the request. If `fetch` followed the redirect to a dead port, the error would
+   * look as if the request had never been sent, and a retry would run the request twice.
    */
   async #sendDetectingRedirect(url: string, init: RequestInit): Promise<Response> {
     const { fetch } = this.#request;
@@ -80,7 +84,7 @@ export class HttpOperation implements Operation<TaggedMember, Response> {
     if (location === null) return response;
     this.#wasRedirected = true;
     this.discard(response);
-    // Header values are exposed as Latin-1, but a location is UTF-8.
+    // `fetch` decodes header values as Latin-1, but the `Location` header is encoded in UTF-8.
     const target = new URL(Buffer.from(location, "latin1").toString(), url);
     if (target.protocol !== "http:" && target.protocol !== "https:") {
       throw new TypeError(`cannot follow a redirect to a ${target.protocol} URL`);
@@ -91,7 +95,10 @@ export class HttpOperation implements Operation<TaggedMember, Response> {
   }
 }
 
-/** The request that follows a redirect. Source: Fetch Standard, "HTTP-redirect fetch". */
+/**
+ * Builds the options for the request that follows a redirect. Source: Fetch Standard,
+ * "HTTP-redirect fetch".
+ */
 function redirectInit(init: RequestInit, status: number, isSameOrigin: boolean): RequestInit {
   const method = methodOf(init);
   const becomesGet = status === 303 ? method !== "HEAD" : status <= 302 && method === "POST";
@@ -106,14 +113,18 @@ function methodOf({ method = "GET" }: RequestInit): string {
   return method.toUpperCase();
 }
 
-/** A stream or generator can be read only once, so a retry would send a truncated or empty body. */
+/**
+ * Whether a request body is a stream or a generator. Such a body can be read only once, so a retry
+ * would send it truncated or empty.
+ */
 function isStream(body: unknown): boolean {
   if (typeof body !== "object" || body === null) return false;
   return Symbol.asyncIterator in body || "next" in body || "pipe" in body;
 }
 
 /**
- * `fetch` rejects with a `TypeError` both for network errors and for invalid methods or headers.
+ * Whether the request options are valid. The error from `fetch` does not show this, because it is a
+ * `TypeError` both for a network failure and for an invalid method or header.
  */
 function isValid(init: RequestInit): boolean {
   const body = isStream(init.body) ? new ReadableStream() : (init.body ?? null);

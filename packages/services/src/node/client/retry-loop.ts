@@ -16,15 +16,20 @@ import { forwardAbort } from "./forward-abort.ts";
 /** The protocol-specific part of a call. */
 export interface Operation<Member extends TaggedMember, Result> {
   /**
-   * @param signal - `undefined` if nothing can abort the attempt, since a signal slows `fetch`
-   * down.
+   * Runs one attempt against a backend.
+   *
+   * @param signal - `undefined` if nothing can abort the attempt. No signal is created in that
+   *   case, because passing a signal slows `fetch` down.
    */
   send(backend: Backend<Member>, signal: AbortSignal | undefined): Result | PromiseLike<Result>;
   outcomeOf(settled: PromiseSettledResult<Result>): AttemptOutcome;
   isSafeToRetry(settled: PromiseSettledResult<Result>): boolean;
   /** Releases a result that the caller will not get, because the call is retried. */
   discard?(result: Result): void;
-  /** The part of a result that is still arriving, and that the caller's signal must still abort. */
+  /**
+   * Returns the part of a result that is still streaming in, such as a response body. The caller's
+   * signal must still be able to abort it after the call has returned.
+   */
   streamOf?(result: Result): object | null;
 }
 
@@ -44,7 +49,10 @@ const EJECTION_REASONS: Partial<Record<AttemptOutcome, string>> = {
   unreachable: "a timeout or connection error",
 };
 
-/** A response body has no event for its end, so cleanup waits until it is garbage-collected. */
+/**
+ * Stops forwarding a caller's abort to a response body once the body is garbage-collected. This
+ * cannot be done sooner, because a body has no event that signals its end.
+ */
 const streamCleanups = /* @__PURE__ */ new FinalizationRegistry<() => void>((cleanUp) => cleanUp());
 
 /** Runs calls to one service, with retries and per-attempt timeouts. */
@@ -151,7 +159,10 @@ export class RetryLoop<Member extends TaggedMember> {
   }
 }
 
-/** An attempt that was aborted, but not by the caller, has timed out. */
+/**
+ * Returns the outcome of an aborted attempt, or `undefined` if it was not aborted. If the caller
+ * did not abort it, the attempt timed out, which counts as `unreachable`.
+ */
 function abortOutcome(
   caller: AbortSignal | undefined,
   attempt: AbortController | undefined,

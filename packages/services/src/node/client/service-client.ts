@@ -17,11 +17,14 @@ import { RetryLoop } from "./retry-loop.ts";
 /** Options for `serviceClient`. */
 export interface ServiceClientOptions {
   /**
-   * The timeout of each attempt in milliseconds. For `fetch`, it ends when the response headers
-   * arrive. Set it to fail over from an instance that hangs. Default `Infinity`.
+   * The timeout of each attempt in milliseconds. For `fetch`, it covers only the time until the
+   * response headers arrive. Set it to fail over from an instance that hangs. Default `Infinity`.
    */
   readonly attemptTimeoutMs?: number | undefined;
-  /** The maximum number of retries per call, each on another instance. Default 3. */
+  /**
+   * The maximum number of retries per call, each on a different instance. Failing over to a healthy
+   * instance after a refused connection does not use up a retry. Default 3.
+   */
   readonly retries?: number | undefined;
   /**
    * Prefer instances whose member shares this tag's value with the local member, for example
@@ -32,7 +35,10 @@ export interface ServiceClientOptions {
   readonly scheme?: "http" | "https" | undefined;
   /** The function that sends HTTP requests. Default `globalThis.fetch`. */
   readonly fetch?: ((url: string, init: RequestInit) => Promise<Response>) | undefined;
-  /** A logger, such as `console` or pino, that gets a warning for each ejection. Default none. */
+  /**
+   * A logger, such as `console` or pino. It gets a warning whenever the client ejects a failing
+   * instance from rotation. Default none.
+   */
   readonly log?: Logger | undefined;
   /**
    * The clock for timeouts and ejections. On a test network, pass `serf.clock`. Default real time.
@@ -184,7 +190,8 @@ export function serviceClient<Member extends TaggedMember>(
           send: ({ instance }, signal = new AbortController().signal) => run(instance, signal),
           outcomeOf: (settled) =>
             settled.status === "fulfilled" ? "success" : errorOutcome(settled.reason),
-          // Even after a refused connection, an earlier step of the function may have had an effect.
+          // Unlike with `fetch`, a refused connection does not make a retry safe, because the
+          // function may have had side effects before it tried to connect.
           isSafeToRetry: () => given.idempotent === true,
         },
         limitsOf("call", given),
@@ -204,7 +211,11 @@ function warnOfMissingTag(services: FollowedServices, tag: string): void {
 
 type FetchInit = Omit<RequestInit, "signal"> & ServiceCallOptions;
 
-/** Proxies pass a `Request` as the options. Its fields are getters, which copying would lose. */
+/**
+ * Converts a `Request` to a plain options object, and returns other options unchanged. A proxy may
+ * pass its incoming `Request` as the options, but the fields of a `Request` are getters, which an
+ * object spread would lose.
+ */
 function plainInit(init: FetchInit): FetchInit {
   checkArgument("init", init, argumentKinds.record);
   if (!("bodyUsed" in init)) return init;
