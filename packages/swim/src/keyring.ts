@@ -39,7 +39,10 @@ export class KeyringError extends Error {
  * keyring.keys.length; // => 2
  */
 export class Keyring {
-  /** Copy-on-write, because callers may hold a reference to the array. */
+  /**
+   * The keys, primary first. The array is copy-on-write, because callers may hold a reference to
+   * it.
+   */
   #keys: readonly Uint8Array[] = [];
 
   private constructor() {}
@@ -79,7 +82,7 @@ export class Keyring {
     return this.#keys[0];
   }
 
-  /** Whether there is no key, so that encryption is off. */
+  /** Whether the keyring has no keys, in which case encryption is off. */
   get isEmpty(): boolean {
     return this.#keys.length === 0;
   }

@@ -5,7 +5,8 @@ import type { Endpoint } from "./endpoint.ts";
 export type MemberState = "alive" | "suspect" | "dead" | "left";
 
 /**
- * The protocol versions of SWIM (`[pmin, pmax, pcur]`) and of its delegate (`[dmin, dmax, dcur]`).
+ * The minimum, maximum and current version of the SWIM protocol that a member speaks, and the same
+ * three versions of its delegate's protocol.
  */
 export interface ProtocolVersions {
   readonly protocolMin: number;

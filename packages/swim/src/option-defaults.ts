@@ -16,7 +16,8 @@ type NumericOption = {
 }[keyof SwimOptions];
 
 /**
- * The options with all defaults applied. Newer fields stay optional for backward compatibility.
+ * A member's options with all defaults applied. Some fields have an optional type for backward
+ * compatibility, although `resolveSwimOptions` fills them in.
  */
 export type ResolvedSwimOptions = SwimOptions & Required<Pick<SwimOptions, "repeatedPingCount">>;
 

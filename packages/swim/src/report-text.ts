@@ -12,7 +12,7 @@ export type ReportTexts<Report extends { readonly kind: string }> = {
   readonly [Kind in Report["kind"]]: (report: Extract<Report, { readonly kind: Kind }>) => string;
 };
 
-/** memberlist logs member states as numbers. */
+/** The number that represents each member state in log messages, as in memberlist. */
 const STATE_NUMBERS = { alive: 0, suspect: 1, dead: 2, left: 3 } as const;
 
 const TEXTS: ReportTexts<SwimReport> = {

@@ -12,8 +12,8 @@ import type { SwimEvent } from "./swim-event.ts";
 /** The delegate's decision on whether a user message should be forwarded. */
 export type NewsVerdict =
   /**
-   * The delegate has queued the message for gossip. If SWIM forwards the packet, it calls
-   * `countAsSent` once.
+   * The message is new, and the delegate has queued it for gossip. If SWIM forwards the received
+   * packet itself, it calls `countAsSent` once, so that the delegate can count that transmission.
    */
   | { readonly kind: "new"; countAsSent(): void }
   /** The delegate has already seen the message. */
@@ -42,9 +42,10 @@ export interface SwimDelegate {
   /** Called for each user message received over UDP or TCP. */
   handleUserMessage?(payload: Uint8Array, nowMs: number): void;
   /**
-   * Called instead of `handleUserMessage`. The verdict lets SWIM forward a gossip packet unchanged,
-   * and only to the members that the sender delegated to this member. Do not call `requestGossip`
-   * for a new message.
+   * If present, called instead of `handleUserMessage`, and returns whether the message is new, a
+   * duplicate or not to be forwarded. The verdict lets SWIM forward a gossip packet unchanged, and
+   * only to this member's part of the broadcast tree. SWIM schedules the gossip for a new message,
+   * so do not call `requestGossip` for it.
    */
   judgeUserMessage?(payload: Uint8Array, nowMs: number): NewsVerdict;
   /**
@@ -56,8 +57,8 @@ export interface SwimDelegate {
    */
   replyToUserMessage?(payload: Uint8Array, nowMs: number): Uint8Array | undefined;
   /**
-   * Called for each user message in a compound packet. The message occupies the range [`start`,
-   * `end`) of `packet`.
+   * Lets the delegate cheaply drop a duplicate before it is decoded. Called for each user message
+   * in a compound packet. The message occupies the range [`start`, `end`) of `packet`.
    *
    * @returns true to drop the message as a duplicate, without handling, forwarding or emitting it.
    */
@@ -68,23 +69,27 @@ export interface SwimDelegate {
    */
   takeBroadcasts?(overheadBytes: number, limitBytes: number): Uint8Array[];
   /**
-   * Whether `takeBroadcasts` has anything to return. Implementing this hook lets gossip rounds stop
-   * while idle, so you must call `swim.requestGossip()` after queuing a broadcast. Without this
-   * hook, rounds run continuously.
+   * Whether `takeBroadcasts` has anything to return. If you implement this hook, gossip rounds stop
+   * while there is nothing to send, and you must call `swim.requestGossip()` after queuing a
+   * broadcast to restart them. Without this hook, rounds run continuously.
    */
   hasBroadcasts?(): boolean;
   /**
-   * Whether a queued message has no anti-entropy fallback. If so, periodic rounds run even while
-   * the broadcast tree is delivering events.
+   * Whether the delegate has queued a message that anti-entropy cannot recover if gossip misses a
+   * member. If so, periodic gossip rounds run even while the broadcast tree is delivering events.
    *
    * @internal
    */
   needsRounds?(): boolean;
-  /** Whether any broadcast has never been sent. If so, eager gossip sends another packet. */
+  /**
+   * Whether the delegate has a queued broadcast that has never been sent. If so, eager gossip sends
+   * another packet.
+   */
   hasFreshBroadcasts?(): boolean;
   /**
-   * Like `takeBroadcasts`, but returns only messages that neither hook has returned before, which
-   * keeps eager gossip packets small. It may leave some messages for `takeBroadcasts`.
+   * Like `takeBroadcasts`, but returns only messages that have never been sent, which keeps eager
+   * gossip packets small. It need not return all of them, because `takeBroadcasts` can send the
+   * rest.
    *
    * @param copies - the number of transmissions to count for each returned message.
    */

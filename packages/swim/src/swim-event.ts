@@ -8,7 +8,12 @@ export type SwimEvent =
   | {
       readonly kind: "member-left";
       readonly member: Member;
-      /** The accuser's minimum suspicion timeout, if the accuser's timing is tuned. @internal */
+      /**
+       * The minimum suspicion timeout of the member that declared the failure. Present only if that
+       * timeout differs from the default for its timing profile.
+       *
+       * @internal
+       */
       readonly minSuspicionMs?: number;
     }
   /** The member has new metadata. */

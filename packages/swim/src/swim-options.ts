@@ -11,7 +11,10 @@ import type { Keyring } from "./keyring.ts";
 import type { Endpoint } from "./endpoint.ts";
 import type { WireLimits } from "./wire/index.ts";
 
-/** A timing profile for a single data centre, the internet or a single machine. */
+/**
+ * A set of timing defaults: `lan` for a single data centre, `wan` for the internet, or `local` for
+ * a single machine.
+ */
 export type SwimProfile = "lan" | "wan" | "local";
 
 /** The options of one member. Durations are in milliseconds and may be fractional. */
@@ -25,8 +28,8 @@ export interface SwimOptions {
   /**
    * Initially advertise an IPv4 address in its 16-byte IPv4-mapped form, as memberlist does when it
    * picks the address itself. If the cluster already has this member's address in either the 4-byte
-   * or the 16-byte form, the member keeps that form. Default false, but `startSwim` derives the
-   * default from `bind` and `advertise`.
+   * or the 16-byte form, the member keeps that form. Default false. With `startSwim`, the default
+   * depends on `bind` and `advertise` instead.
    */
   readonly mappedAddress?: boolean;
   /**
@@ -37,10 +40,10 @@ export interface SwimOptions {
   /**
    * Include the advertised endpoint in pings as the reply address. Turning this off saves 30 bytes
    * per ping, and receivers then reply to the datagram's source address, as memberlist did before
-   * 0.2.0. Default true, but `startSwim` derives the default from `bind` and `advertise`.
+   * 0.2.0. Default true. With `startSwim`, the default depends on `bind` and `advertise` instead.
    */
   readonly nameSource: boolean;
-  /** Up to 512 bytes of opaque metadata, gossiped to all members. */
+  /** Up to 512 bytes of opaque metadata, gossiped to all members. Default: empty. */
   readonly meta: Uint8Array;
 
   /**
@@ -85,12 +88,15 @@ export interface SwimOptions {
   readonly strictAnswerSource: boolean;
   /** Disable the fallback TCP ping to members that do not respond over UDP. Default false. */
   readonly disableStreamPings: boolean;
-  /** Disable the fallback TCP ping for selected members only. */
+  /**
+   * Disable the fallback TCP ping to each member for whose name this function returns true.
+   * Default: none.
+   */
   readonly disableStreamPingsFor?: (name: string) => boolean;
   /**
-   * Limits Lifeguard's local health score, which slows the probes of an overloaded member. The
-   * score always stays below this value, so 1 keeps the score at 0. The range is 1 to 256. Default
-   * 8.
+   * The maximum factor by which a member that appears to be overloaded lengthens its own probe
+   * interval, from 1 to 256. The factor is Lifeguard's local health score plus one, so 1 keeps the
+   * score at 0 and disables the mechanism. Default 8.
    */
   readonly awarenessMaxMultiplier: number;
 
@@ -133,7 +139,8 @@ export interface SwimOptions {
   readonly eagerGossip: boolean;
   /**
    * The rate limit for eager gossip in datagrams per second, from 1 to 100,000. Above half this
-   * rate, eager gossip skips peers that run HashiCorp memberlist. Default 2,000.
+   * rate, eager gossip skips peers that use standard gossip, such as HashiCorp memberlist. Default
+   * 2,000.
    */
   readonly eagerGossipPerSecond: number;
   /**
@@ -142,8 +149,9 @@ export interface SwimOptions {
    */
   readonly checkSuspects: boolean;
   /**
-   * Halve the timeout of a confirmed suspicion when the suspect refuses a TCP connection. Turn this
-   * off if a firewall sometimes rejects packets for live members. Default true.
+   * Halve the timeout of a confirmed suspicion when the suspect refuses a TCP connection. A refused
+   * connection usually means that the process is gone. Turn this off if a firewall sometimes
+   * rejects connections to live members. Default true.
    */
   readonly believeRefusals: boolean;
   /**
@@ -191,7 +199,8 @@ export interface SwimOptions {
   readonly deathMemoryMs?: number;
   /**
    * How many milliseconds a member must be dead before a member at another address can take over
-   * its name. 0 disables this takeover. Default 0.
+   * its name, even without a higher incarnation. 0 disables this kind of takeover, but does not
+   * affect `acceptNewAddress`. Default 0.
    */
   readonly deadReclaimMs: number;
   /**
@@ -200,7 +209,10 @@ export interface SwimOptions {
    * has been reaped.
    */
   readonly acceptNewAddress?: boolean;
-  /** Refuse to send to a member whose name is not known. Default false. */
+  /**
+   * Require member names as well as addresses. Joining or sending to an address without a name then
+   * fails, and pings that do not name their sender get no response. Default false.
+   */
   readonly requireNames: boolean;
   /**
    * An allowlist of CIDR ranges for member addresses, such as `10.0.0.0/8` or `fd00::/8`. An empty
@@ -235,8 +247,8 @@ export interface SwimOptions {
    */
   readonly datagramBytes: number;
   /**
-   * The maximum number of messages in each of the two inbound queues, from 1 to 1,048,576. Default
-   * 1,024.
+   * The maximum number of received messages waiting to be processed, from 1 to 1,048,576. The limit
+   * applies separately to alive messages and to all other queued messages. Default 1,024.
    */
   readonly inboundQueueLimit: number;
   /**
@@ -271,7 +283,7 @@ export interface SwimOptions {
   readonly inboundStreamBytesLimit: number;
   /**
    * The maximum number of remote states waiting to be merged, from 1 to 65,536. Push/pull requests
-   * beyond this limit are not answered. Default 127.
+   * beyond this limit get no response. Default 127.
    */
   readonly pushPullServeLimit: number;
   /**
@@ -286,9 +298,10 @@ export interface SwimOptions {
   readonly strangerAnswersPerSecond: number;
   /**
    * How far the incarnation in a suspect or dead message may exceed the known incarnation, from 1
-   * to 4,294,967,295. A member increments its incarnation on each refutation or metadata change. A
-   * restarted member does not know its previous incarnation, so a member ignores this limit for
-   * messages about itself and refutes them if their incarnation is below 2³¹. Default 1,048,576.
+   * to 4,294,967,295. A member increments its incarnation on each refutation or metadata change.
+   * The limit does not apply to messages about the local member whose incarnation is below 2³¹.
+   * Those are always refuted, because a restarted member does not know its previous incarnation.
+   * Default 1,048,576.
    */
   readonly incarnationJumpLimit: number;
   /**

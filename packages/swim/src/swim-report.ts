@@ -29,7 +29,7 @@ export type ClaimRefusal =
   | "meta-too-large"
   /** The address is outside `allowedNetworks`. */
   | "network-not-allowed"
-  /** The member table has `memberLimit` records. */
+  /** The member table is full: it has `memberLimit` records. */
   | "table-full"
   /** The delegate's `vetoAlive` hook rejected the member. */
   | "vetoed";
@@ -87,12 +87,15 @@ export type SwimReport = Readonly<
       kind: "push-pull-failed";
       name: string;
       endpoint: Endpoint;
-      /** If true, the caller of `join` also learns of the failure. */
+      /**
+       * Whether the push/pull was part of a join. If so, the caller of `join` also receives the
+       * failure.
+       */
       isJoin: boolean;
       code: ExchangeFailureCode;
       message: string;
     }
-  /** A push/pull was merged. */
+  /** The state that a peer sent in a push/pull was merged into the member table. */
   | { kind: "push-pull-merged"; endpoint: Endpoint; memberCount: number; isJoin: boolean }
   /** A push/pull contained a record with incompatible protocol versions. */
   | {

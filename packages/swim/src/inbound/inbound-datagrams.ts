@@ -123,7 +123,12 @@ export class InboundDatagrams implements PacketSink {
     });
   }
 
-  /** An alive message must come from an allowed network. Source: behaviour specification §13. */
+  /**
+   * Whether an alive message from this source is acceptable, which requires the source to be in
+   * `allowedNetworks`. Reports the packet if it is not.
+   *
+   * Source: behaviour specification §13.
+   */
   #allowsSource(source: Endpoint): boolean {
     const { options, outbox } = this.#context;
     if (options.allowedNetworks.length === 0) return true;
@@ -166,10 +171,11 @@ export class InboundDatagrams implements PacketSink {
     else if (message.kind === "dead") this.#membership.handleDead(message, origin, nowMs);
     else {
       const port = effectivePort(message.port, this.#context.options);
-      // If the port was defaulted, drop the original bytes so that peers get the usable port.
-      const isSame = port === message.port;
-      const claim = isSame ? message : { ...message, port };
-      this.#membership.handleAlive(claim, isSame ? origin : { source }, nowMs);
+      // If `effectivePort` replaced the port, do not forward the original bytes. The claim is then
+      // re-encoded, so that peers receive the usable port.
+      const isPortUnchanged = port === message.port;
+      const claim = isPortUnchanged ? message : { ...message, port };
+      this.#membership.handleAlive(claim, isPortUnchanged ? origin : { source }, nowMs);
     }
     return undefined;
   }

@@ -15,7 +15,9 @@ import type { AliveMessage, DeadMessage, SuspectMessage, UserMessage } from "../
 /** The kinds of messages that are queued. */
 export type QueuedMessage = AliveMessage | SuspectMessage | DeadMessage | UserMessage;
 
-/** A received datagram. All its messages share this object. */
+/**
+ * Describes a received datagram. All queued messages from that datagram refer to the same object.
+ */
 export interface InboundDatagram {
   readonly source: Endpoint;
   /** Whether the datagram contained a ping, ack or nack. */
@@ -29,7 +31,10 @@ export interface InboundItem {
   readonly datagram: InboundDatagram;
 }
 
-/** Two bounded queues. A message is dropped if its queue is full. */
+/**
+ * Holds one bounded queue for alive claims and one for all other messages. A message is dropped if
+ * its queue is full.
+ */
 export class InboundQueue {
   readonly #alive: BoundedQueue<InboundItem>;
   readonly #other: BoundedQueue<InboundItem>;

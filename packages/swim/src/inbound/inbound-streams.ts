@@ -104,7 +104,7 @@ export class InboundStream implements AcceptedSession {
   }
 
   #takeUserMessage(payload: Uint8Array, nowMs: number): void {
-    // Source: behaviour specification §11: a user message of length 0 is not delivered.
+    // An empty user message is not delivered to the delegate. Source: behaviour specification §11.
     if (payload.length === 0) return this.#close();
     const reply = this.#context.delegate.replyToUserMessage?.(payload, nowMs);
     if (reply !== undefined) return this.#reply({ kind: "user", payload: reply });

@@ -1,10 +1,11 @@
 /**
  * Compact, interned storage for member names, addresses, metadata and versions.
  *
- * Simulating ten thousand members in one process would need a hundred million records, so `Swim`
- * instances can share a pool that stores each record once. A record packs its bytes into one
- * string, which has 16 bytes of overhead, compared with about 400 for two `Uint8Array`s. Each name
- * gets a numeric ID, so that a table can index its rows with a plain integer array.
+ * Every member has a record of every other member, so simulating ten thousand members in one
+ * process would need a hundred million records. `Swim` instances can therefore share a pool that
+ * stores each record once. A record packs its bytes into one string, which has 16 bytes of
+ * overhead, compared with about 400 for two `Uint8Array`s. Each name gets a numeric ID, so that a
+ * table can index its rows with a plain integer array.
  *
  * Read next: `member-table.ts`.
  */
@@ -20,7 +21,10 @@ export interface MemberDescription {
   readonly address: Uint8Array;
   readonly port: number;
   readonly meta: Uint8Array;
-  /** `[pmin, pmax, pcur, dmin, dmax, dcur]`. */
+  /**
+   * Six bytes: the minimum, maximum and current protocol version, then the same three for the
+   * delegate protocol.
+   */
   readonly versions: Uint8Array;
 }
 
@@ -40,11 +44,17 @@ const SHARED_VERSIONS_LIMIT = 256;
 export class MemberRecord {
   readonly key: NameKey;
   readonly port: number;
-  /** One character per byte: six versions, the length of the address, the address, the metadata. */
+  /**
+   * The record's bytes, packed into a string with one character per byte. In order: the six version
+   * bytes, the address length, the address and the metadata.
+   */
   readonly #packed: string;
   readonly #versions: SharedVersions;
   #endpoint: Endpoint | undefined;
-  /** Caches the last snapshot, since most tables in a pool see the same incarnation and state. */
+  /**
+   * The last result of `member`. It is cached because most tables that share this record have the
+   * same incarnation and state for the member.
+   */
   #lastMember: Member | undefined;
 
   constructor(key: NameKey, description: MemberDescription) {
@@ -66,7 +76,10 @@ export class MemberRecord {
     return this.#packed.charCodeAt(0);
   }
 
-  /** Determines whether the member understands TCP pings, nacks and checksums. */
+  /**
+   * The highest protocol version that the member supports. It determines whether the member
+   * understands TCP pings, nacks and checksums.
+   */
   get protocolMax(): number {
     return this.#packed.charCodeAt(1);
   }
@@ -75,7 +88,7 @@ export class MemberRecord {
     return this.#versions.versions;
   }
 
-  /** The six version bytes. They are shared: do not change them. */
+  /** The six version bytes. Other records share this array, so do not modify it. */
   get versionBytes(): Uint8Array {
     return this.#versions.bytes;
   }
@@ -108,7 +121,7 @@ export class MemberRecord {
   }
 
   /**
-   * Whether the address is the same. An IPv4-mapped IPv6 address is the same as its IPv4 address.
+   * Whether the member has this IP address. An IPv4-mapped IPv6 address matches its IPv4 address.
    */
   hasAddress(address: Uint8Array): boolean {
     const length = this.#metaStart - VERSION_COUNT - 1;
@@ -239,7 +252,7 @@ export class MemberRecordPool {
   }
 }
 
-/** FNV-1a of the characters. */
+/** Returns the 32-bit FNV-1a hash of a name's UTF-16 code units. */
 function hashName(name: string): number {
   let hash = 0x811c9dc5;
   for (let index = 0; index < name.length; index += 1) {
@@ -270,7 +283,7 @@ function versionsOf(packed: string): SharedVersions {
   return shared;
 }
 
-/** Missing versions count as 0, as in memberlist. */
+/** Truncates or pads a version list to six bytes. Missing versions count as 0, as in memberlist. */
 function sixVersions(versions: Uint8Array): Uint8Array {
   const six = new Uint8Array(VERSION_COUNT);
   six.set(versions.subarray(0, VERSION_COUNT));

@@ -29,9 +29,12 @@ const STATE_NUMBERS: Readonly<Record<MemberState, number>> = {
   left: 3,
 };
 
-/** A flag in the cell's state word, set by `markRecovered`. */
+/**
+ * A flag in a cell's state word: the member's last state change was a recovery from suspect or
+ * dead.
+ */
 const RECOVERED_BIT = 4;
-/** A flag in the cell's state word, set by `markRetired`. */
+/** A flag in a cell's state word: the member is dead and is not expected to return. */
 const RETIRED_BIT = 8;
 
 /** The 32-bit words per cell: one for the incarnation, one for the state, two for the timestamp. */
@@ -47,7 +50,10 @@ export class MemberTable {
   readonly tombstones: Tombstones = new Tombstones();
   readonly #pool: MemberRecordPool;
   readonly #records: MemberRecord[] = [];
-  /** All cells. `#times` is a second view of the same memory. */
+  /**
+   * The cells of all rows, as 32-bit words. `#times` is a view of the same memory as 64-bit floats,
+   * for the timestamps.
+   */
   #words = new Uint32Array(0);
   #times = new Float64Array(0);
   /** Maps `NameKey.number` to a row. */
@@ -99,7 +105,7 @@ export class MemberTable {
     return this.count("alive") + this.count("suspect");
   }
 
-  /** @returns the row, or `undefined` for an unknown name. O(1). */
+  /** Returns a member's row number, or `undefined` for an unknown name. O(1). */
   find(name: string): number | undefined {
     const key = this.#pool.find(name);
     return key === undefined ? undefined : this.row(key);
@@ -137,8 +143,8 @@ export class MemberTable {
   }
 
   /**
-   * Whether the member died at or after `sinceMs` and is not retired. Such members still receive
-   * gossip, so that they can refute.
+   * Whether the member died at or after `sinceMs` and may still return (it is not marked as
+   * retired). Such members still receive gossip, so that they can refute.
    */
   isRecentlyDead(row: number, sinceMs: number): boolean {
     const isRetired = ((this.#words[row * CELL_WORDS + 1] ?? 0) & RETIRED_BIT) !== 0;

@@ -9,12 +9,17 @@
  */
 import { randomIndex } from "../core/random-choice.ts";
 
-/** A permutation of the row numbers. It must be kept in sync with the member table. */
+/**
+ * Chooses the next member to probe. It holds a permutation of the member table's row numbers, so it
+ * must be updated whenever a row is added or removed.
+ */
 export class ProbeOrder {
   readonly #random: () => number;
-  /** The rows before `#position` have already been probed in this pass. */
+  /**
+   * The row numbers in probe order. Those before `#position` have already been probed in this pass.
+   */
   readonly #order: number[] = [];
-  /** The index in `order` of each row. */
+  /** Maps each row number to its index in `#order`. */
   readonly #indexOfRow: number[] = [];
   #size = 0;
   #position = 0;
@@ -32,7 +37,9 @@ export class ProbeOrder {
     return this.#position;
   }
 
-  /** Appends the row numbered `size`. */
+  /**
+   * Adds the row that is being appended to the member table. Its row number is the current `size`.
+   */
   add(): void {
     this.#put(this.#size, this.#size);
     this.#size += 1;
@@ -55,13 +62,12 @@ export class ProbeOrder {
   }
 
   /**
-   * @param wanted - whether to probe a row.
-   * @returns the next row to probe, or `undefined` if no row is eligible.
+   * Returns the next row to probe, or `undefined` if no row is eligible.
    *
-   * Deviation: memberlist gives up after n candidates, so in a cluster of two or three members it
+   * Deviation: memberlist stops after n candidates, so in a cluster of two or three members it
    * sometimes skips a probe. This method always finds a target if one exists.
    */
-  next(wanted: (row: number) => boolean): number | undefined {
+  next(isEligible: (row: number) => boolean): number | undefined {
     // 2n steps cover the rest of this pass and all of the next, so every row is checked.
     for (let checked = 0; checked < 2 * this.#size; checked += 1) {
       if (this.#position >= this.#size) this.#position = 0;
@@ -70,7 +76,7 @@ export class ProbeOrder {
       this.#put(chosen, this.#order[this.#position] ?? 0);
       this.#put(this.#position, row);
       this.#position += 1;
-      if (wanted(row)) return row;
+      if (isEligible(row)) return row;
     }
     return undefined;
   }

@@ -9,7 +9,11 @@ import type { SwimOptions } from "../swim-options.ts";
 import type { AliveMessage } from "../wire/index.ts";
 import { addressBytes, canonicalAddress } from "../wire/ip.ts";
 
-/** Protocols this implementation understands. Source: behaviour specification §12. */
+/**
+ * The range of protocol versions that this implementation supports.
+ *
+ * Source: behaviour specification §12.
+ */
 export const PROTOCOL_MIN = 1;
 export const PROTOCOL_MAX = 5;
 

@@ -18,9 +18,9 @@ interface Tombstone {
   readonly untilMs: number;
 }
 
-/** Members that died or left, and were removed from the table. */
+/** The tombstones of members that died or left and were then removed from the member table. */
 export class Tombstones {
-  /** Ordered from oldest to newest. */
+  /** The tombstones by member name, oldest first. */
   readonly #byName = new Map<string, Tombstone>();
 
   get size(): number {

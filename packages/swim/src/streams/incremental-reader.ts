@@ -1,8 +1,8 @@
 /**
  * Decodes a TCP message incrementally, to avoid blocking the event loop.
  *
- * Decoding a push/pull with ten thousand members takes tens of milliseconds. The reader yields
- * between slices, so that pings are still acked promptly.
+ * Decoding a push/pull with ten thousand members takes tens of milliseconds. The reader yields to
+ * the driver after each batch of records, so that pings are still acked promptly.
  */
 import type { CoreContext } from "../core-context.ts";
 import type { Endpoint } from "../endpoint.ts";
@@ -14,7 +14,10 @@ export interface ReaderOutcome {
   rejected(error: WireError, nowMs: number): void;
 }
 
-/** A time-sliced `StreamReader`. It calls either `completed` or `rejected`, exactly once. */
+/**
+ * Wraps a `StreamReader` so that it decodes in small batches. Unless it is cancelled, it calls
+ * either `completed` or `rejected`, exactly once.
+ */
 export class IncrementalReader {
   readonly #context: CoreContext;
   readonly #remote: Endpoint;

@@ -16,7 +16,10 @@ import type { StreamTable } from "./stream-table.ts";
 
 /** The maximum total size of queued and in-flight messages. Further sends fail immediately. */
 export const RELIABLE_BYTES_LIMIT: number = 64 * 1_048_576;
-/** The overhead charged per message, which also caps the queue at 65,536 messages. */
+/**
+ * The bytes that each message counts towards `RELIABLE_BYTES_LIMIT` in addition to its payload.
+ * This also caps the queue at 65,536 messages.
+ */
 const MESSAGE_OVERHEAD_BYTES = 1_024;
 /** The limits on concurrent connections, per recipient and in total. */
 const CONNECTIONS_PER_TARGET = 8;
@@ -36,7 +39,7 @@ interface WaitingMessage extends ReliableMessage {
   readonly settled: Settled;
 }
 
-/** The messages for one receiver. */
+/** The queued messages and the number of open connections for one recipient. */
 interface Lane {
   readonly target: Endpoint;
   readonly waiting: WaitingMessage[];
@@ -110,7 +113,8 @@ export class ReliableQueue {
     const finish = (failure: StreamFailure | undefined, finishedMs: number): void => {
       lane.openCount -= 1;
       this.#openCount -= 1;
-      // On a timeout, fail the whole lane rather than let each message time out in turn.
+      // On a timeout, fail all messages queued for this recipient rather than let each one time out
+      // in turn.
       const alsoFailed = failure?.code === "timed-out" ? lane.waiting.splice(0) : [];
       this.#update(lane);
       this.#openMore(finishedMs);
@@ -139,9 +143,9 @@ export class ReliableQueue {
 /** Maps an exchange failure to a send failure. A close without a reply counts as success. */
 function failureOf({ code, message }: ExchangeFailure): StreamFailure | undefined {
   if (code === "closed") return undefined;
-  const isOfStream =
+  const isStreamFailureCode =
     code === "refused" || code === "timed-out" || code === "unreachable" || code === "aborted";
-  return { code: isOfStream ? code : "reset", message };
+  return { code: isStreamFailureCode ? code : "reset", message };
 }
 
 function keyOf({ address, port }: Endpoint): string {

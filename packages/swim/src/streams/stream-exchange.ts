@@ -135,16 +135,17 @@ export class StreamExchange implements StreamSession {
   }
 }
 
-/** Encoding is deferred for a push/pull with more members than this. */
+/** If a push/pull has more members than this, we yield to the driver before encoding it. */
 const LARGE_STATE_MEMBERS = 2_000;
 /**
- * The approximate size of Serf's state at `LARGE_STATE_MEMBERS`. It needs a separate threshold,
- * because a catch-up request carries this state without the member list.
+ * If a push/pull has more delegate state than this, we yield to the driver before encoding it. This
+ * is roughly the size of Serf's state at `LARGE_STATE_MEMBERS` members. A separate threshold is
+ * needed because a catch-up request carries the delegate state without the member list.
  */
 const LARGE_USER_STATE_BYTES = 50_000;
 /** User messages above this size are sent uncompressed, to save CPU time. */
 const LARGE_MESSAGE_BYTES = 4_096;
-/** The approximate size of one record. */
+/** The approximate size of one member record in a push/pull. */
 const MEMBER_BYTES = 128;
 /** A payload size that fits in one TCP segment on nearly all networks. */
 const SEGMENT_BYTES = 1_200;
@@ -162,7 +163,8 @@ export function isWorthCompressing(message: StreamMessage): boolean {
 }
 
 /**
- * Whether to yield before encoding. Building a large push/pull is slow, so pings may be waiting.
+ * Whether to yield to the driver before encoding a message. Building a large push/pull takes a
+ * while, so pings may have arrived that should be acked first.
  */
 export function shouldDeferEncoding(message: StreamMessage): boolean {
   if (message.kind !== "push-pull") return false;
@@ -175,8 +177,10 @@ function rejection({ code, message }: WireError): ExchangeFailure {
 }
 
 /**
- * Infers an error code from the message, as error replies carry no code. Source: wire specification
- * §13.
+ * Converts a peer's error reply to a failure. Error replies carry no code, so `wireCode` is
+ * inferred from the text.
+ *
+ * Source: wire specification §13.
  */
 function remoteError(message: string): ExchangeFailure {
   const failure = { code: "remote-error", message } as const;

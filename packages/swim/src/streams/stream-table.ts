@@ -43,7 +43,7 @@ const BUFFER_LIMIT_FAILURE: StreamFailure = {
   message: "too much data is already buffered",
 };
 
-/** The sessions of all connections. */
+/** Maps each open TCP connection to the session that handles its events. */
 export class StreamTable {
   readonly #context: CoreContext;
   readonly #accept: AcceptSession;
@@ -53,7 +53,10 @@ export class StreamTable {
   readonly #sourceCounts = new Map<string, number>();
   /** The total received and decompressed bytes buffered by open inbound connections. */
   #heldBytes = 0;
-  /** Outbound streams get odd IDs. The driver assigns even IDs to inbound streams. */
+  /**
+   * The ID for the next outbound stream. These IDs are odd, and the driver assigns even IDs to
+   * inbound streams.
+   */
   #nextStreamId: StreamId = 1;
 
   constructor(context: CoreContext, accept: AcceptSession) {
@@ -70,12 +73,15 @@ export class StreamTable {
     return streamId;
   }
 
-  /** Closes a connection when all written bytes are sent. Does nothing if it is closed. */
+  /** Closes a connection after flushing the written bytes. Does nothing if it is already closed. */
   close(streamId: StreamId): void {
     if (this.#forget(streamId)) this.#context.outbox.closeStream(streamId);
   }
 
-  /** Closes a connection at once. Does nothing if it is closed. */
+  /**
+   * Closes a connection immediately, discarding any unsent bytes. Does nothing if it is already
+   * closed.
+   */
   reset(streamId: StreamId): void {
     if (this.#forget(streamId)) this.#context.outbox.resetStream(streamId);
   }
@@ -110,7 +116,10 @@ export class StreamTable {
     }
   }
 
-  /** Counts received and decompressed bytes. @returns false if the limit is exceeded. */
+  /**
+   * Updates the count of bytes that an inbound connection has buffered. If the total across all
+   * connections exceeds `inboundStreamBytesLimit`, resets this connection and returns false.
+   */
   #hasRoomFor(streamId: StreamId, bytes: number, nowMs: number): boolean {
     const { options, outbox } = this.#context;
     const stream = this.#accepted.get(streamId);
