@@ -7,10 +7,12 @@ import { readFileSync } from "node:fs";
 import { decodeName } from "@x/swim/wire/internal";
 
 /**
- * @param words - the end of the command line, as Node gives it.
+ * Returns the command-line arguments with their original bytes. Each byte that is not valid UTF-8
+ * is represented by a lone surrogate, as `decodeName` does for member names.
+ *
+ * @param words - the last arguments of the command line, as Node has decoded them.
  * @param readCommandLine - returns the NUL-terminated arguments. Defaults to reading `/proc`.
- * @returns the arguments with invalid bytes as lone surrogates (see `decodeName`), or `words`
- * unchanged if the original bytes are unavailable.
+ * @returns the restored arguments, or `words` unchanged if the original bytes are unavailable.
  */
 export function exactWords(
   words: readonly string[],
@@ -30,7 +32,10 @@ export function exactWords(
   return isSame ? originals : words;
 }
 
-/** One U+FFFD may replace several bytes, so only the parts between them can be compared. */
+/**
+ * Whether `word` can be the result of Node decoding `original`. A single U+FFFD may stand for
+ * several invalid bytes, so only the valid text around those bytes is compared.
+ */
 function decodesTo(original: string, word: string): boolean {
   const marks = /[\ufffd\u{dc80}-\u{dcff}]+/gu;
   return original.replaceAll(marks, "\ufffd") === word.replaceAll(marks, "\ufffd");

@@ -1,4 +1,6 @@
-/** Writes a configuration in the form of a configuration file, without its secrets. */
+/**
+ * Converts a configuration to the JSON format of a configuration file, with its secrets redacted.
+ */
 import type { JsonValue } from "@x/serf/node/internal";
 import { exactDuration } from "@x/swim/formatting/internal";
 import type { CompleteAgentConfig } from "./agent-config.ts";
@@ -11,11 +13,13 @@ export type ShownConfig = Readonly<Record<string, JsonValue>>;
 /** The placeholder for a non-empty secret. */
 export const REDACTED = "(hidden)";
 /**
- * User and password in a URL, also if they have characters that should be escaped. Source: RFC 3986
- * §3.2.1.
+ * Matches the user name and password in a URL, even if they contain characters that should have
+ * been percent-encoded. Source: RFC 3986 §3.2.1.
  */
 const USER_INFO = /(?<=:\/\/)(?:[^\s/"]*|[^\s/":]*:(?!\d*\/)[^\s"]*)(?=@)/g;
-/** The query of a URL or a path, after its last segment. */
+/**
+ * Matches the query string of a URL or path. Group 1 captures the last path segment and the `?`.
+ */
 const QUERY = /(\/[^\s/?"']*\?)[^\s"']+/g;
 /** Matches the service definition keys whose values may be credentials. */
 const SECRET_SERVICE_KEY = /^(?:header|body|token)$/i;
@@ -32,8 +36,8 @@ export function shownConfig(config: CompleteAgentConfig): ShownConfig {
 }
 
 /** Formats a setting's default for the help text and the manual. */
-export function shownDefault({ kind, defaultValue, shownDefault: words }: Setting): string {
-  if (words !== undefined) return words;
+export function shownDefault({ kind, defaultValue, shownDefault: description }: Setting): string {
+  if (description !== undefined) return description;
   if (kind === "duration") return exactDuration(Number(defaultValue));
   if (kind === "seconds") return exactDuration(Number(defaultValue) * 1_000);
   return typeof defaultValue === "object" ? "" : String(defaultValue as string | number | boolean);
@@ -48,7 +52,7 @@ function shownValue({ isSecret, kind }: Setting, value: unknown): JsonValue {
   });
 }
 
-/** A copy as JSON, in which each value has passed through `rewrite`. */
+/** Makes a deep copy of a JSON value, passing each nested value through `rewrite`. */
 function mapJsonValues(
   value: unknown,
   rewrite: (key: string, item: unknown) => unknown,
@@ -61,7 +65,7 @@ function redactString(_key: string, item: unknown): unknown {
 }
 
 /**
- * Hides the user, the password and the query of each URL in a string.
+ * Redacts the user name, password and query string of each URL in a string.
  *
  * @example
  * redactUrls("curl http://me:pw@db/up?token=1"); // => "curl http://(hidden)@db/up?(hidden)"

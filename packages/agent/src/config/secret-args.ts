@@ -1,5 +1,5 @@
 /**
- * Keys and tokens on a command line.
+ * Protects encryption keys and tokens that are passed as command-line arguments.
  *
  * Any local user can read a process's command line. A key can therefore be read from a file
  * (`@PATH`) or standard input (`-`), and a literal key is masked at startup.
@@ -38,7 +38,8 @@ export function hideSecrets(): void {
   try {
     if (name !== undefined) writeFileSync("/proc/self/comm", name.trim());
   } catch {
-    // The file belongs to root if the program has file capabilities. The secrets are hidden anyway.
+    // The write fails if the executable has file capabilities, because `/proc/self/comm` then
+    // belongs to root. The secrets have been hidden regardless.
   }
 }
 

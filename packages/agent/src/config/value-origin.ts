@@ -9,7 +9,7 @@ import { fieldKeys, settings } from "./config-keys.ts";
 import type { PartialAgentConfig } from "./config-merge.ts";
 import { flagName, isSet } from "./settings/setting.ts";
 
-/** The flags and files from which a configuration was merged. */
+/** Looks up which flag or configuration file set a value. */
 export class ValueOrigins {
   readonly #flags: PartialAgentConfig;
   readonly #files: ConfigFiles["configs"];
@@ -20,9 +20,11 @@ export class ValueOrigins {
   }
 
   /**
-   * @param item - the item that is meant, for lists and tags.
-   * @returns an addition to the error text: ` (flag -profile)`, ` (key 'profile' in 'a.json')`, or
-   *   nothing for a default.
+   * Returns a suffix for error messages that says where a value was set, such as `(flag -profile)`
+   * or `(key 'profile' in 'a.json')`, with a leading space. The suffix is empty for a default
+   * value.
+   *
+   * @param item - for an array setting, the entry to look up.
    */
   of(field: keyof AgentConfig, item?: unknown): string {
     const setting = settings[field];
@@ -36,8 +38,9 @@ export class ValueOrigins {
   }
 
   /**
-   * Warns about each 0, `false` or `""` that is unexpectedly treated as unset. That happens if the
-   * value fails to override an earlier value, or if it is 0 and the default is not.
+   * Returns a warning for each 0, `false` or `""` that is treated as unset with a surprising
+   * result. There are two such cases: the value fails to override an earlier value, or the value is
+   * 0 and a non-zero default applies instead.
    */
   ignoredValues(merged: PartialAgentConfig): readonly string[] {
     const sources = [...this.#files.map(({ config }) => config), this.#flags];
@@ -62,7 +65,8 @@ export class ValueOrigins {
     const flag = flagName(setting);
     if (flag !== undefined && setsField(this.#flags)) return ` (flag -${flag})`;
     const file = this.#files.findLast(({ config }) => setsField(config))?.file;
-    // An entry from Consul's `service` or `check` key is still wrapped in that key, so report it.
+    // An entry that was written under Consul's `service` or `check` key has the form
+    // `{ service: … }` or `{ check: … }`. Cite that key instead of `services`.
     const [wrapperKey, other] =
       field === "services" && typeof item === "object" ? Object.keys(item ?? {}) : [];
     const written =

@@ -13,7 +13,8 @@ export interface WriteAccessError {
 }
 
 /**
- * Another process, which may have different permissions and a different view of the file system.
+ * The process that will write the file, if that is not this process. It may have different
+ * permissions and a different view of the file system.
  */
 export interface WriterProcess {
   /** Translates a path of the other process into a path that this process can open. */
@@ -25,9 +26,11 @@ export interface WriterProcess {
 const WRITE_ACCESS = 2;
 
 /**
+ * Checks whether a file can be written or created, without modifying it.
+ *
  * @param writer - the process that will write the file. Defaults to this process.
- * @returns `undefined` if the file can be written or created.
- * @throws the system error if that cannot be found out.
+ * @returns the reason why the file cannot be written, or `undefined` if it can.
+ * @throws the system error if the check itself fails.
  */
 export async function writeAccessError(
   path: string,
@@ -50,7 +53,7 @@ export async function writeAccessError(
     await access(locate(place), WRITE_ACCESS);
     if (writer?.mayWrite(stats) === false) return denied(place);
     const { bavail, blocks } = await statfs(locate(place));
-    // File systems without a size, such as ramfs, count no blocks.
+    // A file system without a fixed size, such as ramfs, reports 0 total blocks but is not full.
     if (bavail > 0 || blocks === 0) return undefined;
     return { kind: "full", place, text: "no space left on device" };
   } catch (error) {

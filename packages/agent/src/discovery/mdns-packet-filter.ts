@@ -34,7 +34,8 @@ export function createFilteredSocket(type: "udp4" | "udp6"): Socket {
   // Without `ipv6Only` the IPv6 socket would also receive, and answer, every IPv4 question.
   const socket = createSocket({ type, reuseAddr: true, ipv6Only: type === "udp6" });
   const emit = socket.emit.bind(socket) as (name: string, ...details: unknown[]) => boolean;
-  // Replaces `emit`, because the mDNS library adds its own listener to the socket.
+  // Filter by wrapping `emit`. The mDNS library adds its own `message` listener to the socket, and
+  // a second listener could not keep a packet from reaching it.
   socket.emit = ((name: string, ...details: unknown[]): boolean => {
     if (name !== "message") return emit(name, ...details);
     const [bytes, source] = details as [Uint8Array, RemoteInfo];

@@ -13,7 +13,7 @@ const SERVICE_WEIGHT = 1;
 const LABEL_BYTES = 63;
 const NAME_BYTES = 253;
 
-/** The member that announces itself. */
+/** The details of the local member that are published in its DNS-SD records. */
 export interface Announcer {
   readonly cluster: string;
   readonly memberName: string;
@@ -22,7 +22,7 @@ export interface Announcer {
   readonly advertised: { readonly address: string; readonly port: number };
 }
 
-/** `_serf_NAME._tcp.local` */
+/** Returns the DNS-SD service name of a cluster: `_serf_NAME._tcp.local`. */
 export function serviceName(cluster: string): string {
   return `_serf_${cluster}._tcp.local`;
 }
@@ -103,16 +103,19 @@ export function answersToQuery(
   return [...answered.values()].flat();
 }
 
-/** The `ip:port` that a response announces for the cluster, if the response is complete. */
+/**
+ * Returns the `ip:port` of the cluster member that an mDNS response announces, or `undefined` if
+ * the response lacks an address or an SRV record for the cluster.
+ */
 export function announcedHost(packet: ResponsePacket, cluster: string): string | undefined {
   const service = serviceName(cluster).toLowerCase();
   const records = [...(packet.answers ?? []), ...(packet.additionals ?? [])];
-  const isAbout = (name: string): boolean =>
+  const isForService = (name: string): boolean =>
     name.toLowerCase().replace(/\.$/, "").endsWith(service);
   let port: number | undefined;
   let address: string | undefined;
   for (const record of records) {
-    if (record.type === "SRV" && isAbout(record.name)) port = record.data.port;
+    if (record.type === "SRV" && isForService(record.name)) port = record.data.port;
     else if ((record.type === "A" || record.type === "AAAA") && address === undefined) {
       address = record.data;
     }

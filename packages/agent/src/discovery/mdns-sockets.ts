@@ -6,7 +6,7 @@ import { networkInterfaces } from "node:os";
 import multicastDns, { type MulticastDNS } from "multicast-dns";
 import { createFilteredSocket } from "./mdns-packet-filter.ts";
 
-/** IPv4 and IPv6 are handled separately, since either may be unavailable. */
+/** An IP version. Each version has its own mDNS sockets, because either may be unavailable. */
 export type IpFamily = "ipv4" | "ipv6";
 
 /** The multicast groups to which queries are sent. Source: RFC 6762 §3. */
@@ -16,9 +16,11 @@ export const multicastGroups: Readonly<Record<IpFamily, string>> = {
 };
 
 /**
- * @param port - 0 selects an ephemeral port, for sending queries.
+ * Opens an mDNS socket for one IP family.
+ *
+ * @param port - the local port. 0 selects an ephemeral port, for sending queries.
  * @param interfaceName - if undefined, the operating system chooses the interface.
- * @throws the system's error, or `no IPv4 address on eth0`.
+ * @throws the system's error, or an error such as `no IPv4 address on eth0`.
  */
 export async function openMulticast(
   family: IpFamily,
@@ -31,7 +33,8 @@ export async function openMulticast(
   guardUpdates(socket);
   try {
     await new Promise<void>((resolve, reject) => {
-      // The library emits a bind error twice, so this listener is not removed.
+      // Use `on` instead of `once`: the library emits a bind error twice, and the second error
+      // would otherwise be an uncaught exception.
       socket.on("error", reject);
       socket.once("ready", resolve);
     });
@@ -43,8 +46,9 @@ export async function openMulticast(
 }
 
 /**
- * Catches errors in the timer with which the mDNS library lists the network interfaces every five
- * seconds. The listing throws when the process is out of file descriptors.
+ * Turns errors in the mDNS library's `update` method into warnings. The library calls that method
+ * from a timer every five seconds to list the network interfaces, which throws if the process is
+ * out of file descriptors.
  */
 function guardUpdates(socket: MulticastDNS & { update?: () => void }): void {
   const { update } = socket;

@@ -21,7 +21,10 @@ const MULTICAST_PORT = 5353;
 /** The maximum number of discovered hosts to remember, as protection against floods. */
 export const DISCOVERED_HOST_LIMIT = 1024;
 
-/** Describes this member, and how to join hosts that were found. */
+/**
+ * Options for mDNS discovery: the local member's details, and a callback that joins discovered
+ * hosts.
+ */
 export interface MdnsOptions extends Announcer {
   /** The network interface to use. By default, the operating system chooses. */
   readonly interfaceName?: string;
@@ -30,7 +33,7 @@ export interface MdnsOptions extends Announcer {
    */
   readonly disableIpv4: boolean;
   readonly disableIpv6: boolean;
-  /** Joins hosts. @returns how many were contacted. */
+  /** Joins the discovered hosts, and resolves with the number of hosts that responded. */
   readonly join: (addresses: readonly string[]) => Promise<number>;
   readonly log: (level: LogLevel, text: string) => void;
   /** The multicast port. Only tests change it. */
@@ -53,7 +56,7 @@ export class MdnsDiscovery {
   readonly #knownHosts = new Set<string>();
   readonly #newHosts = new Set<string>();
   readonly #pollTimer: NodeJS.Timeout;
-  #quietTimer: NodeJS.Timeout | undefined;
+  #joinDebounceTimer: NodeJS.Timeout | undefined;
 
   private constructor(
     options: MdnsOptions,
@@ -76,8 +79,10 @@ export class MdnsDiscovery {
   }
 
   /**
+   * Opens the mDNS sockets and sends the first query.
+   *
    * @throws {Error} `No multicast listeners could be started`, with the system's reasons, if
-   *   neither family can be used.
+   *   neither IPv4 nor IPv6 can be used.
    */
   static async start(given: MdnsOptions): Promise<MdnsDiscovery> {
     const options = { ...given, log: limitLines("mDNS", given.log) };
@@ -102,7 +107,7 @@ export class MdnsDiscovery {
 
   close(): void {
     clearInterval(this.#pollTimer);
-    clearTimeout(this.#quietTimer);
+    clearTimeout(this.#joinDebounceTimer);
     for (const listener of this.#listeners) listener.destroy();
     for (const { socket } of this.#queriers) socket.destroy();
   }
@@ -148,8 +153,8 @@ export class MdnsDiscovery {
     if (!this.#isLocal(source.address)) return;
     this.#knownHosts.add(host);
     this.#newHosts.add(host);
-    clearTimeout(this.#quietTimer);
-    this.#quietTimer = setTimeout(() => void this.#join(), this.#options.quietMs ?? 100);
+    clearTimeout(this.#joinDebounceTimer);
+    this.#joinDebounceTimer = setTimeout(() => void this.#join(), this.#options.quietMs ?? 100);
   }
 
   async #join(): Promise<void> {
@@ -165,12 +170,16 @@ export class MdnsDiscovery {
   }
 }
 
-/** @param refused - receives the family and the system's reason if the socket cannot be opened. */
+/**
+ * Opens an mDNS socket and logs its later errors. Returns `undefined` if it cannot be opened.
+ *
+ * @param onFailure - receives the IP family and the system's reason if the socket cannot be opened.
+ */
 async function open(
   family: IpFamily,
   port: number,
   { interfaceName, log }: MdnsOptions,
-  refused: (reason: string) => void,
+  onFailure: (reason: string) => void,
 ): Promise<MulticastDNS | undefined> {
   try {
     const socket = await openMulticast(family, port, interfaceName);
@@ -180,7 +189,7 @@ async function open(
     socket.on("error", (error) => log("ERR", `mDNS over ${family}: ${error.message}`));
     return socket;
   } catch (error) {
-    refused(`${family}: ${(error as Error).message}`);
+    onFailure(`${family}: ${(error as Error).message}`);
     return undefined;
   }
 }

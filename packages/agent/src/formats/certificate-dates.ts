@@ -7,19 +7,23 @@ export interface CertificateDates {
 }
 
 /**
- * @param pem - a certificate chain. Only the leaf is read, because clients may build a different
- * path to a root.
+ * Returns the validity period of the leaf certificate in a chain. The other certificates are
+ * ignored, because a client may reach a trusted root through different intermediate certificates.
+ *
+ * @param pem - a certificate chain, with the leaf first.
  * @throws OpenSSL's error if the text holds no certificate.
  */
 export function certificateDates(pem: string): CertificateDates {
-  // Loaded only when needed, since it would slow down the start of every command.
+  // Load `node:crypto` lazily, because a static import would slow down the start of every command.
   const { X509Certificate } = process.getBuiltinModule("node:crypto");
   const { validFrom, validTo } = new X509Certificate(pem);
   return { startMs: Date.parse(validFrom), endMs: Date.parse(validTo) };
 }
 
 /**
- * @param nowMs - milliseconds since 1970.
+ * Checks whether a certificate has expired or is not yet valid.
+ *
+ * @param nowMs - the current time, in milliseconds since the Unix epoch.
  * @returns a phrase such as "expired on …", or `undefined` if the certificate is currently valid.
  * @throws the same errors as `certificateDates`.
  */

@@ -1,6 +1,6 @@
 /**
- * Selects events: `member-join,user:deploy`. Event handlers, RPC streams and the gateway have the
- * same filters.
+ * Event filters, such as `member-join,user:deploy`. Event handlers, RPC streams and the gateway all
+ * use this syntax to select events.
  *
  * Source: agent specification §6, RPC specification §6.
  */
@@ -18,8 +18,9 @@ export const namedKinds: ReadonlySet<string> = new Set([
 ]);
 
 /**
- * Internal queries, which match only a filter that lists them by name. The services token can send
- * some of them with an arbitrary payload, which must not trigger catch-all handlers.
+ * Internal queries, which match only a filter that lists them by name. A client with the restricted
+ * services token can send some of these queries with an arbitrary payload. If they matched `*` or
+ * `query`, that client could pass its own input to event handler scripts.
  */
 const INTERNAL_QUERIES: ReadonlySet<string> = new Set([
   "serf.check",
@@ -49,8 +50,10 @@ export interface EventFilter {
 }
 
 /**
- * @param text - items separated by commas. An empty string means `*`. Spaces are not removed.
- * @returns the items, which may name unknown events; see `isValidFilter`.
+ * Parses a comma-separated event filter.
+ *
+ * @param text - the filter. An empty string means `*`. Spaces are not trimmed.
+ * @returns the items. Their event kinds are not validated: use `isValidFilter` for that.
  *
  * @example
  * parseEventFilters("member-join,user:deploy"); // => [{ event: "member-join", name: "" }, { event: "user", name: "deploy" }]
@@ -62,7 +65,7 @@ export function parseEventFilters(text: string): readonly EventFilter[] {
   });
 }
 
-/** Whether the filter's event exists. */
+/** Whether the filter's event is `*` or a known kind of event. */
 export function isValidFilter({ event }: EventFilter): boolean {
   return event === "*" || eventKinds.has(event);
 }

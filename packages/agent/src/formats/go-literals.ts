@@ -1,11 +1,14 @@
 /**
- * Parses booleans and integers and quotes strings like Go's `strconv`, which HashiCorp Serf uses.
+ * Equivalents of Go's `strconv` functions, which HashiCorp Serf uses to parse booleans and integers
+ * and to quote strings.
  */
 
 const TRUE_STRINGS = new Set(["1", "t", "T", "true", "TRUE", "True"]);
 const FALSE_STRINGS = new Set(["0", "f", "F", "false", "FALSE", "False"]);
 
-/** @returns `undefined` if the text is not a boolean. */
+/**
+ * Parses a boolean like Go's `strconv.ParseBool`. Returns `undefined` if the text is not a boolean.
+ */
 export function parseBooleanText(text: string): boolean | undefined {
   if (TRUE_STRINGS.has(text)) return true;
   if (FALSE_STRINGS.has(text)) return false;
@@ -16,10 +19,11 @@ const INTEGER_PATTERN = /^[+-]?(?:0[xX][0-9a-fA-F_]+|0[oO]?[0-7_]+|0[bB][01_]+|[
 const LARGEST_INTEGER = 2n ** 63n - 1n;
 
 /**
- * Parses an integer like HashiCorp Serf: sign, `0x`, `0o`, `0b`, leading zero = octal, underscores
- * between digits.
+ * Parses an integer in Go's syntax, as HashiCorp Serf does. The syntax allows a sign, a `0x`, `0o`
+ * or `0b` prefix, and underscores between digits. A leading zero means octal.
  *
- * @throws {RangeError} beyond 64 bits, {SyntaxError} if the text is not an integer.
+ * @throws {RangeError} if the value does not fit in a signed 64-bit integer.
+ * @throws {SyntaxError} if the text is not an integer.
  */
 export function parseIntegerText(text: string): number {
   const bare = text.replace(/^[+-]/, "");

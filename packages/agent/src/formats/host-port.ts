@@ -14,28 +14,33 @@ export class AddressError extends Error {
 
 /** The two parts of an address. */
 export interface HostPort {
-  /** Without brackets. It may be empty, and may contain an IPv6 zone after `%`. */
+  /**
+   * A host name or IP address, without brackets. It may be empty, and may contain an IPv6 zone
+   * after `%`.
+   */
   readonly host: string;
   /** A port number or service name, not yet validated. */
   readonly port: string;
 }
 
-/** The default port of members. */
+/** The gossip port that applies if a bind or advertise address has no port. */
 const DEFAULT_BIND_PORT = 7946;
 
 const MISSING_PORT = "missing port in address";
 
 /**
- * @throws {AddressError} `address X: missing port in address`, `too many colons in address`,
- *   `missing ']' in address`; `lookup X: no such host` for text that only looks like an IPv4
- * address.
+ * Splits `host:port` or `[host]:port` into its host and port.
+ *
+ * @throws {AddressError} if the syntax is invalid, for example
+ *   `address X: missing port in address`, `too many colons in address` or `missing ']' in address`.
+ *   A malformed IPv4 address throws `lookup X: no such host`.
  *
  * @example
  * splitHostPort("[::1]:7946"); // => { host: "::1", port: "7946" }
  */
 export function splitHostPort(text: string): HostPort {
-  const fault = syntaxError(text);
-  if (fault !== undefined) throw new AddressError(`address ${text}: ${fault}`);
+  const problem = syntaxError(text);
+  if (problem !== undefined) throw new AddressError(`address ${text}: ${problem}`);
   const { host, port = "" } = splitAddress(text);
   if (isMalformedIpv4(host)) {
     throw new AddressError(
@@ -46,9 +51,9 @@ export function splitHostPort(text: string): HostPort {
 }
 
 /**
- * Splits a bind or advertise address, whose port is optional.
+ * Splits a bind or advertise address into its host and port. The port defaults to 7946.
  *
- * @throws {AddressError} as `splitHostPort`.
+ * @throws {AddressError} if the address is invalid, with the same messages as `splitHostPort`.
  */
 export function splitHostOptionalPort(text: string): HostPort {
   return splitHostPort(syntaxError(text) === MISSING_PORT ? `${text}:${DEFAULT_BIND_PORT}` : text);
@@ -78,8 +83,10 @@ function bracketAdvice(text: string): string {
 }
 
 /**
- * @param port - decimal digits or the name of a service. An empty string means 0, chosen by the
- * system.
+ * Converts the port part of an address to a number.
+ *
+ * @param port - decimal digits, or a service name such as `http`. An empty string means 0, which
+ *   lets the system choose a port.
  * @throws {AddressError} `address 99999: invalid port`, `lookup tcp/foo: unknown port`.
  */
 export function parsePort(port: string): number {

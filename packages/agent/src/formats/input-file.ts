@@ -4,11 +4,13 @@
 const SECRET_LIMIT_BYTES = 4096;
 
 /**
- * @param path - `-` means standard input, which is read to its end.
+ * Reads a whole file, or standard input, up to a size limit.
+ *
+ * @param path - the file's path, or `-` for standard input.
  * @throws if the read fails or the input exceeds `limitBytes`.
  */
 export async function readInputFile(path: string, limitBytes: number): Promise<Uint8Array> {
-  // Loaded only when needed, since it would slow down the start of every command.
+  // Load `node:fs` lazily, because a static import would slow down the start of every command.
   const { createReadStream } = process.getBuiltinModule("node:fs");
   const stream: AsyncIterable<Buffer> = path === "-" ? process.stdin : createReadStream(path);
   const chunks: Buffer[] = [];
@@ -24,16 +26,22 @@ export async function readInputFile(path: string, limitBytes: number): Promise<U
   return Buffer.concat(chunks);
 }
 
-/** Whether a value says where a secret is: `@PATH`, or `-` for standard input. */
+/**
+ * Whether a flag's value refers to a secret instead of containing it: `@PATH` for a file, or `-`
+ * for standard input.
+ */
 export function isSecretSource(value: string): boolean {
   return value === "-" || value.startsWith("@");
 }
 
 /**
- * @param value - the value of a flag for a key: the key itself, `@PATH`, or `-` for standard input.
- * @param readFile - reads a file. Default: from the file system.
- * @param what - names the value in the error about an empty file.
- * @returns the key, without the white space around it in a file.
+ * Resolves a flag's value to a key or token, reading it from a file or standard input if necessary.
+ *
+ * @param value - the secret itself, `@PATH`, or `-` for standard input.
+ * @param readFile - reads a file. Default: `readInputFile`.
+ * @param what - what to call the secret in the error message about an empty file.
+ * @returns the secret. If it was read from a file or standard input, surrounding whitespace is
+ *   trimmed.
  * @throws if the file cannot be read, is empty, or is neither UTF-8 nor UTF-16.
  */
 export async function readSecret(
@@ -45,7 +53,7 @@ export async function readSecret(
   const path = value === "-" ? value : value.slice(1);
   const source = path === "-" ? "standard input" : path;
   const bytes = await readFile(path, SECRET_LIMIT_BYTES);
-  // Loaded only when needed, since it would slow down the start of every command.
+  // Load the decoder lazily, because a static import would slow down the start of every command.
   const { decodeText } = await import("@x/swim/text/internal");
   const { text, invalidLine } = decodeText(bytes);
   if (invalidLine !== undefined) {

@@ -1,5 +1,5 @@
 /**
- * Writes JSON as HashiCorp Serf does, since scripts depend on it.
+ * Formats JSON in the same way as HashiCorp Serf, because users' scripts depend on that format.
  *
  * Source: CLI specification §4.
  */
@@ -27,7 +27,10 @@ export function jsonText(value: unknown): string {
   });
 }
 
-/** A copy with sorted keys, as HashiCorp Serf writes maps. */
+/**
+ * Returns a copy of an object with its keys sorted, which is the order in which HashiCorp Serf
+ * prints maps.
+ */
 export function sortedKeys<Value>(map: Readonly<Record<string, Value>>): Record<string, Value> {
   return Object.fromEntries(Object.entries(map).sort(([left], [right]) => (left < right ? -1 : 1)));
 }

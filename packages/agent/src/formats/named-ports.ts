@@ -15,7 +15,9 @@ const WELL_KNOWN_PORTS: ReadonlyMap<string, number> = new Map([
 ]);
 
 /**
- * @param name - upper or lower case; aliases are found too.
+ * Looks up the TCP port of a service name such as `http`.
+ *
+ * @param name - a service name or alias. Case is ignored.
  * @returns the TCP port, or `undefined` if the name is unknown.
  */
 export function servicePort(name: string): number | undefined {
@@ -24,8 +26,11 @@ export function servicePort(name: string): number | undefined {
 }
 
 /**
- * @param services - lines of name, `port/protocol` and aliases; `#` starts a comment.
- * @param wanted - in lower case.
+ * Finds a service's TCP port in text that has the format of `/etc/services`.
+ *
+ * @param services - the text. Each line has a name, `port/protocol` and aliases, and `#` starts a
+ *   comment.
+ * @param wanted - the service name or alias, in lower case.
  */
 export function findService(services: string, wanted: string): number | undefined {
   for (const line of services.split(/\r?\n/)) {

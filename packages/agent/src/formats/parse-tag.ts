@@ -13,7 +13,7 @@ export class TagError extends Error {
  * Parses a tag in the form `NAME=VALUE`.
  *
  * @returns name and value. The value may be empty and may contain further `=`.
- * @throws {TagError} `Invalid tag: 'foo'` without `=` or with an empty name.
+ * @throws {TagError} `Invalid tag: 'foo'` if the text has no `=` or the name is empty.
  *
  * @example
  * parseTag("role=web"); // => ["role", "web"]

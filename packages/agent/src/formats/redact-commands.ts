@@ -6,12 +6,15 @@
  */
 
 const REDACTED = "(hidden)";
-/** Matches to the end of the string, because a command has no closing delimiter. */
+/**
+ * Matches an `exec:` entry of `retry_join` within a message. The match runs to the end of the
+ * string, because nothing marks where the command ends.
+ */
 const JOIN_COMMAND = /\bexec:.*/s;
 
 type Stats = Readonly<Record<string, Readonly<Record<string, string>>>>;
 
-/** Whether a string quotes an `exec:` entry. @internal */
+/** Whether a string contains an `exec:` entry of `retry_join`. @internal */
 export function hasJoinCommand(text: string): boolean {
   return JOIN_COMMAND.test(text);
 }

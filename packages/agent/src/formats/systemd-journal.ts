@@ -6,14 +6,20 @@
 
 const PRIORITIES = { TRACE: 7, DEBUG: 7, INFO: 6, WARN: 4, ERR: 3 } as const;
 
-/** Prepares whole lines of the given log level for an output stream. */
+/**
+ * Adds the journal's `<N>` priority prefix to each line of `text`, if `stream` is connected to the
+ * journal. `text` must consist of whole lines.
+ */
 export type WithPriority = (
   stream: "stdout" | "stderr",
   level: keyof typeof PRIORITIES,
   text: string,
 ) => string;
 
-/** Prefixes each line with its priority if the stream is connected to the journal. */
+/**
+ * Returns a function that prefixes each line with its priority if the stream is connected to the
+ * journal.
+ */
 export function journalPriorities(): WithPriority {
   const connected = { stdout: isJournal(1), stderr: isJournal(2) };
   return (stream, level, text) =>
@@ -21,7 +27,9 @@ export function journalPriorities(): WithPriority {
 }
 
 /**
- * Child processes inherit the variable even if their output is redirected, so compare the inode.
+ * Whether a file descriptor is connected to the journal. It is not enough that `JOURNAL_STREAM` is
+ * set, because a child process inherits the variable even if its output is redirected. The device
+ * and inode in the variable must also match the descriptor.
  */
 function isJournal(descriptor: number): boolean {
   const journal = process.env["JOURNAL_STREAM"];

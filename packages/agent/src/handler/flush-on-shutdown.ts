@@ -6,8 +6,12 @@ import type { HandlerRunner } from "./handler-runner.ts";
 const FLUSH_TIMEOUT_MS = 10_000;
 
 /**
- * @param closeRpc - called before the member stops, unless scripts may still need the port.
- * @throws what the member's `close` throws.
+ * Stops the member, closes the RPC server, and gives handler scripts up to 10 s to process their
+ * queued events.
+ *
+ * @param closeRpc - closes the RPC server. It is normally called before the member stops. If events
+ *   are queued, it is called after the scripts have run, because they may use RPC.
+ * @throws any error from closing the member.
  */
 export async function stopAndFlushEvents(
   serf: RunningSerf,
@@ -15,7 +19,8 @@ export async function stopAndFlushEvents(
   closeRpc: () => Promise<void>,
 ): Promise<void> {
   const deadlineMs = performance.now() + FLUSH_TIMEOUT_MS;
-  // Ignore unsent events here, because they are already logged.
+  // User events that the member could not send before closing are already logged, so ignore them
+  // here.
   const stop = (): Promise<void> => serf.close({ onUnsent: () => undefined });
   // Stopping the member prevents new events, and flushes the events that were being coalesced.
   const stopAndFinish = async (): Promise<void> => {

@@ -44,7 +44,10 @@ export interface HandlerRunnerOptions {
 
 /** A warning is logged when a script runs longer than this. */
 const SLOW_SCRIPT_MS = 1_000;
-/** The longest time that a slow script can delay the query responses of later handlers. */
+/**
+ * The longest time that a script's response to a query waits for the scripts that are configured
+ * before it. They have priority, because a member can respond only once.
+ */
 const RESPONSE_TURN_TIMEOUT_MS = 60_000;
 
 /**
@@ -58,7 +61,7 @@ interface QueuedEvent {
 /** Runs the matching scripts for each event. */
 export class HandlerRunner {
   readonly #options: HandlerRunnerOptions;
-  /** A script has a queue only while it runs. */
+  /** The queued events, keyed by script. A script has an entry only while it is running. */
   readonly #queues = new Map<string, BoundedQueue<QueuedEvent>>();
   #handlers: readonly HandlerSpec[];
   #closed = false;
@@ -192,8 +195,8 @@ export class HandlerRunner {
     }
     if (outcome.failure !== undefined) this.#logFailure(script, outcome, text);
     else if (kind === "query" && outcome.output.length > 0) {
-      // Do not await the response, so that this script's next event does not wait for other
-      // scripts.
+      // Respond after the scripts configured before this one have had their chance to respond. Do
+      // not await that here, because this script's next event would then wait for other scripts.
       void turn?.comes(Math.min(event.timeoutMs / 2, RESPONSE_TURN_TIMEOUT_MS)).then(() => {
         this.#respond(event, outcome.output);
         turn.end();
@@ -216,9 +219,9 @@ export class HandlerRunner {
     try {
       event.respond(output);
     } catch (error) {
-      const why = (error as Error).message;
+      const reason = (error as Error).message;
       const name = nameForLog(event.name);
-      this.#options.log("WARN", `Failed to respond to query 'query: ${name}': ${why}`);
+      this.#options.log("WARN", `Failed to respond to query 'query: ${name}': ${reason}`);
     }
   }
 }

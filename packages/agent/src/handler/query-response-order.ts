@@ -7,15 +7,20 @@
  * Source: agent specification §6.
  */
 
-/** A script's place in the response order. */
+/** A script's place in the order in which scripts may respond to one query. */
 export interface ResponseTurn {
   /** Resolves when all earlier handlers have finished, or after `timeoutMs`. */
   readonly comes: (timeoutMs: number) => Promise<void>;
-  /** Lets the next handler respond. Call it once the script has responded or is known not to. */
+  /**
+   * Lets the next handler respond. Call it once the script has responded, or once it is clear that
+   * the script will not respond.
+   */
   readonly end: () => void;
 }
 
-/** The response order for one query. */
+/**
+ * Gives each script that handles a query a turn to respond, in the order of the calls to `next`.
+ */
 export class ResponseOrder {
   #earlier: Promise<unknown> = Promise.resolve();
 

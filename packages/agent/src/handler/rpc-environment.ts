@@ -8,8 +8,9 @@ import { isAbsolute, resolve } from "node:path";
 export type Environment = Readonly<Record<string, string | undefined>>;
 
 /**
- * Builds the variables. A socket path is made absolute because a script may change directory. A
- * wildcard address becomes loopback because some systems cannot connect to a wildcard.
+ * Builds `SERF_SELF_RPC_ADDR` and `SERF_SELF_RPC_AUTH`. A socket path is made absolute, because a
+ * script may change directory. A wildcard address is replaced with the loopback address, because
+ * some systems cannot connect to a wildcard.
  *
  * @param address - the address on which the agent's RPC server listens.
  * @param token - the RPC token, or an empty string if there is none.

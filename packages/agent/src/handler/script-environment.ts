@@ -21,7 +21,7 @@ export function tagVariable(name: string): string {
  *
  * HashiCorp Serf does not set `SERF_SELF_IP` and `SERF_SELF_PORT`.
  *
- * @param self - the current record of this member.
+ * @param self - the local member, with its current tags.
  */
 export function scriptEnvironment(event: EventOrLoss, self: Member): Record<string, string> {
   const variables: Record<string, string> = {

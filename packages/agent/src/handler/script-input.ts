@@ -7,7 +7,8 @@ import type { EventOrLoss } from "../events/agent-event.ts";
 import { encodeName } from "@x/swim/wire/internal";
 
 /**
- * Tabs and newlines separate fields and lines. Inside a field they are written as `\t` and `\n`.
+ * Escapes tabs and newlines in a field as `\t` and `\n`, because those characters separate the
+ * fields and lines of a script's input.
  */
 function escapeField(text: string): string {
   return text.replaceAll("\t", "\\t").replaceAll("\n", "\\n");
@@ -27,8 +28,11 @@ function memberLine(member: {
 }
 
 /**
- * For member events, one line for each member: `name TAB address TAB role TAB k=v,k=v`. For user
- * events and queries, the payload. A newline is added unless the payload is empty or ends with one.
+ * Returns the standard input for an event's handler script.
+ *
+ * A member event produces one line for each member: `name TAB address TAB role TAB k=v,k=v`. A user
+ * event or query produces its payload, with a newline appended unless the payload is empty or
+ * already ends with a newline.
  */
 export function scriptInput(event: EventOrLoss): Uint8Array {
   if (event.kind === "user" || event.kind === "query") {

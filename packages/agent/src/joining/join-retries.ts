@@ -20,14 +20,14 @@ import { outcomeText } from "./readiness-tracker.ts";
 import { attemptLine } from "./retry-join.ts";
 
 /** The settings that restart the poller when a reload changes them. */
-const KEYS = [
+const POLLER_SETTINGS = [
   "retryJoin",
   "retryIntervalMs",
   "retryMaxAttempts",
   "retryJoinOnce",
   "replayOnJoin",
 ] as const;
-type RetryConfig = Pick<CompleteAgentConfig, (typeof KEYS)[number]>;
+type RetryConfig = Pick<CompleteAgentConfig, (typeof POLLER_SETTINGS)[number]>;
 
 type Outcomes = readonly AddressOutcome[];
 
@@ -47,7 +47,7 @@ export interface JoinRetriesOptions {
   readonly log: (level: LogLevel, text: string) => void;
   /** Receives the latest join outcome for each seed address. */
   readonly onOutcomes: (outcomes: Outcomes) => void;
-  /** Called when all attempts have failed and the agent is alone. */
+  /** Called when all attempts have failed and the agent knows no other live member. */
   readonly onExhausted: () => void;
 }
 
@@ -55,7 +55,7 @@ export interface JoinRetriesOptions {
 export class JoinRetries {
   readonly #options: JoinRetriesOptions;
   #config: RetryConfig;
-  /** `undefined` after `stop`. */
+  /** The current seed poller, or `undefined` after `stop`. */
   #poller: SeedPoller | undefined;
   #outcomes: Outcomes = [];
 
@@ -72,26 +72,32 @@ export class JoinRetries {
   reload(config: RetryConfig): void {
     const previous = this.#config;
     this.#config = config;
-    const isSame = KEYS.every((key) => isDeepStrictEqual(config[key], previous[key]));
+    const isSame = POLLER_SETTINGS.every((key) => isDeepStrictEqual(config[key], previous[key]));
     if (isSame || this.#poller === undefined) return;
     const tried = this.#poller.isAttempting ? [] : previous.retryJoin;
     this.stop();
-    if (config.retryJoin.length === 0) this.#note([]);
+    if (config.retryJoin.length === 0) this.#recordOutcomes([]);
     this.#start(config.retryJoin.filter((entry) => !tried.includes(entry)));
   }
 
-  /** Called after any successful join. */
+  /**
+   * Notifies the poller that a join has succeeded, whatever started it, so that the retries end.
+   */
   noteJoined(): void {
     this.#poller?.noteJoined();
   }
 
-  /** Called when the agent leaves or closes. */
+  /** Stops retrying and polling. Called when the agent leaves or closes. */
   stop(): void {
     this.#poller?.stop();
     this.#poller = undefined;
   }
 
-  /** @param first - the entries to try immediately. */
+  /**
+   * Starts a seed poller for the current configuration.
+   *
+   * @param first - the `retry_join` entries to try immediately.
+   */
   #start(first: readonly string[]): void {
     const { join, log, member, onExhausted } = this.#options;
     const { replayOnJoin, retryIntervalMs, retryJoin, retryJoinOnce } = this.#config;
@@ -126,7 +132,7 @@ export class JoinRetries {
       attempts: first.length > 0 ? attempts : undefined,
       readList: keepsPolling ? (signal) => readJoinList(retryJoin, { signal }) : undefined,
       outcomes: this.#outcomes,
-      onOutcomes: (outcomes) => this.#note(outcomes),
+      onOutcomes: (outcomes) => this.#recordOutcomes(outcomes),
       onRound: (outcomes) => this.#logRound(outcomes),
       intervalMs: retryIntervalMs,
       wait: longDelay,
@@ -144,25 +150,29 @@ export class JoinRetries {
     if (addresses.length === 0) return;
     const { replayOnJoin, retryJoinOnce } = this.#config;
     const listed = { origins, isPolled: !retryJoinOnce };
-    const onOutcomes = (outcomes: Outcomes): void => this.#note(outcomes);
+    const onOutcomes = (outcomes: Outcomes): void => this.#recordOutcomes(outcomes);
     // Ignore errors: `join` logs them, and the current attempt will try these addresses again.
     join(addresses, { ignoreOldEvents: !replayOnJoin, listed, onOutcomes }).catch(() => undefined);
   }
 
-  /** Logs unchanged outcomes only at DEBUG level, because a seed may be down for weeks. */
+  /**
+   * Logs each seed's outcome after a polling round. An outcome that is the same as in the previous
+   * round is logged only at DEBUG level, because a seed that is down for weeks would otherwise fill
+   * the log.
+   */
   #logRound(outcomes: Outcomes): void {
     const before = new Set(this.#outcomes.map(outcomeText));
     for (const outcome of outcomes) {
       const text = outcomeText(outcome);
-      const why = outcome.message === "" ? "" : ` (${outcome.message})`;
+      const reason = outcome.message === "" ? "" : ` (${outcome.message})`;
       this.#options.log(
         before.has(text) ? "DEBUG" : "INFO",
-        `Looking for members in retry_join: ${text}${why}`,
+        `Looking for members in retry_join: ${text}${reason}`,
       );
     }
   }
 
-  #note(outcomes: Outcomes): void {
+  #recordOutcomes(outcomes: Outcomes): void {
     this.#outcomes = outcomes;
     this.#options.onOutcomes(outcomes);
   }

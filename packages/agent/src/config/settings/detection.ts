@@ -1,6 +1,4 @@
-/**
- * Settings: the timing of failure detection. The names are those of Consul's `gossip_lan` block.
- */
+/** Settings for the timing of failure detection. Their names match Consul's `gossip_lan` block. */
 import { setting, type Settings } from "./setting.ts";
 
 /** The failure detection settings of `AgentConfig`. */
@@ -12,7 +10,9 @@ export interface DetectionConfig {
    * is set, and otherwise the profile's value.
    */
   readonly probeTimeoutMs?: number;
-  /** Minimum suspicion timeout, in probe intervals; 0 uses the profile's value. */
+  /**
+   * The minimum suspicion timeout, in probe intervals. The default, 0, uses the profile's value.
+   */
   readonly suspicionMultiplier?: number;
 }
 

@@ -8,19 +8,25 @@ export interface GatewayConfig {
    */
   readonly httpAddress?: string;
   /**
-   * Host names besides `localhost` under which browsers may open the HTTP gateway. Default: empty.
+   * Host names other than `localhost` that clients may use to reach the HTTP gateway. Default:
+   * empty.
    */
   readonly httpNames?: readonly string[];
-  /** A read-only token for the HTTP gateway. An empty string disables it. Default: empty. */
+  /**
+   * A token that grants read-only access to the HTTP gateway, or an empty string for no such token.
+   * Default: empty.
+   */
   readonly httpReadToken?: string;
   /** The path of a file that contains the read-only token. Default: empty. */
   readonly httpReadTokenFile?: string;
   /**
-   * The certificate chain of the HTTP gateway, as PEM. An empty string means no HTTPS. Default:
-   * empty.
+   * The path of a PEM file with the HTTP gateway's certificate chain. An empty string disables
+   * HTTPS. Default: empty.
    */
   readonly httpCertFile?: string;
-  /** The PEM private key for the HTTP gateway's certificate. Default: empty. */
+  /**
+   * The path of a PEM file with the private key of the HTTP gateway's certificate. Default: empty.
+   */
   readonly httpKeyFile?: string;
   /**
    * Address of the gateway's DNS server, UDP and TCP: `host:port`. An empty string disables it.
@@ -30,8 +36,8 @@ export interface GatewayConfig {
   /** The domain of the members' DNS names. Default `serf.`. */
   readonly dnsDomain?: string;
   /**
-   * A tag name, such as `zone`. DNS prefers instances that share this tag's value with the agent.
-   * Default: empty.
+   * The name of a member tag, such as `zone`. DNS responses prefer instances whose member has the
+   * same value for this tag as this agent. Default: empty.
    */
   readonly dnsPreferredTag?: string;
   /** The TTL of DNS responses, in whole seconds. Default 0. */

@@ -18,7 +18,10 @@ export interface JoiningConfig {
   readonly retryJoin: readonly string[];
   /** Interval between `retryJoin` attempts, at least 1 s. Default 30,000 ms. */
   readonly retryIntervalMs: number;
-  /** The maximum number of join attempts, or 0 for no limit. Default 0. */
+  /**
+   * The maximum number of times that a failed `retryJoin` attempt is retried, or 0 for no limit.
+   * Default 0.
+   */
   readonly retryMaxAttempts: number;
   /**
    * Stops polling the `retryJoin` seeds after the first successful join, as HashiCorp Serf does.
@@ -28,11 +31,11 @@ export interface JoiningConfig {
   /** Replay user events that were sent before the join. Default false. */
   readonly replayOnJoin: boolean;
   /**
-   * How long an agent with seeds waits for a peer before it reports ready anyway, in milliseconds.
+   * How long an agent with seeds waits to find another member before it reports ready anyway.
    * Default 60,000 ms.
    */
   readonly readyTimeoutMs?: number;
-  /** Cluster name for mDNS discovery. An empty string disables it. Default: empty. */
+  /** Cluster name for mDNS discovery. An empty string disables discovery. Default: empty. */
   readonly discover: string;
   /** Network interface for mDNS discovery. Default: empty. */
   readonly mdnsInterface: string;

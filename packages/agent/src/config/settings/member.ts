@@ -15,15 +15,15 @@ export interface MemberConfig {
    */
   readonly validateNodeNames: boolean;
   /**
-   * Only log name conflicts. By default, the cluster votes and the member that loses shuts down.
-   * Default false.
+   * Only log a conflict when two members have the same name, instead of resolving it. Normally, the
+   * cluster votes and the member that loses shuts down. Default false.
    */
   readonly disableNameResolution: boolean;
   /** Tags of this member, as an object with string values. Default: empty. */
   readonly tags: Readonly<Record<string, string>>;
   /** File that persists tags changed at runtime. Default: empty. */
   readonly tagsFile: string;
-  /** Deprecated: becomes the tag `role`. Default: empty. */
+  /** Deprecated: sets the `role` tag. Use `tags` instead. Default: empty. */
   readonly role: string;
   /** The services of this member, with their checks. Default: empty. */
   readonly services?: readonly ServiceEntry[];
@@ -39,13 +39,13 @@ export interface MemberConfig {
   /** Auth token that RPC clients must present. Default: empty. */
   readonly rpcAuth: string;
   /**
-   * A file with the RPC token, so that the token is neither in the configuration nor in process
-   * lists. Default: empty.
+   * The path of a file that contains the RPC token. Using a file keeps the token out of the
+   * configuration and out of process listings. Default: empty.
    */
   readonly rpcAuthFile: string;
   /**
-   * A restricted token for registration, heartbeats and drains. An empty string disables it.
-   * Default: empty.
+   * A restricted RPC token that allows only reads, service registration, heartbeats and drains, or
+   * an empty string for no such token. Default: empty.
    */
   readonly servicesToken?: string;
   /** The path of a file that contains the services token. Default: empty. */

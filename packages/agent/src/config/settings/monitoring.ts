@@ -1,4 +1,4 @@
-/** Settings: the log and metrics. */
+/** Settings for logging and metrics. */
 import { logLevels } from "../../log/log-level.ts";
 import { legacySetting, type Settings } from "./setting.ts";
 
@@ -6,7 +6,7 @@ import { legacySetting, type Settings } from "./setting.ts";
 export interface MonitoringConfig {
   /** Minimum log level. Default `INFO`. */
   readonly logLevel: string;
-  /** `text` or `json`. Default `text`. */
+  /** The log output format: `text` or `json`. Default `text`. */
   readonly logFormat: string;
   /** Also send logs to syslog. Default false. */
   readonly enableSyslog: boolean;

@@ -1,4 +1,4 @@
-/** Settings: the traffic between members. */
+/** Settings for the network traffic between members. */
 import { legacySetting, setting, type Settings } from "./setting.ts";
 
 /**
@@ -13,9 +13,15 @@ export interface NetworkConfig {
   readonly bind: string;
   /** Network interface to bind to, or an empty string for none. Default: empty. */
   readonly interfaceName: string;
-  /** The address that others connect to. An empty string means the bind address. Default: empty. */
+  /**
+   * The address that other members use to reach this member. An empty string means the bind
+   * address. Default: empty.
+   */
   readonly advertise: string;
-  /** Base64 of 16, 24 or 32 bytes. An empty string means no encryption. Default: empty. */
+  /**
+   * The gossip encryption key: 16, 24 or 32 bytes, base64-encoded. An empty string means no
+   * encryption. Default: empty.
+   */
   readonly encryptKey: string;
   /**
    * File that stores the encryption keys, with the primary key first. Changes made with `serf keys`
@@ -33,19 +39,19 @@ export interface NetworkConfig {
    */
   readonly encryptVerifyOutgoing?: boolean;
   /**
-   * Only members with the same label can talk to each other, or an empty string for none. Default:
-   * empty.
+   * The cluster label, or an empty string for none. Members communicate only if their labels match.
+   * Default: empty.
    */
   readonly label?: string;
-  /** `lan`, `wan` or `local`. Default `lan`. */
+  /** The timing profile for the type of network: `lan`, `wan` or `local`. Default `lan`. */
   readonly profile: string;
   /** Version of Serf's protocol, 2 to 5. Default 5. */
   readonly protocol: number;
   /** Compress messages sent to other members. Default true. */
   readonly enableCompression: boolean;
   /**
-   * The maximum size in bytes of a compound UDP packet, excluding IP and UDP headers. Default
-   * 1,400.
+   * The maximum size in bytes of a UDP packet that combines several messages, excluding IP and UDP
+   * headers. Default 1,400.
    */
   readonly packetSizeBytes?: number;
   /** The maximum size of a user event in bytes, up to 9216. Default 512. */
@@ -57,15 +63,16 @@ export interface NetworkConfig {
   /** Disable network coordinates, which estimate round-trip times. Default false. */
   readonly disableCoordinates: boolean;
   /**
-   * Reports every failure and recovery of a flapping member, as HashiCorp Serf does. Default false.
+   * Disables flap damping, so that every failure and recovery of an unstable member is reported, as
+   * in HashiCorp Serf. Default false.
    */
   readonly disableFlapDamping: boolean;
   /**
-   * Uses only standard gossip rounds and piggybacking. This also disables event anti-entropy.
-   * Default false.
+   * Disables eager gossip, so that updates are sent only in periodic gossip rounds and piggybacked
+   * on pings. This also disables anti-entropy for user events. Default false.
    */
   readonly disableEagerGossip?: boolean;
-  /** Do not treat a refused connection as evidence of failure. Default false. */
+  /** Do not treat a refused connection as evidence that a member has failed. Default false. */
   readonly ignoreRefusals?: boolean;
 }
 

@@ -8,16 +8,16 @@
  * Source: agent specification §1, §2.
  */
 
-/** How a value is written. */
+/** The type of a setting's value, which determines how it is parsed from files and flags. */
 export type SettingKind =
   | "text"
   /** A boolean. Passing its flag inverts the default. */
   | "boolean"
   /** A whole number. */
   | "count"
-  /** Milliseconds, written as in `1m30s`. */
+  /** A duration such as `1m30s`, stored in milliseconds. */
   | "duration"
-  /** Seconds, written as a duration or as a number. */
+  /** A duration such as `30s` or a number of seconds, stored in seconds. */
   | "seconds"
   /** An array of strings. */
   | "list"
@@ -26,14 +26,20 @@ export type SettingKind =
   /** A map of strings. */
   | "tags";
 
-/** One setting. */
+/** The declaration of one setting: its names, type, default and documentation. */
 export interface Setting<Value = unknown> {
-  /** Its name in files. Keys of the object `mdns` are written as `mdns.<key>`. */
+  /**
+   * The setting's name in configuration files. A key nested in the `mdns` object is written as
+   * `mdns.<key>`.
+   */
   readonly key: string;
   readonly kind: SettingKind;
-  /** The default. */
+  /** The value that applies if no file or flag sets the setting. */
   readonly defaultValue: Value;
-  /** A Markdown description. The help text shows it as plain text, with setting names as flags. */
+  /**
+   * A description in Markdown. The command-line help shows it as plain text, with each setting name
+   * replaced by its flag.
+   */
   readonly help: string;
   /** The flag as shown in help, such as `-bind=<addr>`. Omit it for a file-only setting. */
   readonly flag?: `-${string}`;
@@ -45,22 +51,24 @@ export interface Setting<Value = unknown> {
   readonly shownDefault?: string;
   /** Whether a reload applies the setting. Otherwise a reload warns that a restart is needed. */
   readonly isReloaded?: true;
-  /** The value is never shown. */
+  /** Whether the value is a secret, which is redacted in output and error messages. */
   readonly isSecret?: true;
   /**
-   * Identifies values that are treated as unset. Omit this for new settings, so that 0, `false` and
-   * `""` override earlier values. HashiCorp Serf and our earlier releases ignore those three
-   * values, so their settings use {@link legacySetting} to keep existing files working.
+   * Returns true for values that are treated as unset, and so do not override an earlier value.
+   *
+   * Omit this for new settings, so that 0, `false` and `""` work like any other value. Existing
+   * configuration files rely on those three values being ignored, as they are in HashiCorp Serf.
+   * The settings concerned are declared with {@link legacySetting}.
    */
   readonly ignores?: (value: unknown) => boolean;
 }
 
-/** One entry for each field of `Config`. */
+/** A table with one setting declaration for each field of `Config`. */
 export type Settings<Config> = {
   readonly [Field in keyof Config]-?: Setting<Exclude<Config[Field], undefined>>;
 };
 
-/** The value that an agent gets for each kind. */
+/** The TypeScript type of the parsed value, for each kind of setting. */
 interface Values {
   text: string;
   boolean: boolean;
@@ -74,7 +82,10 @@ interface Values {
 
 type Details = Omit<Setting, "key" | "kind" | "defaultValue">;
 
-/** Makes an entry. The compiler checks that its kind and its default fit the field. */
+/**
+ * Declares a setting. The compiler checks that its kind and default match the type of the
+ * configuration field.
+ */
 export function setting<Kind extends SettingKind>(
   key: string,
   kind: Kind,
@@ -85,8 +96,8 @@ export function setting<Kind extends SettingKind>(
 }
 
 /**
- * Makes an entry that ignores 0, `false` and `""`. Not for new settings: see {@link
- * Setting.ignores}.
+ * Declares a setting that treats 0, `false` and `""` as unset, as HashiCorp Serf does. Use
+ * {@link setting} for new settings, so that those values can override earlier ones.
  */
 export const legacySetting: typeof setting = (key, kind, defaultValue, details) =>
   setting(key, kind, defaultValue, { ignores: (value) => !value, ...details });
