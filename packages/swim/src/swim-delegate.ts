@@ -87,9 +87,9 @@ export interface SwimDelegate {
    */
   hasFreshBroadcasts?(): boolean;
   /**
-   * Like `takeBroadcasts`, but returns only messages that have never been sent, which keeps eager
-   * gossip packets small. It need not return all of them, because `takeBroadcasts` can send the
-   * rest.
+   * Like `takeBroadcasts`, but returns only messages that neither this hook nor `takeBroadcasts`
+   * has returned before, which keeps eager gossip packets small. It need not return all of them,
+   * because `takeBroadcasts` can send the rest.
    *
    * @param copies - the number of transmissions to count for each returned message.
    */

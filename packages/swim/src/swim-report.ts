@@ -21,7 +21,10 @@ export type ClaimRefusal =
   | "missing-versions"
   /** The incarnation is 0, which a correct member never sends. */
   | "incarnation-zero"
-  /** The incarnation is more than `incarnationJumpLimit` above the known one. */
+  /**
+   * The incarnation is more than `incarnationJumpLimit` above the known incarnation, or is the
+   * maximum value, which cannot be refuted.
+   */
   | "incarnation-jump"
   /** The address is not 4 or 16 bytes long, or is unusable as a member address. */
   | "invalid-address"

@@ -126,8 +126,8 @@ export class Swim implements ProtocolCore<SwimEvent, SwimReport> {
   }
 
   /**
-   * Joins a cluster by push/pull with the targets. If the member has left, it first announces that
-   * it is alive again.
+   * Joins a cluster by running a push/pull with the targets. If the local member has left, it first
+   * announces that it is alive again.
    */
   join(
     targets: readonly JoinTarget[],
@@ -191,7 +191,11 @@ export class Swim implements ProtocolCore<SwimEvent, SwimReport> {
     this.#direct.ping(target, nowMs, settled);
   }
 
-  /** Sends one datagram. @throws {SwimError} `name-required` or `too-large`. */
+  /**
+   * Sends a user message in one UDP datagram, with no delivery guarantee.
+   *
+   * @throws {SwimError} `name-required` or `too-large`.
+   */
   sendBestEffort(target: Recipient, payload: Uint8Array, _nowMs: number): void {
     this.#requireRunning();
     this.#direct.sendBestEffort(target, payload);
@@ -219,7 +223,8 @@ export class Swim implements ProtocolCore<SwimEvent, SwimReport> {
   }
 
   /**
-   * Sends delegate state to one member immediately.
+   * Sends delegate state to one member immediately, in a push/pull that has no member records.
+   *
    * @throws {SwimError} `name-required`.
    */
   sendState(...message: Parameters<DirectMessages["sendState"]>): void {
@@ -233,8 +238,8 @@ export class Swim implements ProtocolCore<SwimEvent, SwimReport> {
   }
 
   /**
-   * Picks a random live member that is known to use eager gossip. Returns no member if eager gossip
-   * is off locally.
+   * Picks a random alive peer that is known to use eager gossip. Returns `undefined` if there is
+   * none, or if the local member does not use eager gossip.
    */
   choosePromptMember(): Member | undefined {
     const { eagerPeers } = this.#dissemination;
@@ -243,16 +248,17 @@ export class Swim implements ProtocolCore<SwimEvent, SwimReport> {
   }
 
   /**
-   * Signals that the delegate has `count` new broadcasts. They are sent immediately, or in the next
-   * gossip round if `canWait` is set.
+   * Signals that the delegate has `count` new broadcasts. With eager gossip they are sent
+   * immediately, unless `canWait` is set. Otherwise they wait for the next gossip round.
    */
   requestGossip(nowMs: number, canWait: boolean = false, count: number = 1): void {
     if (this.#phase === "running") this.#dissemination.requestGossip(canWait ? 0 : count, nowMs);
   }
 
   /**
-   * Requests an early push/pull because the delegate has missed an update. At most three run per
-   * regular interval.
+   * Requests an extra push/pull because the delegate has missed an update. At most three extra
+   * push/pulls run per periodic push/pull interval. Does nothing unless `eagerGossip` and periodic
+   * push/pulls are enabled.
    */
   requestRepair(nowMs: number): void {
     if (this.#phase === "running") this.#pushPull.repairSoon(nowMs);
@@ -327,7 +333,7 @@ export class Swim implements ProtocolCore<SwimEvent, SwimReport> {
     return this.#context.table.size;
   }
 
-  /** The size of the largest delegate broadcast that fits in a compound packet. */
+  /** The size in bytes of the largest delegate broadcast that fits in a compound packet. */
   get broadcastBytesLimit(): number {
     const { options, settings } = this.#context;
     // The extra byte is the user message's type prefix.
@@ -359,7 +365,7 @@ export class Swim implements ProtocolCore<SwimEvent, SwimReport> {
     return this.#membership.isLeaving;
   }
 
-  /** The same as `waitingNewsCount`. */
+  /** The number of queued membership updates. This is an alias of `waitingNewsCount`. */
   get broadcastQueueDepth(): number {
     return this.#dissemination.depth;
   }

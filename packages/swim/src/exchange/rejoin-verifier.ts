@@ -6,7 +6,8 @@
  * informs the member of its death, and the second fetches its refutation. If the alive message was
  * only outdated second-hand state, the connection simply fails.
  *
- * Deviation: memberlist accepts such an alive message without verification.
+ * Deviation: memberlist does not verify such an alive message. If it has already reaped the member,
+ * it simply accepts the message.
  */
 import type { ClaimChannel } from "../claims/rejected-alive-handler.ts";
 import type { CoreContext } from "../core-context.ts";

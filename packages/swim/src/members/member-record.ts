@@ -197,10 +197,10 @@ export class MemberRecordPool {
     this.expectedMembers = expectedMembers;
   }
 
-  /** @deprecated Does nothing, because the pool no longer counts its tables. */
+  /** @deprecated Does nothing, because the pool does not count its tables. */
   addUser(): void {}
 
-  /** @deprecated Always `undefined`, because the pool no longer caches encoded messages. */
+  /** @deprecated Always `undefined`, because the pool does not cache encoded messages. */
   get shared(): { readonly nodes: never; readonly claims: never } | undefined {
     return undefined;
   }
