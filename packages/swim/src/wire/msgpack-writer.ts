@@ -7,11 +7,14 @@
 import { NIL, prefix } from "./msgpack-dialect.ts";
 import { nameByteLength, writeName } from "./utf8.ts";
 
-/** Slabs are kept small, because a single long-lived message retains its entire slab. */
+/**
+ * The size of a slab, the buffer that consecutive messages share. It is small, because one
+ * long-lived message keeps its entire slab from being garbage-collected.
+ */
 const SLAB_BYTES = 8192;
 
 /** Messages larger than this are copied out of the slab. */
-const SHARED_BYTES = 2048;
+const MAX_SHARED_BYTES = 2048;
 
 const float = new DataView(new ArrayBuffer(8));
 
@@ -51,9 +54,10 @@ export class MsgpackWriter {
    */
   finish(): Uint8Array {
     const { length } = this;
-    if (length > SHARED_BYTES) {
+    if (length > MAX_SHARED_BYTES) {
       const message = this.#bytes.slice(this.#start, this.#at);
-      // Discard an enlarged slab, because any small message written to it would retain all of it.
+      // If the slab was enlarged for this message, replace it. Otherwise a later small message
+      // would keep the whole large slab in memory.
       if (this.#bytes.length > SLAB_BYTES) this.#replace(new Uint8Array(SLAB_BYTES));
       this.#at = this.#start;
       return message;
@@ -91,7 +95,10 @@ export class MsgpackWriter {
     this.#put(key);
   }
 
-  /** Writes bytes as the legacy raw type, never as bin. Only `undefined` is written as nil. */
+  /**
+   * Writes bytes as msgpack's legacy raw type, never as its bin type. `undefined` is written as
+   * nil, but an empty array is not.
+   */
   writeRaw(bytes: Uint8Array | undefined): void {
     if (bytes === undefined) {
       this.writeNil();
@@ -222,7 +229,13 @@ export class MsgpackWriter {
     this.#at += count;
   }
 
-  /** @param wide - the type byte of the 16-bit form. The 32-bit form uses `wide + 1`. */
+  /**
+   * Writes the header of a map, array or string in its shortest form.
+   *
+   * @param narrow - the type byte of the short form, whose low bits hold a size below
+   *   `narrowLimit`.
+   * @param wide - the type byte of the 16-bit form. The 32-bit form uses `wide + 1`.
+   */
   #writeHeader(size: number, narrow: number, narrowLimit: number, wide: number): void {
     if (!Number.isInteger(size) || size < 0 || size > 0xffff_ffff) {
       throw new RangeError(`expected a size of at most 32 bits, got ${size}`);

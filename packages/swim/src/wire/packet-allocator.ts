@@ -8,17 +8,20 @@
  * This saved 18% of the CPU time of two agents handling a burst of 20,000 events.
  */
 
-/** Slabs are kept small, because a single long-lived packet retains its entire slab. */
+/**
+ * The size of a slab, the buffer that consecutive packets share. It is small, because one
+ * long-lived packet keeps its entire slab from being garbage-collected.
+ */
 const SLAB_BYTES = 16_384;
 /** Packets larger than this are allocated separately. */
-const SHARED_BYTES = 2_048;
+const MAX_SHARED_BYTES = 2_048;
 
 let slab = new ArrayBuffer(SLAB_BYTES);
 let usedBytes = 0;
 
 /** Returns a zero-filled array, which may be a view of a shared slab. */
 export function allocatePacket(length: number): Uint8Array {
-  if (length > SHARED_BYTES) return new Uint8Array(length);
+  if (length > MAX_SHARED_BYTES) return new Uint8Array(length);
   if (usedBytes + length > SLAB_BYTES) {
     slab = new ArrayBuffer(SLAB_BYTES);
     usedBytes = 0;

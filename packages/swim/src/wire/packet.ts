@@ -65,7 +65,12 @@ export interface PacketSink {
    * packet, so copy them if you need to keep them.
    */
   handleMessage(message: DatagramMessage, encoded: Uint8Array): void;
-  /** Called before a part of a compound message is decoded. @returns true to skip the part. */
+  /**
+   * Called before a part of a compound message is decoded. The part is the range of `bytes` from
+   * `start` to `end`.
+   *
+   * @returns true to skip the part without decoding it.
+   */
   passOver?(bytes: Uint8Array, start: number, end: number): boolean;
   /** Called when a packet or one of its parts is rejected. */
   handleRejected(error: WireError): void;
@@ -140,12 +145,16 @@ export function sealingKey(settings: PacketSettings): Uint8Array | undefined {
   return settings.verifyOutgoing ? settings.keyring?.primary : undefined;
 }
 
-/** Source: wire specification §4.1. */
+/**
+ * Returns the encryption format version for the configured protocol version.
+ *
+ * Source: wire specification §4.1.
+ */
 export function sealVersion(settings: PacketSettings): SealVersion {
   return settings.protocolVersion === 1 ? 0 : 1;
 }
 
-/** Encrypts with a new nonce. */
+/** Encrypts `plaintext` with a new random nonce. */
 export function sealBytes(
   plaintext: Uint8Array,
   key: Uint8Array,
@@ -157,7 +166,11 @@ export function sealBytes(
   return seal(sealVersion(settings), key, nonce, plaintext, additionalData, requiredAead(settings));
 }
 
-/** @throws {TypeError} if the caller configured a key without an `aead` implementation. */
+/**
+ * Returns the AES-GCM implementation from the settings.
+ *
+ * @throws {TypeError} if the caller configured a key without an `aead` implementation.
+ */
 export function requiredAead(settings: PacketSettings): Aead {
   if (settings.aead === undefined) {
     throw new TypeError("a non-empty keyring requires an `aead` in the settings");
@@ -173,7 +186,8 @@ function buildPlaintext(
   { checksum, compress }: SealPacketOptions,
 ): Uint8Array {
   if (parts.length > 1 && checksum && !compress) {
-    // Fast path for the most common packet in a large cluster, which avoids a second copy.
+    // Fast path for the most common packet in a large cluster. Writing the parts directly after the
+    // checksum header avoids copying them a second time.
     const bytes = allocatePacket(CHECKSUM_HEADER_BYTES + compoundBytes(parts));
     writeCompound(parts, bytes, CHECKSUM_HEADER_BYTES);
     writeChecksum(bytes, crc32);
@@ -216,7 +230,7 @@ export function openPacket(bytes: Uint8Array, settings: PacketSettings, sink: Pa
   if (body !== undefined) new PacketWalk(settings.limits, sink).visit(body, 0);
 }
 
-/** Removes label, encryption and checksum. */
+/** Checks and removes a datagram's label, encryption and checksum layers. */
 function unwrap(bytes: Uint8Array, settings: PacketSettings): Uint8Array {
   if (bytes.length === 0) throw new WireError("empty", "the datagram is empty");
   const label = readLabel(bytes);
@@ -254,7 +268,7 @@ function decrypt(bytes: Uint8Array, settings: PacketSettings): Uint8Array {
 }
 
 /** The prefix that memberlist logs when it fails to decode each message type. */
-const FAILURES: ReadonlyMap<number | undefined, string> = new Map([
+const ERROR_PREFIXES: ReadonlyMap<number | undefined, string> = new Map([
   [MessageType.ping, "Failed to decode ping request"],
   [MessageType.indirectPing, "Failed to decode indirect ping request"],
   [MessageType.ack, "Failed to decode ack response"],
@@ -278,7 +292,11 @@ class PacketWalk {
     this.#sink = sink;
   }
 
-  /** @returns false if the datagram has too many parts. */
+  /**
+   * Decodes one message or envelope, and passes the results to the sink.
+   *
+   * @returns false if the datagram has too many parts, in which case the caller must stop.
+   */
   visit(part: Uint8Array, depth: number): boolean {
     this.#partCount += 1;
     if (this.#partCount > this.#limits.partsPerDatagram) {
@@ -354,8 +372,9 @@ class PacketWalk {
 
   #expand(part: Uint8Array): Uint8Array {
     const rest = this.#limits.datagramExpandedBytes - this.#expandedBytes;
-    // Charge the worst-case size to the budget first, and refund the difference on success. An
-    // envelope that fails at its very end costs as much CPU time as a valid envelope.
+    // Charge the worst-case size to the datagram's decompression budget first, and refund the
+    // difference on success. Invalid envelopes must use up the budget too, because one that fails
+    // at its very end costs as much CPU time as a valid one.
     this.#expandedBytes += Math.min(rest, MAX_EXPANSION_RATIO * part.length);
     const expanded = openCompressEnvelope(part, rest);
     this.#expandedBytes = this.#limits.datagramExpandedBytes - rest + expanded.length;
@@ -393,10 +412,10 @@ function attempt<Result>(step: () => Result, sink: PacketSink, type?: number): R
     return step();
   } catch (error) {
     if (!(error instanceof WireError)) throw error;
-    const what = FAILURES.get(type);
-    const isExplained = what === undefined || error.code === "misplaced-type";
+    const errorPrefix = ERROR_PREFIXES.get(type);
+    const isExplained = errorPrefix === undefined || error.code === "misplaced-type";
     sink.handleRejected(
-      isExplained ? error : new WireError(error.code, `${what}: ${error.message}`),
+      isExplained ? error : new WireError(error.code, `${errorPrefix}: ${error.message}`),
     );
     return undefined;
   }

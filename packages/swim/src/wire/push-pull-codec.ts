@@ -89,8 +89,10 @@ export class PushPullDecoder {
   }
 
   /**
-   * @throws {WireError} `too-large` if the bytes decoded so far plus `waitingBytes` exceed the
-   *   limit.
+   * Checks the size of the push/pull, including `waitingBytes` that have been received but not yet
+   * decoded.
+   *
+   * @throws {WireError} `too-large` if the total exceeds the `pushPullBytes` limit.
    */
   checkSize(waitingBytes: number): void {
     if (this.#usedBytes + waitingBytes > this.#limits.pushPullBytes) {
@@ -102,6 +104,8 @@ export class PushPullDecoder {
   }
 
   /**
+   * Decodes the next record: the header first, and then one member per call.
+   *
    * @throws {WireError} if the record is malformed, or the header declares sizes above the limits.
    */
   readRecord(reader: MsgpackReader, recordBytes: number): void {

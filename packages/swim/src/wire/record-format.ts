@@ -44,7 +44,7 @@ export const bytes: Format<Uint8Array> = {
   read: (reader) => reader.readRawCopy(),
 };
 
-/** @internal */
+/** A boolean. @internal */
 export const flag: Format<boolean> = {
   write: (writer, value) => writer.writeBoolean(value),
   read: (reader) => reader.readBoolean(),
@@ -62,7 +62,7 @@ export const unsigned64: Format<bigint> = {
   read: (reader) => reader.readUnsigned64(),
 };
 
-/** @internal */
+/** A signed 64-bit integer. @internal */
 export const signed64: Format<bigint> = {
   write: writeSigned,
   read: (reader) => reader.readSigned64(),
@@ -86,7 +86,7 @@ export function signed(min: number, max: number): Format<number> {
   return { write: writeSigned, read: (reader) => reader.readSigned(min, max) };
 }
 
-/** @internal */
+/** Extends a format to allow `undefined`, which is encoded as nil. @internal */
 export function optional<Value>(format: Format<Value>): Format<Value | undefined> {
   return {
     write: (writer, value) =>
@@ -201,6 +201,8 @@ export class RecordFormat<Value extends object> implements Format<Value> {
   readonly #hasOmissions: boolean;
 
   /**
+   * Creates the format of a record with these fields.
+   *
    * @param start - creates the object to decode into. Its properties are defaults for missing
    *   fields.
    */
@@ -258,9 +260,9 @@ const MAX_INT64 = 2n ** 63n - 1n;
 /**
  * Writes non-negative integers as unsigned msgpack types, and negative integers as signed types.
  *
- * Deviation: this matches HashiCorp's releases, whose recorded bytes our tests reproduce.
- * HashiCorp's unreleased sources use another codec version, which writes values of 128 and above as
- * signed types. All versions read both encodings.
+ * Deviation: HashiCorp's unreleased sources use a codec version that writes values of 128 and above
+ * as signed types. We match HashiCorp's releases instead, and our tests reproduce bytes recorded
+ * from those releases. All versions read both encodings.
  */
 function writeSigned(writer: MsgpackWriter, value: number | bigint): void {
   if (value > MAX_INT64) throw new RangeError(`${value} does not fit a signed 64-bit field`);

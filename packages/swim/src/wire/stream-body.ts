@@ -39,7 +39,7 @@ export class StreamBodyReader {
   readonly #limits: WireLimits;
   readonly #role: StreamRole;
   readonly #scanner = new MsgpackScanner();
-  /** How many bytes of the current record were scanned. */
+  /** How many bytes of the current record have been scanned in search of its end. */
   #scannedBytes = 0;
   #phase: Phase = "type";
   #userBytes = 0;
@@ -84,9 +84,9 @@ export class StreamBodyReader {
   #readType(buffer: StreamBuffer): boolean {
     const type = buffer.at(0);
     if (type === undefined) return false;
-    const phase = this.#role === "acceptor" ? REQUEST_PHASES.get(type) : REPLY_PHASES.get(type);
+    const phase = this.#role === "acceptor" ? REQUEST_PHASES.get(type) : RESPONSE_PHASES.get(type);
     if (phase === undefined) {
-      const isKnown = REQUEST_PHASES.has(type) || REPLY_PHASES.has(type);
+      const isKnown = REQUEST_PHASES.has(type) || RESPONSE_PHASES.has(type);
       throw new WireError(
         isKnown || type === MessageType.encrypt || type === MessageType.compress
           ? "misplaced-type"
@@ -174,7 +174,10 @@ export class StreamBodyReader {
   }
 }
 
-/** The message types that are valid as requests. Source: wire specification §1. */
+/**
+ * Maps each message type that is valid as a request to the phase that parses it. Source: wire
+ * specification §1.
+ */
 const REQUEST_PHASES: ReadonlyMap<number, Phase> = new Map([
   [MessageType.ping, "ping"],
   [MessageType.pushPull, "push-pull"],
@@ -182,11 +185,12 @@ const REQUEST_PHASES: ReadonlyMap<number, Phase> = new Map([
 ]);
 
 /**
- * The message types that are valid as responses. Responding with a user message is our extension.
+ * Maps each message type that is valid as a response to the phase that parses it. Responding with a
+ * user message is an extension to memberlist's protocol.
  *
  * Source: wire specification §1.
  */
-const REPLY_PHASES: ReadonlyMap<number, Phase> = new Map([
+const RESPONSE_PHASES: ReadonlyMap<number, Phase> = new Map([
   [MessageType.ack, "ack"],
   [MessageType.pushPull, "push-pull"],
   [MessageType.error, "error"],

@@ -103,7 +103,9 @@ export class StreamBuffer {
   }
 
   /**
-   * Compacts in place if that leaves half the array free, or else allocates twice the needed size.
+   * Makes room for `count` more bytes. If the unread and new bytes fit in half of the current
+   * array, the unread bytes are moved to its start. Otherwise they are moved to an array of at
+   * least twice the needed size.
    */
   #makeRoom(count: number): void {
     const needed = this.length + count;

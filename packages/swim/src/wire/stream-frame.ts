@@ -24,11 +24,15 @@ import { StreamBuffer } from "./stream-buffer.ts";
 import { encodeName } from "./utf8.ts";
 
 /**
- * An encrypted frame starts with a type byte and a 32-bit length. Source: wire specification §4.3.
+ * The size of an encrypted frame's header: a type byte and a 32-bit length. Source: wire
+ * specification §4.3.
  */
 const FRAME_HEADER_BYTES = 5;
 
-/** Decompressing this many bytes takes about as long as decoding one member record. */
+/**
+ * Converts the `maxNodes` work budget from member records to decompressed bytes. Decompressing this
+ * many bytes takes about as long as decoding one member record.
+ */
 const EXPANDED_BYTES_PER_NODE = 512;
 
 const writer = new MsgpackWriter();
@@ -69,7 +73,9 @@ export function encodeStream(
 }
 
 /**
- * Compresses unless the result would exceed the receiver's stricter limits for compressed messages.
+ * Compresses a message if that makes it shorter and the receiver would accept the result. Receivers
+ * apply `decompressedBytes` and `frameBytes` to compressed messages, so a message that would exceed
+ * either limit is left uncompressed.
  */
 function compressWithin(bytes: Uint8Array, limits: PacketSettings["limits"]): Uint8Array {
   if (bytes.length > limits.decompressedBytes) return bytes;
@@ -177,7 +183,8 @@ export class StreamReader {
   /** The compress envelope that is being decompressed. */
   #envelope: CompressEnvelope | undefined;
   /**
-   * Whether all input has been received, because an envelope is complete or the stream has ended.
+   * Whether the reader accepts no more input. This is the case once a complete encryption frame or
+   * compression envelope has arrived, or the stream has ended.
    */
   #isFullyRead = false;
   #expandedBytes = 0;
@@ -185,11 +192,17 @@ export class StreamReader {
   #failure: WireError | undefined;
   #needsErrorReply = false;
 
-  /** @param _known - ignored. Every member record of a push/pull is decoded. */
+  /**
+   * Creates a reader for one connection.
+   *
+   * @param role - the local member's role on the connection. An acceptor reads a request, and a
+   *   dialler reads a response.
+   * @param _known - ignored. Every member record of a push/pull is decoded.
+   */
   constructor(settings: PacketSettings, role: StreamRole, _known?: KnownNodes) {
     this.#settings = settings;
     this.#role = role;
-    // Replies have no label.
+    // Only requests start with a label, so a dialler skips that phase.
     this.#phase = role === "acceptor" ? "label" : "frame";
     this.#body = new StreamBodyReader(settings.limits, role);
   }

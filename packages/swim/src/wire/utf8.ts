@@ -116,7 +116,8 @@ function decodeShortAscii(bytes: Uint8Array, start: number, end: number, hash: n
 }
 
 /**
- * Strings are built in chunks, as too many arguments to `String.fromCharCode` overflow the stack.
+ * The number of UTF-16 code units passed to `String.fromCharCode` at a time. Passing too many
+ * arguments at once would overflow the stack.
  */
 const CHUNK_UNITS = 4096;
 

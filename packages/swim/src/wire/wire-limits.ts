@@ -7,53 +7,60 @@
  */
 export interface WireLimits {
   /**
-   * The maximum decompressed size of a stream message in bytes. The default matches memberlist's 40
-   * MiB.
+   * The maximum decompressed size of a stream message in bytes. Default 40 MiB, as in memberlist.
    */
   readonly decompressedBytes: number;
   /**
-   * The maximum total decompressed size of a datagram's envelopes in bytes. HashiCorp memberlist
-   * allows 40 MiB per envelope.
+   * The maximum total size in bytes that the compressed parts of one datagram may expand to.
+   * Default 1 MiB. memberlist allows 40 MiB for each compressed part.
    */
   readonly datagramExpandedBytes: number;
   /**
-   * The maximum nesting depth of compound and compress envelopes in a datagram. HashiCorp
-   * memberlist has no limit.
+   * How deeply compound and compressed messages may be nested in a datagram. Default 4. memberlist
+   * has no limit.
    */
   readonly nestingDepth: number;
   /**
-   * The maximum number of messages and envelopes read from a datagram, across all nesting levels.
-   * HashiCorp memberlist has no limit.
+   * The maximum number of messages read from a datagram, across all nesting levels. Compound and
+   * compressed messages count as well as the messages inside them. Default 4,096. memberlist has no
+   * limit.
    */
   readonly partsPerDatagram: number;
   /**
    * The maximum size in bytes of an encrypted stream frame, or of a compressed stream message
-   * before decompression.
+   * before decompression. Default 20 MiB.
    */
   readonly frameBytes: number;
   /**
-   * The maximum size in bytes of a stream record, such as a header or a member. Compress envelopes
-   * are exempt. HashiCorp memberlist has no limit.
+   * The maximum size in bytes of one msgpack record on a stream, such as a header or a member. It
+   * does not apply to the record that wraps a compressed message. Default 64 KiB. memberlist has no
+   * limit.
    */
   readonly recordBytes: number;
   /**
-   * The maximum size in bytes of a push/pull message without its envelopes. HashiCorp memberlist
-   * has no limit for uncompressed messages.
+   * The maximum size in bytes of a push/pull message after decryption and decompression. Default 64
+   * MiB. memberlist has no limit for uncompressed messages.
    */
   readonly pushPullBytes: number;
-  /** The maximum number of members in a push/pull message. */
+  /** The maximum number of members in a push/pull message. Default 1,048,576. */
   readonly pushPullNodes: number;
-  /** The maximum size in bytes of the delegate's state in a push/pull message. */
+  /** The maximum size in bytes of the delegate's state in a push/pull message. Default 20 MiB. */
   readonly userStateBytes: number;
-  /** The maximum size in bytes of a user message on a stream. */
+  /** The maximum size in bytes of a user message on a stream. Default 20 MiB. */
   readonly userMessageBytes: number;
-  /** The maximum size in bytes of an error message, sent or received. */
+  /**
+   * The size in bytes to which the text of an error response is truncated, whether sent or
+   * received. Default 1,024.
+   */
   readonly errorTextBytes: number;
-  /** The maximum size in bytes of a member's metadata. A message that exceeds it is dropped. */
+  /**
+   * The maximum size in bytes of a member's metadata. An alive message or push/pull member record
+   * that exceeds it is dropped. Default 512.
+   */
   readonly metaBytes: number;
   /**
-   * The maximum size in bytes of a member name. A ping carries two names and must fit in a
-   * datagram. HashiCorp memberlist has no limit.
+   * The maximum size in bytes of a member name. Names are limited because a ping carries two of
+   * them and must fit in a datagram. Default 512. memberlist has no limit.
    */
   readonly nameBytes: number;
 }
