@@ -15,7 +15,11 @@ export type Shape =
   | readonly [Shape]
   | { readonly [field: string]: Shape };
 
-/** @throws {HttpProblem} 400 if its expressions take too long. */
+/**
+ * A predicate that checks whether a response item matches a `?filter` expression.
+ *
+ * @throws {HttpProblem} 400 if the filter's regular expressions exceed their CPU budget.
+ */
 export type ItemFilter = (item: unknown) => boolean;
 
 /** Matches everything. Callers can compare against this filter to skip building the items. */
@@ -24,10 +28,11 @@ export const everyItem: ItemFilter = () => true;
 const FLAGS: Readonly<Record<string, boolean>> = { true: true, false: false };
 
 /**
- * Compiles a filter. Its regular expressions share a CPU budget, so do not `await` between calls.
+ * Compiles a filter to a predicate. Its regular expressions share one CPU budget, so do not `await`
+ * between calls to the predicate.
  *
- * @param text - empty = all items.
- * @throws {HttpProblem} 400.
+ * @param text - the filter expression. An empty string matches all items.
+ * @throws {HttpProblem} 400 if the expression is invalid.
  */
 export function itemFilter(text: string, shape: Shape): ItemFilter {
   if (text === "") return everyItem;

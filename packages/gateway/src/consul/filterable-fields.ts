@@ -2,7 +2,7 @@
 import type { Shape } from "./filter.ts";
 
 const STRINGS = { "*": "text" } as const;
-const PLACE = {
+const NODE_FIELDS = {
   ID: "text",
   Node: "text",
   Address: "text",
@@ -20,9 +20,12 @@ const INSTANCE = {
   EnableTagOverride: "flag",
 } as const;
 
-export const nodeShape: Shape = { ...PLACE, Meta: STRINGS };
+export const nodeShape: Shape = { ...NODE_FIELDS, Meta: STRINGS };
 
-/** `Kind` can be filtered, although Consul omits it from responses for non-mesh services. */
+/**
+ * The schema of a service instance. It allows filtering on `Kind`, although Consul omits that field
+ * from responses for non-mesh services.
+ */
 export const serviceShape: Shape = { ...INSTANCE, Service: "text", Kind: "text" };
 
 export const checkShape: Shape = {
@@ -38,12 +41,15 @@ export const checkShape: Shape = {
   Type: "text",
 };
 
-/** An item of `health/service`. */
+/** The schema of an item in the `health/service` response. */
 export const entryShape: Shape = { Node: nodeShape, Service: serviceShape, Checks: [checkShape] };
 
-/** An item of `catalog/service`. Filters on `catalog/services` use this schema too. */
+/**
+ * The schema of an item in the `catalog/service` response. Filters on `catalog/services` use this
+ * schema too.
+ */
 export const catalogServiceShape: Shape = {
-  ...PLACE,
+  ...NODE_FIELDS,
   NodeMeta: STRINGS,
   ServiceKind: "text",
   ServiceName: "text",

@@ -19,7 +19,7 @@ import { describeDoubt, worstState } from "@x/services/internal";
 import type { ClusterMember } from "../agent/cluster-agent.ts";
 import { instanceFingerprint } from "./consul-json.ts";
 
-/** A check as Consul shows it. */
+/** A health check in Consul's JSON format. */
 export interface HealthCheck {
   readonly Node: string;
   readonly CheckID: string;
@@ -33,8 +33,9 @@ export interface HealthCheck {
   readonly Type: string;
   readonly Definition: object;
   /**
-   * A fingerprint of the instance, because Traefik reloads addresses only when the checks change.
-   * Unlike Consul's index, this value is not monotonic.
+   * A hash of the instance's fields, including its address. Traefik reloads addresses only when the
+   * checks change, so an address change must show up in the check. Unlike Consul's index, this
+   * value is not monotonic.
    */
   readonly ModifyIndex?: number;
 }
@@ -43,7 +44,10 @@ export interface HealthCheck {
 export interface InstanceHealth {
   readonly member: ClusterMember;
   readonly instance: Instance<ClusterMember>;
-  /** Set if the instance gets traffic although it is not usable. */
+  /**
+   * Set if the instance is not usable but receives traffic anyway, because its service has no
+   * usable instance.
+   */
   readonly lastResort: LastResort | undefined;
   /** Whether the instance is usable but excluded in favour of more trusted instances. */
   readonly isLeftOut?: boolean;
@@ -63,7 +67,10 @@ export interface NodeHealth extends Pick<InstanceHealth, "memberChecks"> {
 type CheckStatus = Pick<OwnCheck, "id" | "name" | "state"> &
   Partial<Pick<OwnCheck, "notes" | "output">> & { readonly kind?: string };
 
-/** The IDs of the checks that represent drains. The instance ID is appended to `service`. */
+/**
+ * The IDs of the checks that represent drains. `service` is a prefix, which is followed by the
+ * instance ID.
+ */
 export const MAINTENANCE_IDS = {
   node: "_node_maintenance",
   service: "_service_maintenance:",
@@ -74,7 +81,7 @@ export function entryChecks(health: InstanceHealth): readonly HealthCheck[] {
   return [...nodeChecks(health, health.lastResort), ...instanceChecks(health)];
 }
 
-/** The checks of a node, and those of all its instances. */
+/** Returns the checks of a node and the checks of all its instances. */
 export function allChecksOn(node: NodeHealth): readonly HealthCheck[] {
   const { member, memberChecks = [], instances } = node;
   const isFailing =
@@ -82,8 +89,9 @@ export function allChecksOn(node: NodeHealth): readonly HealthCheck[] {
   const lastResort = isFailing ? instances.find((each) => each.lastResort)?.lastResort : undefined;
   const checksOf = (health: InstanceHealth): readonly HealthCheck[] => {
     if (lastResort === undefined || health.lastResort !== undefined) return instanceChecks(health);
-    // The node's check was downgraded to a warning for a last-resort instance, so every other
-    // instance needs a critical check of its own.
+    // The node's critical check was downgraded to a warning, so that a last-resort instance on it
+    // receives traffic. Give every other instance on the node a critical check of its own, or
+    // clients would route to those instances too.
     const instance = { ...health.instance, check: "critical" } as const;
     return instanceChecks({ ...health, instance, ownChecks: [] });
   };
@@ -93,8 +101,8 @@ export function allChecksOn(node: NodeHealth): readonly HealthCheck[] {
 /** The checks of an instance, without those of its node. */
 export function instanceChecks(health: InstanceHealth): readonly HealthCheck[] {
   const { instance, lastResort, ownChecks, memberChecks = [], isLeftOut } = health;
-  const shown = (finding: CheckStatus): HealthCheck => ({
-    ...healthCheck(instance.member.name, finding, instance),
+  const shown = (check: CheckStatus): HealthCheck => ({
+    ...healthCheck(instance.member.name, check, instance),
     ModifyIndex: instanceFingerprint(instance),
   });
   if (isLeftOut === true) return [shown(excludedInstanceCheck(instance))];
@@ -105,10 +113,10 @@ export function instanceChecks(health: InstanceHealth): readonly HealthCheck[] {
       ? undefined
       : worstState([...ownChecks, ...memberChecks].map(({ state }) => state));
   const isExplained = worst === instance.check || (worst && instance.drainReason !== undefined);
-  const findings = (isExplained ? ownChecks : [summary(instance)]).map((finding) =>
-    lastResort === undefined ? finding : asLastResort(finding, lastResort),
+  const checks = (isExplained ? ownChecks : [summary(instance)]).map((check) =>
+    lastResort === undefined ? check : asLastResort(check, lastResort),
   );
-  return [...findings, ...instanceDrain(instance.id, instance.ownDrainReason)].map(shown);
+  return [...checks, ...instanceDrain(instance.id, instance.ownDrainReason)].map(shown);
 }
 
 /** The local member with its checks and instances. */
@@ -118,19 +126,17 @@ export interface LocalNode {
   readonly instances: readonly LocalService[];
 }
 
-/** The checks that an agent runs itself, and its drains. */
+/** Returns the checks that the local agent runs, plus a maintenance check for each drain. */
 export function agentChecks({
   member,
   memberChecks,
   instances,
 }: LocalNode): readonly HealthCheck[] {
   return [
-    ...[...memberChecks, ...memberDrain(member)].map((finding) =>
-      healthCheck(member.name, finding),
-    ),
+    ...[...memberChecks, ...memberDrain(member)].map((check) => healthCheck(member.name, check)),
     ...instances.flatMap((instance) =>
-      [...instance.checks, ...instanceDrain(instance.id, instance.ownDrainReason)].map((finding) =>
-        healthCheck(member.name, finding, instance),
+      [...instance.checks, ...instanceDrain(instance.id, instance.ownDrainReason)].map((check) =>
+        healthCheck(member.name, check, instance),
       ),
     ),
   ];
@@ -142,7 +148,10 @@ export interface LocalService extends InstanceFields {
   readonly ownDrainReason: string | undefined;
 }
 
-/** Summarises an instance's health as one check, which is all that remote members know. */
+/**
+ * Represents an instance's overall health as a single check. Other members know only this overall
+ * state, not the individual checks.
+ */
 export function summary(instance: Instance): CheckStatus {
   return {
     id: `service:${instance.id}`,
@@ -168,16 +177,16 @@ function nodeChecks(
       ? { state: "passing", output: "Agent alive and reachable" }
       : { state: "critical", output: "Agent not live or unreachable" }),
   };
-  const findings = [serfHealth, ...memberChecks].map((finding) =>
-    lastResort === undefined ? finding : asLastResort(finding, lastResort),
+  const checks = [serfHealth, ...memberChecks].map((check) =>
+    lastResort === undefined ? check : asLastResort(check, lastResort),
   );
-  return [...findings, ...memberDrain(member)].map((finding) => healthCheck(member.name, finding));
+  return [...checks, ...memberDrain(member)].map((check) => healthCheck(member.name, check));
 }
 
-function asLastResort(finding: CheckStatus, lastResort: LastResort): CheckStatus {
-  if (finding.state !== "critical") return finding;
+function asLastResort(check: CheckStatus, lastResort: LastResort): CheckStatus {
+  if (check.state !== "critical") return check;
   const why = `Last resort: no instance is usable, so ${lastResortText(lastResort)}.`;
-  return { ...finding, state: "warning", output: `${why} ${finding.output ?? ""}`.trim() };
+  return { ...check, state: "warning", output: `${why} ${check.output ?? ""}`.trim() };
 }
 
 function memberDrain({ tags }: ClusterMember): readonly CheckStatus[] {
@@ -202,18 +211,18 @@ function maintenance(
   return [{ ...check, state: "critical", kind: "maintenance", notes: reason }];
 }
 
-function healthCheck(node: string, finding: CheckStatus, instance?: InstanceFields): HealthCheck {
+function healthCheck(node: string, check: CheckStatus, instance?: InstanceFields): HealthCheck {
   return {
     Node: node,
-    CheckID: finding.id,
-    Name: finding.name,
-    Status: finding.state,
-    Notes: finding.notes ?? "",
-    Output: finding.output ?? "",
+    CheckID: check.id,
+    Name: check.name,
+    Status: check.state,
+    Notes: check.notes ?? "",
+    Output: check.output ?? "",
     ServiceID: instance?.id ?? "",
     ServiceName: instance?.service ?? "",
     ServiceTags: instance?.serviceTags ?? [],
-    Type: finding.kind ?? "",
+    Type: check.kind ?? "",
     Definition: {},
   };
 }

@@ -96,8 +96,9 @@ export class LocalState {
   }
 
   /**
-   * As in Consul, an unknown ID is not an error, because a critical instance may have been removed
-   * automatically. A warning is logged in case the client sent a service name by mistake.
+   * Deregisters an instance. As in Consul, an unknown ID is not an error, because a critical
+   * instance may already have been removed automatically. A warning is logged in case the client
+   * sent a service name by mistake.
    */
   async deregister(id: string, warn: (text: string) => void): Promise<void> {
     if (await isFound(this.calls.deregister(id))) return;
@@ -109,7 +110,10 @@ export class LocalState {
     warn(`A client deregistered the unknown service id ${quoted(id)}${advice}`);
   }
 
-  /** As in Consul, removing a maintenance check ends the drain, and an unknown ID is accepted. */
+  /**
+   * Deregisters a check. As in Consul, removing a maintenance check ends the drain, and an unknown
+   * ID is not an error.
+   */
   async deregisterCheck(id: string, warn: (text: string) => void): Promise<void> {
     if (id === MAINTENANCE_IDS.node) return void (await this.calls.endDrain({}));
     const drained = (await this.list()).find((each) => MAINTENANCE_IDS.service + each.id === id);
@@ -120,12 +124,16 @@ export class LocalState {
 
   async drain(id: string, reason: string): Promise<void> {
     const { service } = await this.find(id);
-    // Only an instance that our agent checks can be drained by its id.
+    // Only an instance that the agent lists with its checks can be drained by ID. For any other
+    // instance, drain the whole service.
     if ((await this.checks()).ofInstances.has(id)) await this.calls.drain({ id, reason });
     else await this.calls.drain({ service: await this.#requireSoleInstance(service), reason });
   }
 
-  /** Also ends a service-level drain, which looks like an instance drain to Consul clients. */
+  /**
+   * Ends the drain of an instance. It also ends a drain of the instance's whole service, because
+   * Consul clients cannot tell the two apart.
+   */
   async endDrain(id: string): Promise<void> {
     const { service } = await this.find(id);
     if (drainTagName(service) in (await this.member()).tags) {
@@ -152,7 +160,10 @@ export class LocalState {
   }
 }
 
-/** Serialises each instance's checks for comparison. The empty ID holds the member's checks. */
+/**
+ * Serialises each instance's checks for comparison, keyed by instance ID. The member-level checks
+ * also get an entry of their own, whose key is an empty string.
+ */
 function checkTexts(
   listing: Listing | undefined,
 ): ReadonlyMap<string, { service: string; text: string }> {

@@ -18,9 +18,9 @@ const UNSUPPORTED: Readonly<Record<string, string>> = {
 
 /** The filter and sort parameters of a request. */
 export interface Selection {
-  /** Lower-case tags, all of which an instance must have. */
+  /** The service tags from `?tag`, in lower case. An instance must have all of them. */
   readonly tags: readonly string[];
-  /** A member must have all of these tags. */
+  /** The key/value pairs from `?node-meta`. A member must have all of them as tags. */
   readonly nodeMeta: readonly (readonly [key: string, value: string])[];
   readonly isPassingOnly: boolean;
   /** The filter expression, or an empty string. */
@@ -30,7 +30,8 @@ export interface Selection {
 }
 
 /**
- * Rejects unsupported scopes, because ignoring them would route traffic to the wrong instances.
+ * Rejects parameters that narrow a request in an unsupported way, such as another datacenter or a
+ * namespace. Ignoring them would route traffic to the wrong instances.
  *
  * @throws {HttpProblem} 400.
  */
@@ -70,7 +71,7 @@ export function readFilter(query: URLSearchParams): string {
   const [filter = "", other] = query.getAll("filter").filter((text) => text !== "");
   return other === undefined
     ? filter
-    : refuse("filter", other, 'a single filter: combine conditions with "and"');
+    : rejectParameter("filter", other, 'a single filter: combine conditions with "and"');
 }
 
 /** Reads a flag that is also true if present without a value. @throws {HttpProblem} 400. */
@@ -82,25 +83,25 @@ export function readSwitch(query: URLSearchParams, name: string): boolean {
 export function readBoolean(query: URLSearchParams, name: string): boolean | undefined {
   const text = query.get(name);
   if (text === null) return undefined;
-  return parseBooleanText(text) ?? refuse(name, text, "true or false");
+  return parseBooleanText(text) ?? rejectParameter(name, text, "true or false");
 }
 
 /** Reads `?index` and `?wait`. Index 0 means non-blocking. @throws {HttpProblem} 400. */
 export function readWait(query: URLSearchParams): { index: number; waitMs: number } {
   const index = query.get("index") || "0";
   if (!/^\d{1,20}$/.test(index))
-    refuse("index", index, "the X-Consul-Index of an earlier response");
+    rejectParameter("index", index, "the X-Consul-Index of an earlier response");
   const wait = query.get("wait") || "0";
   try {
     const { ms } = parseDuration(wait);
     return { index: Number(index), waitMs: ms > 0 ? Math.min(ms, MAX_WAIT_MS) : DEFAULT_WAIT_MS };
   } catch (error) {
     if (!(error instanceof DurationError)) throw error;
-    return refuse("wait", wait, "a duration with a unit, such as 30s");
+    return rejectParameter("wait", wait, "a duration with a unit, such as 30s");
   }
 }
 
-function refuse(name: string, text: string, wanted: string): never {
+function rejectParameter(name: string, text: string, wanted: string): never {
   throw new HttpProblem(
     400,
     `Invalid value for ?${name}: ${JSON.stringify(text)}. Expected ${wanted}`,

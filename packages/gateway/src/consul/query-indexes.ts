@@ -6,17 +6,29 @@
  */
 import { createHash, randomInt } from "node:crypto";
 
-/** The LRU cache size, at about 200 bytes per query. An eviction causes one spurious wake-up. */
+/**
+ * How many queries' indexes are kept in the LRU cache, at about 200 bytes each. An evicted query
+ * gets a new index, which wakes its clients once although nothing has changed.
+ */
 const QUERY_LIMIT = 16_384;
 
-/** Keeps indexes within 14 digits, because Lua rounds longer numbers when it formats them. */
+/**
+ * How much the index advances per millisecond of wall-clock time. This rate keeps indexes within 14
+ * digits, which matters to Lua clients, because Lua rounds longer numbers when it formats them.
+ */
 const INDEXES_PER_MS = 10;
-/** Jitter makes collisions between agents unlikely. It must be shorter than a restart. */
+/**
+ * The maximum random offset added to the clock, so that two agents are unlikely to generate the
+ * same index. It must be shorter than a restart, or indexes could decrease across a restart.
+ */
 const JITTER_MS = 100;
 
 export class QueryIndexes {
   readonly #limit: number;
-  /** Keyed by query digest, and ordered from least to most recently used. */
+  /**
+   * The response hash and the index of each query, keyed by the query's hash. Ordered from least to
+   * most recently used.
+   */
   readonly #known = new Map<string, { readonly answer: string; readonly index: number }>();
   #latest = 0;
 
@@ -25,12 +37,12 @@ export class QueryIndexes {
   }
 
   /** Returns the previous index if the response is unchanged, and a higher index otherwise. */
-  of(questionText: string, answerText: string): number {
-    const [question, answer] = [digest(questionText), digest(answerText)];
-    const known = this.#known.get(question);
+  of(queryText: string, responseText: string): number {
+    const [query, answer] = [digest(queryText), digest(responseText)];
+    const known = this.#known.get(query);
     const index = known?.answer === answer ? known.index : this.#next();
-    this.#known.delete(question);
-    this.#known.set(question, { answer, index });
+    this.#known.delete(query);
+    this.#known.set(query, { answer, index });
     const [oldest = ""] = this.#known.keys();
     if (this.#known.size > this.#limit) this.#known.delete(oldest);
     return index;

@@ -10,7 +10,10 @@ const COMMANDS: readonly (readonly [RegExp, string])[] = [
   [/^\/v1\/coordinate\//, "rtt"],
 ];
 
-/** Uses status 400, because some clients treat 404 as an empty result and hide the message. */
+/**
+ * Creates the error for an unsupported path. Its status is 400, because some clients treat 404 as
+ * an empty result and hide the message.
+ */
 export function unknownPath(path: string): HttpProblem {
   const command = COMMANDS.find(([pattern]) => pattern.test(path))?.[1];
   const advice =

@@ -23,7 +23,8 @@ function put(
 }
 
 export const writeRoutes: readonly ConsulRoute[] = [
-  // The cast is safe: the agent checks every entry, and reads Consul's form as it does in files.
+  // The cast is safe because the agent validates every entry. It accepts Consul's format here, as
+  // it does in configuration files.
   put(
     "/v1/agent/service/register",
     calls.register.needs,
@@ -66,14 +67,17 @@ export const writeRoutes: readonly ConsulRoute[] = [
   ),
 ];
 
-/** In a request a missing `Weights.Warning` is 0, and in a file it is 1. */
+/**
+ * Sets `Weights.Warning` to 0 if only `Weights.Passing` is given. That is the default in an API
+ * request, whereas the agent would apply the default for configuration files, which is 1.
+ */
 function withBothWeights(service: object): object {
   const complete = ([key, value]: [string, unknown]): [string, unknown] => {
-    const isHalf =
+    const lacksWarningWeight =
       key.toLowerCase() === "weights" &&
       rawValue(value, "passing") !== undefined &&
       rawValue(value, "warning") === undefined;
-    return [key, isHalf ? { ...(value as object), Warning: 0 } : value];
+    return [key, lacksWarningWeight ? { ...(value as object), Warning: 0 } : value];
   };
   return Object.fromEntries(Object.entries(service).map(complete));
 }

@@ -1,6 +1,7 @@
 /**
  * CNAME flattening: resolves instance host names and returns the addresses under the queried name.
- * That name also has SRV records, which cannot coexist with a CNAME (RFC 1034 §3.6.2).
+ * Returning a CNAME instead would be invalid, because the queried name also has SRV records, which
+ * cannot coexist with a CNAME (RFC 1034 §3.6.2).
  */
 import { dnsLimits } from "./dns-limits.ts";
 import {
@@ -18,7 +19,7 @@ import { shuffled } from "./record-selection.ts";
 
 /** The resolvers for host names inside and outside our zone. */
 export interface HostSources {
-  /** As `Zone.findHost`. */
+  /** Resolves a host name inside our zone. Returns `undefined` if the name is outside the zone. */
   readonly inside: (labels: Labels) => readonly DnsRecord[] | undefined;
   readonly outside: ExternalResolver;
   /** The advertised address of the machine that resolves the names. */
@@ -26,13 +27,13 @@ export interface HostSources {
 }
 
 export interface HostQuery {
-  /** A or AAAA. */
+  /** The queried record type: A or AAAA. */
   readonly type: number;
-  /** Whether the client has a loopback address itself. */
+  /** Whether the query came from a loopback address. */
   readonly isLocal: boolean;
 }
 
-/** Source: RFC 6761 §6.3. */
+/** Matches `localhost` and its subdomains. Source: RFC 6761 §6.3. */
 const LOCALHOST = /(?:^|\.)localhost\.?$/i;
 
 /**
@@ -63,8 +64,9 @@ export async function hostAddresses(
   };
   take(records);
   const isEnough = (): boolean => addresses.some((each) => each.type === type);
-  // A name resolving to loopback means this machine, whichever member registered it: Debian maps
-  // a machine's own name to 127.0.1.1. Remote clients cannot use a loopback address.
+  // A host name that resolves to a loopback address refers to this machine, whichever member
+  // registered it. For example, Debian maps a machine's own name to 127.0.1.1. Remote clients
+  // cannot use such an address, so substitute this machine's advertised address.
   const own = addressRecords(sources.ownAddress ?? new Uint8Array()).filter(
     (record) => isLocal || !isLoopback(record),
   );

@@ -14,15 +14,24 @@ export const dnsLimits = {
   farAnswerBytes: 1_232,
   /** UDP responses per second for each remote network (/24 or /56). */
   farAnswers: 100,
-  /** Queries per second beyond `farAnswers` that are redirected to TCP. The rest are dropped. */
+  /**
+   * The number of queries per second that are redirected to TCP once a remote network has exceeded
+   * `farAnswers`. Further queries are dropped.
+   */
   farReferrals: 50,
   /** Responses and TCP redirects per second across all remote networks. */
   farTotal: 5_000,
-  /** The maximum number of instance host names resolved per query, chosen at random. */
+  /**
+   * The maximum number of instance host names resolved per query. If a service has more, a random
+   * subset is resolved.
+   */
   triedHosts: 8,
   /** How long the lookup of a host name may take, in milliseconds. */
   lookupMs: 1_000,
-  /** The maximum number of in-flight or cached lookups. One member has at most 256 host names. */
+  /**
+   * The maximum number of in-flight or cached lookups. One member cannot use them all, because it
+   * has at most 256 host names.
+   */
   lookups: 512,
   /** The maximum number of queries that can wait for a lookup. */
   waitingQuestions: 4_096,

@@ -8,7 +8,7 @@
  */
 import { decodeName } from "@x/swim/wire/internal";
 
-/** Record types by number. */
+/** The numeric codes of DNS record types. */
 export const recordType = {
   A: 1,
   NS: 2,
@@ -24,7 +24,7 @@ export const recordType = {
   ANY: 255,
 } as const;
 
-/** Response codes by number. */
+/** The numeric DNS response codes (RCODEs). */
 export const responseCode = {
   ok: 0,
   formatError: 1,
@@ -46,7 +46,10 @@ export interface DnsQuery {
   readonly id: number;
   /** The opcode and the RD (recursion desired) flag, which the response echoes. */
   readonly flags: number;
-  /** The labels as the client spelt them, decoded like the names of members. */
+  /**
+   * The labels of the queried name, in the client's letter case. Their bytes are decoded in the
+   * same way as member names.
+   */
   readonly labels: readonly string[];
   readonly type: number;
   readonly isInternet: boolean;

@@ -9,7 +9,7 @@ import { LABEL_BYTE_LIMIT, NAME_BYTE_LIMIT, recordType } from "./dns-query-parse
 
 export type Labels = readonly string[];
 
-/** A record without its name. */
+/** A DNS resource record without its owner name. */
 export interface DnsRecord {
   readonly type: number;
   readonly data: Uint8Array;
@@ -27,7 +27,7 @@ const STRING_BYTE_LIMIT = 255;
 /** The SOA refresh, retry and expire times in seconds, which only secondary servers use. */
 const SOA_TIMERS = [3600, 600, 86_400];
 
-/** Whether a DNS name can have these labels. */
+/** Checks that the labels are not empty and fit the DNS length limits for labels and names. */
 export function fitsName(labels: Labels): boolean {
   const lengths = labels.map(nameByteLength);
   const total = lengths.reduce((sum, length) => sum + length + 1, 1);
@@ -69,7 +69,7 @@ export function isAddressType(type: number): boolean {
   return type === recordType.A || type === recordType.AAAA;
 }
 
-/** @param record - A or AAAA. */
+/** Checks whether an A or AAAA record holds a loopback address. */
 export function isLoopback({ data }: DnsRecord): boolean {
   return data.length === 4 ? data[0] === 127 : data.every((byte, at) => byte === (at < 15 ? 0 : 1));
 }
@@ -82,7 +82,10 @@ export function txtRecord(text: string): DnsRecord {
   return { type: recordType.TXT, data: Buffer.concat(strings.flatMap(withLength)) };
 }
 
-/** All targets have the same priority, 1. `address` is empty if it is not known. */
+/**
+ * Creates an SRV record, always with priority 1. Pass an empty `address` if the target's address is
+ * unknown.
+ */
 export function srvRecord(server: {
   readonly port: number;
   readonly weight: number;

@@ -39,7 +39,7 @@ export interface ResponderOptions extends ZoneOptions {
 
 /** The maximum response size without EDNS. Source: RFC 1035 §4.2.1. */
 const NON_EDNS_BYTE_LIMIT = 512;
-/** Source: RFC 2181 §8. */
+/** The largest TTL that DNS allows. Source: RFC 2181 §8. */
 const MAX_TTL_SECONDS = 2 ** 31 - 1;
 
 export class DnsResponder {
@@ -103,8 +103,8 @@ export class DnsResponder {
     if (question.type === recordType.CNAME || transport === "referral") {
       return writeResponse(question, alias, setting);
     }
-    const asked = { type: question.type, isLocal: isLocalClient(address) };
-    const late = hostAddresses(records, asked, {
+    const hostQuery = { type: question.type, isLocal: isLocalClient(address) };
+    const late = hostAddresses(records, hostQuery, {
       inside: (labels) => this.#zone.findHost(labels, list.catalogue),
       outside: this.#externalResolver,
       ownAddress: list.catalogue.member(list.catalogue.self)?.addressBytes,
@@ -127,8 +127,9 @@ export class DnsResponder {
 }
 
 /**
- * Identifies a client for rendezvous hashing. Loopback clients look the same on every machine, so
- * they are identified by the local member's address, which other servers would also see.
+ * Returns the key that identifies a client for rendezvous hashing, which is normally its address. A
+ * loopback address is the same on every machine, so it is replaced by the local member's address. A
+ * DNS server on another machine would see that address for the same client.
  */
 function clientOf(address: string, catalogue: ClusterCatalogue | undefined): string {
   const plain = unmappedAddress(address);

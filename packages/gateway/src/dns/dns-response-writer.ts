@@ -1,8 +1,9 @@
 /**
  * Encodes and truncates DNS responses. Source: RFC 1035 §4.1, RFC 6891 §6.
  *
- * A truncated response holds a random subset of addresses, to spread load. SRV subsets are stable
- * per client, because HAProxy uses truncated responses and takes down any server that disappears.
+ * A truncated response holds a random subset of addresses, to spread load. For SRV records, each
+ * client always gets the same subset, because HAProxy acts on truncated responses and marks a
+ * server as down when its record disappears.
  */
 import { dnsLimits } from "./dns-limits.ts";
 import {
@@ -17,11 +18,13 @@ import { rankedFor, shuffled } from "./record-selection.ts";
 
 export interface DnsResponse {
   readonly code: number;
-  /** The order must be stable for a given query. */
+  /** The records of the answer section. Their order must be stable for a given query. */
   readonly records?: readonly DnsRecord[];
   /** Whether the client gets the records in random order. */
   readonly isShuffled?: boolean;
-  /** The SOA record and its encoded name, if there are no records. */
+  /**
+   * The authority section of a response without records: the SOA record and its encoded owner name.
+   */
   readonly authority?: { readonly name: Uint8Array; readonly record: DnsRecord };
 }
 
@@ -29,9 +32,9 @@ export interface DnsResponse {
 export const MESSAGE_BYTE_LIMIT = 65_535;
 
 const OPT_BYTES = 11;
-/** Type, class, time to live and length of the data. */
+/** The size of a record's fixed fields: type, class, TTL and data length. */
 const FIELD_BYTES = 10;
-/** A pointer to a name has only 14 bits. */
+/** The largest offset that a name compression pointer can hold in its 14 bits. */
 const MAX_POINTER_OFFSET = 0x3fff;
 const FLAGS = { answer: 0x8000, authoritative: 0x0400, truncated: 0x0200 } as const;
 
@@ -99,8 +102,8 @@ export function writeErrorResponse(packet: Buffer, code: number): Buffer {
 }
 
 /**
- * @param targets - where the target of each SRV record is in the message.
- * @returns how many addresses fit.
+ * @param targets - the message offset of each SRV record's target name.
+ * @returns how many target addresses fitted into the additional section.
  */
 function writeTargetAddresses(
   writer: RecordWriter,

@@ -22,7 +22,10 @@ export { dnsLimits };
 const MEMBER_AGE_MS = 100;
 /** At most one error and one warning are logged per interval, so clients cannot flood the log. */
 const LOG_INTERVAL_MS = 60_000;
-/** Binding to port 0 is retried, because the chosen TCP port may already be in use for UDP. */
+/**
+ * How many times to try binding to port 0. The system chooses a free TCP port, but the same port
+ * number may already be in use for UDP.
+ */
 const PORT_ATTEMPTS = 5;
 
 /** The options of `startDnsServer`. */
@@ -53,7 +56,7 @@ export interface DnsServerOptions {
   readonly onWarning?: (text: string) => void;
 }
 
-/** A running server. */
+/** A running DNS server. */
 export interface DnsServer {
   /** The UDP and TCP listen address, such as `127.0.0.1:8653`. */
   readonly address: string;
@@ -178,9 +181,9 @@ const lookUp: HostLookup = async (host, signal) => {
   return findAddresses(host, signal);
 };
 
-function throttleLog(say: (text: string) => void): (text: string) => void {
+function throttleLog(log: (text: string) => void): (text: string) => void {
   const lines = new TokenBucket(1_000 / LOG_INTERVAL_MS, { burst: 1 });
   return (text) => {
-    if (lines.take(performance.now())) say(text);
+    if (lines.take(performance.now())) log(text);
   };
 }

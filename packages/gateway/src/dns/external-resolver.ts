@@ -33,7 +33,8 @@ export class ExternalResolver {
    * Resolves the names concurrently. Never rejects.
    *
    * @param isEnough - whether enough addresses have been found to stop waiting for slow lookups.
-   * @param onFound - receives each name's addresses, which are empty after an error or at a limit.
+   * @param onFound - receives each name's addresses, which are empty if the lookup failed or the
+   *   limit on lookups has been reached.
    */
   async findAll<Named extends { readonly host?: string }>(
     names: readonly Named[],
@@ -83,7 +84,8 @@ export class ExternalResolver {
         records.filter(({ type }) => type === wanted).slice(0, dnsLimits.hostAddresses),
       );
     } catch {
-      // Fall back to the bare CNAME, which the client's resolver may be able to resolve.
+      // Without addresses, the response falls back to a plain CNAME record, which the client's
+      // resolver may be able to resolve.
       return [];
     }
   }

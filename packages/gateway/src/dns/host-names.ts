@@ -11,7 +11,10 @@ export function memberTarget(name: string, domain: Labels): Labels {
   return fitsName(target) ? target : [substituteLabel(name), "node", ...domain];
 }
 
-/** Builds a label of at most 45 bytes from the name's alphanumeric prefix and its hash. */
+/**
+ * Builds a DNS label for a member name that is not valid in DNS. The label has at most 45 bytes:
+ * the start of the name's alphanumeric parts, followed by a hash of the name.
+ */
 export function substituteLabel(name: string): string {
   const hash = createHash("sha256").update(encodeName(name)).digest("hex").slice(0, 12);
   const words = name.match(/[a-z\d]+/gi) ?? ["member"];
@@ -23,7 +26,10 @@ export function addressTarget(address: Uint8Array, domain: Labels): Labels {
   return [Buffer.from(address).toString("hex"), "addr", ...domain];
 }
 
-/** The records of a name below `addr.serf.`; `undefined` if it does not exist. */
+/**
+ * Returns the address record for a hex-encoded name under `addr.serf.`, or `undefined` if the name
+ * does not exist.
+ */
 export function findAddress(name: string): readonly DnsRecord[] | undefined {
   if (name === "") return [];
   return HEX_ADDRESS.test(name) ? addressRecords(Buffer.from(name, "hex")) : undefined;

@@ -18,7 +18,10 @@ export class MemberNameIndex {
   readonly #catalogue: ClusterCatalogue;
   readonly #namesOf: (member: ClusterMember) => readonly string[];
   readonly #groups = new Map<string, Group>();
-  /** Counts each name's descendants, to recognise empty non-terminals. Source: RFC 8020. */
+  /**
+   * The number of indexed names below each parent name. A parent without records of its own (an
+   * empty non-terminal) must not be reported as non-existent. Source: RFC 8020.
+   */
   readonly #parents = new Map<string, number>([["", Number.POSITIVE_INFINITY]]);
   readonly #namesByMember = new Map<string, ReadonlySet<string>>();
   /** Unsubscribes from the catalogue. */

@@ -1,4 +1,7 @@
-/** Builds member records. Names follow Consul's, so existing resolver configurations work. */
+/**
+ * Builds the DNS records of members. Names follow Consul's scheme, so existing resolver
+ * configurations work.
+ */
 import { sortedKeys } from "@x/agent/formats/internal";
 import { isDrained } from "@x/serf/services";
 import { readPort } from "@x/services/internal";
@@ -16,7 +19,10 @@ import {
 import { memberTarget } from "./host-names.ts";
 import { MemberNameIndex } from "./member-name-index.ts";
 
-/** Indexes are built lazily. Methods return `undefined` for an unknown name. */
+/**
+ * Looks up members' records by node name, tag or address. Each index is built on first use. The
+ * lookup methods return `undefined` for an unknown name.
+ */
 export class MemberRecords {
   readonly #catalogue: ClusterCatalogue;
   readonly #domain: Labels;
@@ -111,12 +117,15 @@ export class MemberRecords {
   }
 }
 
-/** If several members have the same address, there is one record for it. */
+/** Returns the members' address records. Members that share an address yield a single record. */
 function addressesOf(members: readonly ClusterMember[]): readonly DnsRecord[] {
   return distinct(members.flatMap(({ addressBytes }) => addressRecords(addressBytes)));
 }
 
-/** Source: RFC 1035 §3.5, RFC 3596 §2.5. */
+/**
+ * Returns the reverse lookup name of an address, without the final `arpa` label. Source: RFC 1035
+ * §3.5, RFC 3596 §2.5.
+ */
 function reverseName(address: Uint8Array): string {
   if (address.length === 4) return `${address.toReversed().join(".")}.in-addr`;
   return `${[...Buffer.from(address).toString("hex")].reverse().join(".")}.ip6`;

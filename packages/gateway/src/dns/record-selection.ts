@@ -1,7 +1,10 @@
 /** Selects the subset of records for a truncated response. */
 import type { DnsRecord } from "./dns-records.ts";
 
-/** A rank packs a 32-bit hash and a 21-bit record index into one safe integer. */
+/**
+ * The number of possible record indexes. `rankedFor` packs a 32-bit hash and a 21-bit index into
+ * one safe integer, so that it can sort plain numbers.
+ */
 const INDEX_RANGE = 2 ** 21;
 
 /** A lazy Fisher-Yates shuffle. */

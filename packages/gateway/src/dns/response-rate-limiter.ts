@@ -1,5 +1,6 @@
 /**
- * Response rate limiting (RRL), which mitigates UDP amplification attacks on remote networks.
+ * Response rate limiting (RRL), which limits how far spoofed UDP queries can use this server to
+ * flood a remote network (an amplification attack).
  *
  * The limiter uses fixed one-second windows instead of a token bucket per network. All state is
  * cleared each second, so spoofed sources can neither exhaust memory nor evict a victim's counter.

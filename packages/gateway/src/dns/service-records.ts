@@ -20,13 +20,16 @@ import {
 } from "./dns-records.ts";
 import { addressTarget, memberTarget } from "./host-names.ts";
 
-/** Source: RFC 2782. */
+/** Matches an SRV name of the form `_service._protocol`. Source: RFC 2782. */
 const SRV_NAME = /^_(.+?)\._(.+)$/s;
 const PROTOCOLS = new Set(["tcp", "udp"]);
 
 type ClusterService = CatalogueService<ClusterMember>;
 
-/** One service's records by tag. They are valid while the local `preferredTag` value is `place`. */
+/**
+ * One service's cached records, by service tag. `place` is the value that the local member's
+ * `preferredTag` had when they were built, and the records are stale once that value changes.
+ */
 interface CachedRecords {
   readonly place: string | undefined;
   readonly byTag: Map<string | undefined, readonly DnsRecord[]>;
@@ -42,7 +45,10 @@ export class ServiceRecords {
   readonly #catalogue: ClusterCatalogue;
   readonly #options: ServiceRecordsOptions;
   readonly #cache = new WeakMap<ClusterService, CachedRecords>();
-  /** Cached per instance, so that one change does not re-encode every record of a large service. */
+  /**
+   * The encoded records of each instance. With this cache, a change to one instance does not
+   * re-encode every record of a large service.
+   */
   readonly #instanceRecords = new WeakMap<ClusterInstance, readonly DnsRecord[]>();
 
   constructor(catalogue: ClusterCatalogue, options: ServiceRecordsOptions) {
@@ -63,7 +69,10 @@ export class ServiceRecords {
     return records ?? (this.#isParent(name) ? [] : undefined);
   }
 
-  /** Detects empty non-terminals, because resolvers stop descending at NXDOMAIN (RFC 8020). */
+  /**
+   * Checks whether other names exist below this name (an empty non-terminal). Such a name must not
+   * get NXDOMAIN, because resolvers would conclude that nothing exists below it (RFC 8020).
+   */
   #isParent(name: string): boolean {
     if (/^(?:_[^.]*)?$/.test(name)) return true;
     const end = `.${name.replace(/\._(?:tcp|udp)$/, "")}`;
@@ -79,17 +88,18 @@ export class ServiceRecords {
     if (service === undefined) return undefined;
     const { self } = this.#catalogue;
     const place = this.#placeOf(this.#catalogue.member(self));
-    let made = this.#cache.get(service);
-    if (made === undefined || made.place !== place) {
-      made = { place, byTag: new Map() };
-      this.#cache.set(service, made);
+    let cached = this.#cache.get(service);
+    if (cached === undefined || cached.place !== place) {
+      cached = { place, byTag: new Map() };
+      this.#cache.set(service, cached);
     }
-    const known = made.byTag.get(tag);
+    const known = cached.byTag.get(tag);
     if (known !== undefined) return known;
     const hasTag = ({ serviceTags }: ClusterInstance): boolean =>
       tag === undefined || serviceTags.some((each) => each.toLowerCase() === tag);
     if (!service.instances.some(hasTag)) return undefined;
-    // Rank after filtering by tag, so that instances without the tag cannot displace a match.
+    // `mostTrusted` drops doubtful instances if better ones exist. Filter by tag first, so that an
+    // instance without the tag cannot displace a matching instance.
     const serving = service.lastResort
       ? service.serving.filter(hasTag)
       : mostTrusted(service.instances.filter(hasTag));
@@ -98,7 +108,7 @@ export class ServiceRecords {
       ({ isUsable, member }) => isUsable && place !== undefined && this.#placeOf(member) === place,
     );
     const records = distinct(given.flatMap((instance) => this.#recordsOf(instance)));
-    made.byTag.set(tag, records);
+    cached.byTag.set(tag, records);
     return records;
   }
 

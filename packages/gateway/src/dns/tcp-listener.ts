@@ -50,13 +50,14 @@ export async function listenTcp(options: TcpOptions): Promise<TcpListener> {
   };
 }
 
-/** Rejects if the connection is lost. */
+/** Responds to the queries on one connection until it ends. Rejects if the connection is lost. */
 async function serveConnection(connection: Socket, answerOf: TcpOptions["answer"]): Promise<void> {
   // Only a complete query resets this timer, so a slow sender cannot hold a connection forever.
   const idle = setTimeout(() => connection.destroy(), dnsLimits.idleMs);
   connection.once("close", () => clearTimeout(idle));
   const { remoteAddress: client = "" } = connection;
-  // Responses may be sent out of order. Source: RFC 7766 §6.2.1.1.
+  // The responses that are waiting for a host name lookup. They do not block later queries, because
+  // responses may be sent out of order. Source: RFC 7766 §6.2.1.1.
   const late = new Set<Promise<unknown>>();
   const sendLate = (answer: DeferredResponse): void => {
     const sent: Promise<unknown> = answer.late

@@ -12,15 +12,18 @@ import { endianness } from "node:os";
 import { isLoopback, unmappedAddress } from "@x/swim/address/internal";
 import type { AttachedNetworks } from "@x/swim/internal";
 
-/** How often the addresses of this machine are read, in milliseconds. */
+/** How often this machine's addresses are scanned for changes, in milliseconds. */
 const SCAN_MS = 5_000;
-/** The maximum number of destination address searches between two scans. */
+/**
+ * How many times per scan interval the server tries to work out which local address a query on the
+ * wildcard socket was sent to.
+ */
 const SEARCH_LIMIT = 100;
-/** How many addresses get a socket of their own. */
+/** The maximum number of local addresses that get a dedicated socket. */
 export const ADDRESS_LIMIT = 256;
 
 export interface UdpOptions {
-  /** An IP address; `0.0.0.0` and `::` stand for all. */
+  /** The IP address to listen on. `0.0.0.0` and `::` are wildcards for all local addresses. */
   readonly address: string;
   readonly port: number;
   readonly networks: AttachedNetworks;
@@ -96,11 +99,11 @@ export class UdpSockets {
   ): Promise<void> {
     const answer = await this.#options.answer(packet, client.address);
     if (answer === undefined) return;
-    const asked = isWildcardSocket ? await this.#bindQueriedAddress(client) : undefined;
+    const queriedSocket = isWildcardSocket ? await this.#bindQueriedAddress(client) : undefined;
     if (this.#isClosed) return;
-    const address = asked === undefined ? client.address : unmappedAddress(client.address);
+    const address = queriedSocket === undefined ? client.address : unmappedAddress(client.address);
     // Ignore send errors, because the client may no longer be reachable.
-    (asked ?? receiver).send(answer, client.port, address, () => {});
+    (queriedSocket ?? receiver).send(answer, client.port, address, () => {});
   }
 
   /** Guesses the address that the client queried, and binds a socket to that address. */
@@ -150,7 +153,8 @@ export class UdpSockets {
  * Source: proc_net(5).
  */
 async function loopbackPeers(clientPort: number, serverPort: number): Promise<readonly string[]> {
-  // Other systems have no such file, and list all their loopback addresses.
+  // Only Linux has this file. Other systems do not need it, because their network interfaces list
+  // every loopback address.
   const table = await readFile("/proc/net/udp", "latin1").catch(() => "");
   return [...table.matchAll(/^ *\d+: \w{8}:(\w{4}) (\w{8}):(\w{4})/gm)]
     .filter(

@@ -20,10 +20,10 @@ import { ServiceRecords } from "./service-records.ts";
 export interface ZoneOptions {
   /** The domain of the zone, such as `serf.`. */
   readonly domain: string;
-  /** The address of this server, for the zone's NS record; empty = unknown. */
+  /** The address of this server, for the zone's NS record. Empty if the address is unknown. */
   readonly serverAddress: Uint8Array;
   readonly ttlSeconds: number;
-  /** See `DnsServerOptions`. */
+  /** Prefer instances whose member shares this tag's value with the local member. */
   readonly preferredTag?: string | undefined;
   readonly datacenter?: string | undefined;
 }
@@ -37,7 +37,7 @@ interface Branches {
 
 /** The subdomains that may be followed by a datacenter label, as in Consul. */
 const DATACENTER_BRANCHES = new Set(["service", "node", "addr"]);
-const REFUSAL: DnsResponse = { code: responseCode.refused };
+const REFUSED_RESPONSE: DnsResponse = { code: responseCode.refused };
 const REVERSE_DOMAINS: readonly Labels[] = [
   ["in-addr", "arpa"],
   ["ip6", "arpa"],
@@ -49,7 +49,10 @@ export class Zone {
   readonly #domain: Labels;
   readonly #domainBytes: Uint8Array;
   #branches: Branches | undefined;
-  /** The cached SOA record. Its serial is the time at which the revision was first observed. */
+  /**
+   * The cached SOA record. Its serial is the Unix time at which the record was first built for the
+   * current catalogue revision.
+   */
   #soa: { readonly revision: number; readonly record: DnsRecord } | undefined;
 
   /** @throws {RangeError} if the domain is invalid, or leaves no room for the names of members. */
@@ -71,7 +74,7 @@ export class Zone {
     const isOwn = endsWith(labels, this.#domain);
     const isKnown = isOwn || REVERSE_DOMAINS.some((domain) => endsWith(labels, domain));
     const isTransfer = type === recordType.AXFR || type === recordType.IXFR;
-    if (!isKnown || !isInternet || isTransfer) return REFUSAL;
+    if (!isKnown || !isInternet || isTransfer) return REFUSED_RESPONSE;
     if (list === undefined) return { code: responseCode.serverFailure };
     const { catalogue, state } = list;
     const branches = this.#branchesOf(catalogue);
@@ -79,7 +82,7 @@ export class Zone {
       ? this.#find(labels.slice(0, -this.#domain.length), branches)
       : branches.members.findReverse(joined(labels.slice(0, -1)));
     // We are not authoritative for reverse lookups of non-member addresses.
-    if (found === undefined && !isOwn) return REFUSAL;
+    if (found === undefined && !isOwn) return REFUSED_RESPONSE;
     if (state === "unknown" && (found ?? []).length === 0)
       return { code: responseCode.serverFailure };
     const records = recordsOfType(found ?? [], type);
@@ -98,7 +101,9 @@ export class Zone {
     return { name, record: this.#soaOf(catalogue) };
   }
 
-  /** The records of a host name, of all types. @returns `undefined` if it is in another domain. */
+  /**
+   * Returns a host name's records of all types, or `undefined` if the name is outside this zone.
+   */
   findHost(labels: Labels, catalogue: ClusterCatalogue): readonly DnsRecord[] | undefined {
     if (!endsWith(labels, this.#domain)) return undefined;
     return this.#find(labels.slice(0, -this.#domain.length), this.#branchesOf(catalogue)) ?? [];
@@ -164,8 +169,9 @@ export class Zone {
 }
 
 /**
- * Selects records by query type. If an address query involves CNAMEs, both IP families are kept,
- * because the response after CNAME flattening depends on whether any address exists.
+ * Selects the records that match the query type. If an A or AAAA query finds CNAME records, the
+ * addresses of both IP families are kept. CNAME flattening needs both: it responds with NODATA
+ * instead of a CNAME if only the other family has addresses.
  */
 function recordsOfType(records: readonly DnsRecord[], type: number): readonly DnsRecord[] {
   const isAddress = (record: DnsRecord): boolean => isAddressType(record.type);
@@ -195,8 +201,9 @@ function endsWith(labels: Labels, end: Labels): boolean {
 /**
  * Parses the domain that the DNS server serves.
  *
- * @returns the labels of a domain, in lower case.
- * @throws {RangeError} if it is invalid, or leaves no room for the names of members.
+ * @returns the domain's labels, in lower case.
+ * @throws {RangeError} if the domain is invalid, or too long for member names to fit in front of
+ *   it.
  */
 export function parseDnsDomain(domain: string): readonly string[] {
   const labels = domain.trim().toLowerCase().replace(/\.$/, "").split(".");

@@ -87,23 +87,26 @@ export class HttpGate {
     return this.admission(role);
   }
 
-  /** Returns a role's access without authenticating. */
+  /** Returns the access that a token with this role grants, without authenticating anyone. */
   admission(role: Role): Admission {
     const agent = isLimited(role) ? this.#redactedAgent : this.agent;
     return { role, rights: permissionsOf[role], agent };
   }
 
-  /** See `TimeSlicer.take`. */
+  /** Waits for a time slice, so that request handling does not starve the event loop. */
   waitForTimeSlice(): Promise<void> {
     return this.#timeSlicer.take();
   }
 
-  /** See `TimeSlicer.takeAlone`. */
+  /** Waits for a time slice that is not shared with other requests, for expensive work. */
   takeTurnAlone(): Promise<void> {
     return this.#timeSlicer.takeAlone();
   }
 
-  /** Holds a stream slot until it is released or the client disconnects. */
+  /**
+   * Calls `open` and counts the result against the limit on open streams, until it is released or
+   * the client disconnects.
+   */
   hold<Source extends Closable>(
     client: HttpClient,
     open: () => Source | Promise<Source>,
