@@ -14,7 +14,10 @@ import type { Member, MemberStatus } from "../member.ts";
 import type { LamportTime } from "../serf-event.ts";
 import { decodeTags } from "../wire/tag-codec.ts";
 
-/** The effect of an update on a member. `ignored` and `time-only` leave the status unchanged. */
+/**
+ * The effect of a SWIM event or an intent on a member's status. `ignored` and `time-only` leave the
+ * status unchanged, but `time-only` stores the intent's Lamport time.
+ */
 export type Transition =
   | "joined"
   | "failed"
@@ -31,7 +34,10 @@ export class RegistryEntry {
   status: MemberStatus;
   /** Lamport time of the last accepted intent. */
   statusTime: LamportTime;
-  /** Like `statusTime`, but not advanced when a leave intent is accepted. */
+  /**
+   * The Lamport time of the member's last join. Unlike `statusTime`, it does not advance when a
+   * leave intent is accepted.
+   */
   joinTime: LamportTime;
   /** The time of the last status change in milliseconds, on the monotonic clock. */
   changedAtMs: number = 0;
@@ -44,7 +50,10 @@ export class RegistryEntry {
    * the member dead, its status becomes `left` instead of `failed`.
    */
   isReportedLeft: boolean = false;
-  /** Position in the registry's list. */
+  /**
+   * The entry's index in the array that `MemberRegistry.entries` returns, or -1 if it is not in the
+   * registry.
+   */
   index: number = -1;
 
   constructor(swimMember: SwimMember, status: MemberStatus, statusTime: LamportTime) {
@@ -163,8 +172,9 @@ export class MemberRegistry {
    * Adds a member, or marks a known member as alive, when SWIM reports a join.
    *
    * Deviation: HashiCorp Serf marks a new member as leaving if a leave intent is buffered for it.
-   * That intent usually predates a restart, and the member never receives it and cannot refute it.
-   * Here the member starts as alive, and SWIM reports the departure if the member really leaves.
+   * Such an intent usually dates from before the member restarted, so the member never receives the
+   * intent and cannot refute it. Here the member starts as alive, and SWIM reports the departure if
+   * the member really leaves.
    *
    * @param intentTime - the Lamport time of the buffered intent, or 0 if there is none. It is
    *   stored so that duplicates of the intent are recognised as stale.
@@ -201,7 +211,8 @@ export class MemberRegistry {
     const entry = this.#byName.get(member.name);
     if (entry === undefined || entry.status === "left") return "ignored";
     if (entry.status === "failed" && !isSelfAnnounced) {
-      // The member was held as failed but was alive until now, so restart its reap timeout.
+      // Flap damping was reporting the member as failed although it was alive. It has really failed
+      // only now, so restart its reap timeout.
       entry.swimMember = member;
       entry.changedAtMs = nowMs;
       return "ignored";
@@ -225,9 +236,9 @@ export class MemberRegistry {
   }
 
   /**
-   * Applies a leave intent that is newer than the member's status time. The time is stored even if
-   * the status does not change, because two different intents would otherwise be rebroadcast
-   * indefinitely.
+   * Applies a leave intent that is newer than the member's status time. The intent's time is stored
+   * even if the status does not change. Otherwise, every copy of the intent would look new and be
+   * rebroadcast indefinitely.
    *
    * Deviation: the transition from failed to left restarts the reap timeout. HashiCorp Serf may
    * reap the member immediately.
@@ -281,7 +292,7 @@ export class MemberRegistry {
     isEligible: (entry: RegistryEntry) => boolean,
   ): readonly RegistryEntry[] {
     const drawn = new Set<RegistryEntry>();
-    for (let left = 3 * this.#list.length; left > 0 && drawn.size < count; left -= 1) {
+    for (let attempts = 3 * this.#list.length; attempts > 0 && drawn.size < count; attempts -= 1) {
       const entry = this.#list[Math.floor(random() * this.#list.length)];
       if (entry !== undefined && isEligible(entry)) drawn.add(entry);
     }

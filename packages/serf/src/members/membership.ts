@@ -66,7 +66,8 @@ export class Membership {
     this.#onUnknownLeave = parts.unknownLeft;
     this.#damping = new FlapDamping(context, (name, nowMs) => this.#release(name, nowMs));
     this.#partition = new PartitionDetector(context, (name) => {
-      // Release a held member before dropping its flap history, or it would stay listed as failed.
+      // The member's failure is due to a partition, so drop its flap history. If flap damping is
+      // holding the member as failed, release it first, or it would stay listed as failed.
       this.#damping.noteJoin(name, context.nowMs);
       this.#damping.forget(name);
     });
@@ -106,13 +107,15 @@ export class Membership {
     if (entry === undefined) {
       this.#context.missing.remove(message.node);
       if (!this.pruned.has(message.node)) this.#onUnknownLeave(message);
-      const isNews = this.#buffer(message, nowMs);
-      if (isNews) this.#context.report({ kind: "stranger-left", name: message.node });
-      return isNews;
+      const isNew = this.#buffer(message, nowMs);
+      if (isNew) this.#context.report({ kind: "stranger-left", name: message.node });
+      return isNew;
     }
     if (message.lamportTime < entry.statusTime) return false;
-    // Refute a leave even if it has the same time as the local join, because peers that received
-    // the leave first ignore the join. Deviation: HashiCorp Serf ignores such a leave.
+    // Refute a leave intent about this member even if it has the same Lamport time as this member's
+    // join intent. A peer that received the leave first would ignore that join as stale.
+    //
+    // Deviation: HashiCorp Serf ignores such a leave.
     if (message.node === this.#context.name && this.#context.state === "alive") {
       this.#context.report({ kind: "leave-refuted", lamportTime: message.lamportTime });
       this.announce(clocks.member.time, nowMs);
@@ -124,8 +127,8 @@ export class Membership {
   }
 
   /**
-   * Handles a member that a peer's state lists as left or pruned. The entry may predate a restart,
-   * so it never changes the status of a live member.
+   * Handles a member that a peer's push/pull state lists as left or pruned. The member may have
+   * restarted since the peer recorded that, so this never changes the status of a live member.
    *
    * Deviation: HashiCorp Serf treats the entry as a leave intent with the next Lamport time.
    */
@@ -138,8 +141,9 @@ export class Membership {
       if (!this.pruned.has(node)) this.handleLeaveIntent(listed, nowMs);
       return;
     }
-    // A prune only has to be as new as the last join. An equal time is accepted, because a peer
-    // that missed the leave intent still lists the time of that join.
+    // Ignore a prune that is older than the member's last join, or a leave that is older than its
+    // last intent. An equal time is accepted, because a peer that missed the leave intent still
+    // lists the member with the time of its join.
     if (lamportTime < (prune ? entry.joinTime : entry.statusTime)) return;
     if (entry.status === "left" && !prune) return;
     const state = swim.member(node)?.state;
@@ -160,9 +164,10 @@ export class Membership {
     const entry = this.#context.registry.find(message.node);
     if (entry === undefined) return this.#buffer(message, nowMs);
     if (message.lamportTime <= entry.statusTime) return false;
-    // Buffer the intent until SWIM sees the member alive again. Deviation: HashiCorp Serf applies
-    // the intent's time to the `left` entry. If the member then crashes unseen, push/pull spreads
-    // the crash as a graceful leave.
+    // The member is listed as left, so buffer the intent until SWIM sees the member alive again.
+    //
+    // Deviation: HashiCorp Serf applies the intent's time to the `left` entry. If the member
+    // crashes before that peer sees it alive, push/pull then spreads the crash as a graceful leave.
     if (this.#isGone(entry)) return this.#buffer(message, nowMs);
     const transition = this.#context.registry.acceptJoin(entry, message.lamportTime, nowMs);
     // Deviation: HashiCorp Serf emits no event here, so consumers still see the member as leaving.
@@ -218,14 +223,16 @@ export class Membership {
   }
 
   /**
-   * Broadcasts a join intent because a peer still lists this member as left. An outdated entry
-   * triggers at most one intent per broadcast timeout.
+   * Broadcasts a join intent because a peer's push/pull state still lists this member as left. If
+   * that entry is older than this member's last join, it triggers at most one intent per broadcast
+   * timeout.
    *
    * Deviation: HashiCorp Serf ignores an outdated entry.
    */
   #announceReturn(listedTime: LamportTime, nowMs: number): void {
     const { name, state, options, clocks } = this.#context;
-    // HashiCorp Serf reads the entry as a leave at the next Lamport time, so refute that time.
+    // HashiCorp Serf treats a member listed as left as a leave intent at `listedTime + 1`, so that
+    // is the time to refute.
     const lamportTime = listedTime + 1n;
     this.handleLeaveIntent({ kind: "leave", lamportTime, node: name, prune: false }, nowMs);
     if (state !== "alive" || nowMs - this.#lastReannouncedMs < options.broadcastTimeoutMs) return;
@@ -237,8 +244,9 @@ export class Membership {
   issueLeave(node: string, prune: boolean, nowMs: number): Uint8Array {
     const { member } = this.#context.clocks;
     const entry = this.#context.registry.find(node);
-    // After a push/pull, HashiCorp Serf records a leave one Lamport tick later than it happened.
-    // Skip that tick, or such peers would ignore the prune as a duplicate.
+    // A HashiCorp Serf member that learns of a leave by push/pull records it one Lamport tick later
+    // than it happened. Skip that tick, or such a member would ignore this prune as a duplicate of
+    // the leave.
     if (prune && entry?.status === "left" && member.time === entry.statusTime + 1n) {
       member.increment();
     }
@@ -282,7 +290,7 @@ export class Membership {
     return this.#damping.isHeld(name);
   }
 
-  /** Removes old entries about flapping members. */
+  /** Removes expired flap histories. */
   expireFlaps(nowMs: number): void {
     this.#damping.expire(nowMs);
   }
@@ -318,8 +326,8 @@ export class Membership {
   #handleDeparted(event: Extract<SwimEvent, { kind: "member-left" }>, nowMs: number): void {
     const { member, minSuspicionMs } = event;
     const { registry } = this.#context;
-    const hasSigned = member.state === "left";
-    const transition = registry.departed(member, hasSigned, nowMs);
+    const isSelfAnnounced = member.state === "left";
+    const transition = registry.departed(member, isSelfAnnounced, nowMs);
     const entry = registry.find(member.name);
     if (entry === undefined) return;
     if (entry.status === "left") this.#damping.forget(entry.name);
@@ -342,7 +350,8 @@ export class Membership {
 
   #handleUpdated(member: SwimMember, nowMs: number): void {
     const entry = this.#context.registry.updated(member);
-    // Emit nothing for a member held by flap damping. Its release event will include the update.
+    // Emit nothing while flap damping reports the member as failed. The join event that is emitted
+    // when damping ends will include the update.
     if (entry === undefined || this.#damping.isHeld(member.name)) return;
     this.#raise("member-update", entry, nowMs, false);
   }
@@ -354,7 +363,8 @@ export class Membership {
    * That member then stays unlisted until it fails and rejoins.
    */
   #prune(entry: RegistryEntry, nowMs: number): void {
-    // For a failed member the intent itself has changed the status to `left`.
+    // A failed member is erased immediately too, because the leave intent has already changed its
+    // status to `left`.
     if (this.#isGone(entry)) this.erase(entry, nowMs, true);
     else entry.isPrunePending = true;
   }

@@ -27,8 +27,8 @@ export interface MissingMember {
 export interface KnownMember extends MissingMember {
   readonly target: JoinTarget;
   /**
-   * The time at which the member failed or went missing, or `undefined` if it was alive when last
-   * seen.
+   * The time at which the member failed or went missing, or `undefined` if the snapshot lists it as
+   * alive with no recorded absence.
    */
   readonly absentSinceMs?: number | undefined;
 }
@@ -77,8 +77,9 @@ export class MissingMembers {
   }
 
   /**
-   * Expires members that were already absent before startup. Call this only after attempting to
-   * connect to each missing member.
+   * Removes members whose absence began before startup and has lasted for `reconnectTimeoutMs`.
+   * This is for use while no peer has been reached. Call it only after attempting to connect to
+   * each missing member.
    */
   expireWhileAlone(): void {
     const { nowMs, options } = this.#context;

@@ -15,7 +15,7 @@ const OUTAGE_MEMBERS = 3;
 /** How long an outage is assumed to last, in probe intervals. */
 const OUTAGE_PROBES = 20;
 
-/** Counts the members that are suspected now. */
+/** Tracks the current suspicions, and assumes an outage when many peers are suspected at once. */
 export class OutageDetector {
   readonly #context: SerfContext;
   /** The time at which each current suspicion was observed locally, by member name. */

@@ -3,8 +3,9 @@
  *
  * Individual failures are still reported as usual. A partition is reported once when the failures
  * stop, and once more when it heals. It counts as healed when the missing fraction drops below
- * `partitionShare`, because some members may really be dead. To allow for machines being replaced,
- * each new member cancels out one missing member that has been reaped.
+ * `partitionShare`, because some members may really be dead. Failed machines may also be replaced
+ * under new names, so each new member is counted as the replacement for one missing member that has
+ * been reaped.
  */
 import type { Timer } from "@x/swim/core/internal";
 import type { Member } from "../member.ts";

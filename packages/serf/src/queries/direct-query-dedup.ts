@@ -24,7 +24,7 @@ interface RequesterSession {
 
 export class DirectQueryDedup {
   readonly #context: SerfContext;
-  /** By session ID, least recently used first. */
+  /** The replay window of each requester, keyed by session ID, least recently used first. */
   readonly #sessions = new Map<number, RequesterSession>();
   readonly #remembered: BoundedQueue<{ session: RequesterSession; number: number; atMs: number }>;
   /** Sessions whose last query is older than this Lamport time may have been evicted. */

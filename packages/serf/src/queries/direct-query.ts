@@ -43,10 +43,16 @@ const FALLBACK_STEP = 4;
 const RELAY_COUNT = 3;
 /** The number of relays for the response to a relayed query. */
 export const RESPONSE_RELAY_COUNT = 2;
-/** Caps the retransmission backoff, so that a restarted member receives the query soon. */
+/**
+ * The maximum delay between retransmissions, in gossip intervals. The cap ensures that a target
+ * that restarts receives the query soon afterwards.
+ */
 const MAX_BACKOFF_STEPS = 16;
 
-/** The minimum interval between query clock increments made by `advanceClockPast`. */
+/**
+ * The minimum interval between the query clock increments that are made for HashiCorp Serf
+ * responders (`advanceClockPast`).
+ */
 const CLOCK_STEP_MS = 10_000;
 
 /** Returns whether a query was sent straight to its targets instead of being gossiped. */
@@ -159,9 +165,9 @@ export class DirectQueries {
   }
 
   /**
-   * Advances the query clock after a HashiCorp Serf member responds to a direct query. That member
-   * has recorded the query's Lamport time, and would reject further queries with the same time
-   * after restarting from its snapshot.
+   * Advances the query clock after a HashiCorp Serf member responds to a direct query. Direct
+   * queries normally reuse one Lamport time. That member has saved this time in its snapshot, so
+   * after a restart it would reject further queries with the same time.
    *
    * Increments are rate-limited so that the rest of the cluster can keep up through push/pull.
    */
@@ -174,7 +180,10 @@ export class DirectQueries {
     });
   }
 
-  /** Sends the query through relays. The copies keep its `serial`, so the target runs it once. */
+  /**
+   * Sends the query through relays. Every copy has the same `serial`, so the target runs the query
+   * only once.
+   */
   #relay(name: string, message: QueryMessage, nowMs: number): void {
     const context = this.#context;
     const member = context.registry.find(name)?.swimMember;

@@ -10,10 +10,16 @@ import { FilterBudgetExhausted, chargeTo, type ChargeWork } from "./filter-cpu-b
 import { QueryFilterMatcher } from "./query-filter.ts";
 import type { QueryParameters } from "./query-parameters.ts";
 
-/** The name conflict vote. The member whose name is disputed does not respond to it. */
+/**
+ * The name of the internal query that resolves a name conflict by vote. The member whose name is
+ * disputed sends this query and does not respond to it.
+ */
 const CONFLICT_QUERY = "_serf_conflict";
 
-/** The CPU budget for matching one query against all members: half a second at worst. */
+/**
+ * The CPU budget for matching one query's filters against all members, in work units. Using all of
+ * it takes at most half a second.
+ */
 const EXPECTED_WORK_LIMIT = 6_000_000;
 
 /** Evaluates the filters of outgoing queries against the member registry. */

@@ -11,7 +11,9 @@ interface Entry<Key, Value> {
   next: Entry<Key, Value> | undefined;
 }
 
-/** The approximate overhead of an entry, on top of the size passed to `addBytes`. */
+/**
+ * The approximate memory overhead of an entry in bytes, on top of the size passed to `addBytes`.
+ */
 const ENTRY_BYTES = 192;
 
 /**

@@ -5,7 +5,10 @@
  */
 import type { TokenBucket } from "@x/swim/core/internal";
 
-/** The refill rate and capacity of the bucket. This much work takes about 80 ms at worst. */
+/**
+ * The refill rate and capacity of the token bucket, in regex matching steps. This many steps take
+ * about 80 ms at worst.
+ */
 export const FILTER_WORK_PER_SECOND = 1_000_000;
 
 /** Thrown when the remaining CPU budget is too small to evaluate a filter. */

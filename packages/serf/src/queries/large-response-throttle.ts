@@ -1,9 +1,10 @@
 /**
  * Rate-limits large responses to built-in queries, such as requests for a service document.
  *
- * A small query can trigger a large response regardless of the configuration, so the bytes sent
- * must be limited. Legitimate requests can also arrive in bursts, so a response that exceeds the
- * limit is queued. It is dropped only if the queue is full or the query's deadline passes.
+ * Members respond to built-in queries whatever their configuration, and a small query can trigger a
+ * large response. The rate limit prevents this from being used for traffic amplification.
+ * Legitimate requests can also arrive in bursts, so a response that exceeds the limit is queued. It
+ * is dropped only if the queue is full or the query's deadline passes.
  */
 import type { Timer } from "@x/swim/core/internal";
 import { ResponseByteBudget } from "../core/response-byte-budget.ts";

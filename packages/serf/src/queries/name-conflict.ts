@@ -26,12 +26,16 @@ import type { Queries } from "./query-sender.ts";
 import type { SerfContext } from "../serf-context.ts";
 import { attempt, decodeMessageOf } from "../wire/message-codec.ts";
 
-/** The number of unanswered pings after which a rival is considered unresponsive. */
+/**
+ * The number of unanswered pings after which the other member that claims this name is considered
+ * unresponsive.
+ */
 const PING_COUNT = 3;
 /**
- * How long to postpone the vote for an unresponsive rival, in probe intervals. If peers still list
- * the rival as alive after this time, it is running but unreachable from the local member. For
- * comparison, the maximum suspicion timeout with 1,000 members is 96 probe intervals.
+ * How long to postpone the vote if the other member that claims this name does not respond, in
+ * probe intervals. If peers still list that member as alive after this time, it is running but
+ * unreachable from the local member. For comparison, the maximum suspicion timeout with 1,000
+ * members is 96 probe intervals.
  */
 const SILENT_RIVAL_GRACE_PROBES = 150;
 
@@ -48,7 +52,10 @@ export class NameConflicts {
   readonly #onLost: (nowMs: number) => void;
   #isVoting = false;
   #isPinging = false;
-  /** The most recent rival that did not respond to pings. */
+  /**
+   * The most recent claimant of this member's name that did not respond to pings, and when it first
+   * failed to respond.
+   */
   #silentRival: { readonly address: string; readonly sinceMs: number } | undefined;
 
   /** @param onLost - called when the local member has lost the vote and must shut down. */
@@ -65,14 +72,14 @@ export class NameConflicts {
     }
     if (this.#isPinging) return;
     this.#isPinging = true;
-    this.#ping(other, PING_COUNT, (hasAnswered) => {
+    this.#ping(other, PING_COUNT, (hasResponded) => {
       this.#isPinging = false;
-      if (hasAnswered || this.#hasGraceExpired(other))
+      if (hasResponded || this.#hasGraceExpired(other))
         this.#reportAndResolve(existing, other, this.#context.nowMs);
     });
   }
 
-  #ping(rival: SwimMember, count: number, settled: (hasAnswered: boolean) => void): void {
+  #ping(rival: SwimMember, count: number, settled: (hasResponded: boolean) => void): void {
     this.#context.swim.ping(rival, this.#context.nowMs, (outcome) => {
       if (this.#context.state === "shutdown") return;
       if ("rttMs" in outcome || count === 1) settled("rttMs" in outcome);
@@ -80,7 +87,10 @@ export class NameConflicts {
     });
   }
 
-  /** Starts the grace period for a new unresponsive rival, and returns whether it has expired. */
+  /**
+   * Returns whether the vote has been postponed for long enough for an unresponsive claimant of
+   * this member's name. The grace period restarts whenever the claimant's address changes.
+   */
   #hasGraceExpired({ endpoint }: SwimMember): boolean {
     const { nowMs, options } = this.#context;
     const address = endpointText(endpoint);

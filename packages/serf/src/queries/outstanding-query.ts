@@ -38,8 +38,8 @@ export interface OutstandingQuery {
    */
   readonly wantsAcks: boolean;
   /**
-   * Prevents retransmissions from rerunning the query on a restarted member. See
-   * `retransmission.ts`.
+   * Whether to prevent a member that has acked the query and then restarted from running it again
+   * when it is retransmitted. See `retransmission.ts`.
    */
   readonly runsOnce: boolean;
   readonly wantsFailures: boolean;

@@ -44,8 +44,8 @@ export interface PathProbe {
 }
 
 /**
- * The compound message overhead, which a message sent on its own does not incur: a two-byte header
- * and a two-byte length.
+ * The overhead of wrapping one message in a compound message: a two-byte header and a two-byte
+ * length. A probe is sent on its own, so it does not have this overhead.
  */
 const COMPOUND_BYTES = 4;
 

@@ -6,9 +6,9 @@
  * peer's clock. Without this broadcast, members with the higher clock would reject queries from the
  * remaining members for a push/pull interval or more.
  *
- * Lowering the snapshot's time on joining a younger cluster would be unsafe. A freshly started
- * member of the old cluster is indistinguishable from a younger cluster, so recorded queries could
- * be replayed.
+ * The alternative would be for a member to lower the Lamport time from its snapshot when it joins a
+ * cluster with a lower clock. That would be unsafe, because a freshly started member of its old
+ * cluster also has a low clock. After contact with such a member, old queries could be replayed.
  *
  * Deviation: HashiCorp Serf resets the query clock on a leave, and loses queries after a merge.
  */
@@ -43,8 +43,8 @@ export class QueryClockSync {
   }
 
   /**
-   * Gossips a ping without the ack flag. In both this implementation and HashiCorp Serf, such a
-   * query runs no handler and triggers no reply.
+   * Spreads the local query clock by gossiping a ping query without the ack flag. In both this
+   * implementation and HashiCorp Serf, such a query runs no handler and triggers no reply.
    */
   #broadcast(): void {
     const { clocks, name, queues, swim } = this.#context;

@@ -46,7 +46,10 @@ export const defaultQueryFilterLimits: QueryFilterLimits = {
 
 /** How many steps of matching take as long as one unit of compiling (see `re2-cost.ts`). */
 const WORK_PER_COMPILE_UNIT = 100;
-/** The cost of the estimate itself, in matching steps per character of the expression. */
+/**
+ * The cost of estimating an expression's compilation cost, in matching steps per character of the
+ * expression.
+ */
 const WORK_PER_ESTIMATED_CHARACTER = 10;
 
 /**
@@ -70,7 +73,7 @@ interface CachedExpression {
  */
 export class QueryFilterMatcher {
   readonly #limits: QueryFilterLimits;
-  /** By pattern, least recently used first. */
+  /** The compiled expressions, keyed by pattern, least recently used first. */
   readonly #cache = new Map<string, CachedExpression>();
 
   constructor(limits: Partial<QueryFilterLimits> = {}) {
@@ -87,7 +90,7 @@ export class QueryFilterMatcher {
    *
    * @param filters - the encoded filters. `undefined` matches every member.
    * @param name - this member's name, compared byte for byte.
-   * @param onUnreadable - receives the error message for an invalid filter, which never matches.
+   * @param onInvalid - receives the error message for an invalid filter, which never matches.
    * @param charge - charges uncached work to the CPU budget.
    * @throws {FilterBudgetExhausted} if the CPU budget runs out.
    */
@@ -95,14 +98,14 @@ export class QueryFilterMatcher {
     filters: readonly Uint8Array[] | undefined,
     name: string,
     tags: Tags,
-    onUnreadable?: (problem: string) => void,
+    onInvalid?: (problem: string) => void,
     charge?: ChargeWork,
   ): boolean {
     try {
       return this.#passesAll(filters ?? [], name, tags, charge);
     } catch (error) {
-      if (!(error instanceof UnreadableFilter)) throw error;
-      onUnreadable?.(error.message);
+      if (!(error instanceof InvalidFilterError)) throw error;
+      onInvalid?.(error.message);
       return false;
     }
   }
@@ -122,21 +125,25 @@ export class QueryFilterMatcher {
       }
       const value = Object.hasOwn(tags, filter.tag) ? (tags[filter.tag] ?? "") : "";
       const pattern = filter.expression;
-      const payer = isLiteralPattern(pattern) ? undefined : charge;
+      const chargeWork = isLiteralPattern(pattern) ? undefined : charge;
       const costLimit = workLeft / WORK_PER_COMPILE_UNIT;
-      const cached = runExpression(pattern, () => this.#expression(pattern, costLimit, payer));
+      const cached = runExpression(pattern, () => this.#expression(pattern, costLimit, chargeWork));
       const { expression } = cached;
-      // Count the compilation cost even on a cache hit, so that the result does not depend on
-      // earlier queries.
+      // Count the compilation cost even on a cache hit. Otherwise, whether a filter exceeds the
+      // limit would depend on earlier queries.
       workLeft -= expression.compileCost * WORK_PER_COMPILE_UNIT;
       workLeft -= expression.programSize * value.length;
-      if (workLeft < 0) throw new UnreadableFilter("query filters are too expensive to evaluate");
-      if (!runExpression(pattern, () => testMemoised(cached, value, payer))) return false;
+      if (workLeft < 0) throw new InvalidFilterError("query filters are too expensive to evaluate");
+      if (!runExpression(pattern, () => testMemoised(cached, value, chargeWork))) return false;
     }
     return true;
   }
 
-  /** @throws {Re2Error} if the pattern does not compile. Then nothing is cached. */
+  /**
+   * Returns the compiled expression from the cache, or compiles and caches it.
+   *
+   * @throws {Re2Error} if the pattern does not compile. Such a failure is not cached.
+   */
   #expression(
     pattern: string,
     costLimit: number,
@@ -175,9 +182,10 @@ function testMemoised(
 }
 
 /**
- * An invalid or too expensive filter. Messages match HashiCorp Serf's log lines where it has any.
+ * Thrown for a filter that is invalid or too expensive. Where HashiCorp Serf logs the same problem,
+ * the error message matches its log line.
  */
-class UnreadableFilter extends Error {}
+class InvalidFilterError extends Error {}
 
 function readFilter(encoded: Uint8Array): QueryFilter {
   try {
@@ -185,9 +193,11 @@ function readFilter(encoded: Uint8Array): QueryFilter {
   } catch (error) {
     if (!(error instanceof WireError)) throw error;
     const [type] = encoded;
-    if (type === 0) throw new UnreadableFilter(`failed to decode filterNodeType: ${error.message}`);
-    if (type === 1) throw new UnreadableFilter(`failed to decode filterTagType: ${error.message}`);
-    throw new UnreadableFilter(`query has unrecognized filter type: ${type ?? "none"}`);
+    if (type === 0)
+      throw new InvalidFilterError(`failed to decode filterNodeType: ${error.message}`);
+    if (type === 1)
+      throw new InvalidFilterError(`failed to decode filterTagType: ${error.message}`);
+    throw new InvalidFilterError(`query has unrecognized filter type: ${type ?? "none"}`);
   }
 }
 
@@ -196,6 +206,6 @@ function runExpression<Result>(pattern: string, run: () => Result): Result {
     return run();
   } catch (error) {
     if (!(error instanceof Re2Error)) throw error;
-    throw new UnreadableFilter(`failed to compile filter regex (${pattern}): ${error.message}`);
+    throw new InvalidFilterError(`failed to compile filter regex (${pattern}): ${error.message}`);
   }
 }

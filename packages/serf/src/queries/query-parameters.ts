@@ -43,8 +43,9 @@ export interface QueryParameters {
    */
   readonly wantsFailures?: boolean;
   /**
-   * @internal Keeps the query direct even with a `relayFactor`. Used to fetch service documents,
-   *   which every member may request.
+   * @internal Sends the query straight to its targets even with a `relayFactor`, instead of
+   *   gossiping it. Used to fetch service documents, because gossiping every member's request would
+   *   load the whole cluster.
    */
   readonly staysDirect?: boolean;
   /** @internal Reruns the query if the target restarts before responding. Used by `askMember`. */

@@ -42,7 +42,7 @@ const RESPONSE_CACHE_BYTES = 8 * 1_048_576;
 
 /**
  * How long after its timeout a direct query is remembered, to catch delayed duplicates. Applies
- * only to queries without a `serial`.
+ * only to direct queries without a session ID and sequence number (`serial`).
  */
 const LATE_DUPLICATE_MS = 2_000;
 
@@ -94,9 +94,15 @@ export class QueryResponder {
   readonly #window: DedupWindow<number>;
   readonly #matcher = new QueryFilterMatcher();
   readonly #budget = new TokenBucket(FILTER_WORK_PER_SECOND);
-  /** Queries that were skipped and will be processed if they are retransmitted, oldest first. */
+  /**
+   * The keys of queries that were skipped because of a process pause or an exhausted filter budget,
+   * oldest first. Such a query is processed if the requester retransmits it.
+   */
   readonly #deferred = new Map<string, true>();
-  /** Deduplicates direct queries by `serial`, since they bypass the Lamport time window. */
+  /**
+   * Deduplicates direct queries by session ID and sequence number (`serial`). Direct queries do not
+   * advance the query clock, so they cannot be deduplicated by Lamport time.
+   */
   readonly #directDedup: DirectQueryDedup;
   /** Deduplicates direct queries that have no `serial`. */
   readonly #seenDirect: ExpiringMap<string, true>;
@@ -128,7 +134,11 @@ export class QueryResponder {
     this.#window.raiseMinimumTime(time);
   }
 
-  /** @param encoded - the received bytes, which are forwarded as is to preserve unknown fields. */
+  /**
+   * Handles a received query, and returns whether SWIM should forward it.
+   *
+   * @param encoded - the received bytes, which are forwarded as is to preserve unknown fields.
+   */
   handle(message: QueryMessage, encoded: Uint8Array, nowMs: number): NewsVerdict {
     const { queues } = this.#context;
     const key = keyOf(message);
@@ -253,7 +263,7 @@ export class QueryResponder {
 
   /**
    * Creates the jitter function for a query. The ack and the response share one random value, so
-   * that the ack is sent first.
+   * that the response cannot overtake the ack.
    */
   #drawJitter(message: QueryMessage, deadlineMs: number): Jitter {
     const context = this.#context;
@@ -273,8 +283,9 @@ export class QueryResponder {
    * Sends a response, with protection against amplification attacks. A response is large if it
    * exceeds both `queryResponseSizeLimit` and the datagram size, which only direct queries allow.
    *
-   * Large responses go only to live members, because the reply address may be spoofed. A new member
-   * that is rejected for this reason can succeed on a retransmission, once its join is known here.
+   * Large responses go only to live members, because the reply address may be spoofed. If the
+   * requester has only just joined and is still unknown here, it gets the response when it
+   * retransmits the query after its join has arrived.
    *
    * @returns whether the response was sent or queued.
    */
@@ -331,7 +342,8 @@ export class QueryResponder {
 
   #retransmitResponse(message: QueryMessage, key: string, nowMs: number): void {
     const cached = this.#responseCache.find(key, nowMs);
-    // A requester sets `relayFactor` on a direct query when the direct path has not worked.
+    // Respond through relays if a direct query has a `relayFactor`. The requester sets it when the
+    // direct path has not worked.
     const route = isDirect(message) && message.relayFactor > 0 ? "relayed" : "direct";
     if (cached === undefined || cached.retransmitsLeft[route] === 0) return;
     const { requester, deadlineMs } = cached.target;
