@@ -2,26 +2,37 @@
  * Addresses of RPC servers that use a socket file: `unix:/run/serf/serf.sock`,
  * `unix:/run/serf/serf.sock,mode=0660`.
  *
- * Server and clients accept the same text, so one setting is enough for both. Only the server uses
- * the mode.
+ * The server and its clients accept the same address string, so one setting is enough for both.
+ * Only the server uses the mode.
  *
- * Node has no socket files on Windows. There the path names a pipe: `unix:\\.\pipe\serf`.
+ * Node has no socket files on Windows. On that platform, the path must be a named pipe:
+ * `unix:\\.\pipe\serf`.
  */
 import { AddressError } from "../formats/host-port.ts";
 
 /** A socket in the file system. */
 export interface UnixAddress {
   readonly path: string;
-  /** The permissions of the file decide who may connect. */
+  /**
+   * The permission bits of the socket file, such as `0o660`. They determine which users can
+   * connect.
+   */
   readonly mode: number;
 }
 
-/** Owner-only access, because anyone who can connect controls the cluster. */
+/**
+ * The default permissions of a socket file. Only the owner has access, because anyone who can
+ * connect controls the cluster.
+ */
 export const DEFAULT_SOCKET_MODE = 0o600;
 
 const PREFIX = "unix:";
 
-/** Source: "Identifying paths for IPC connections" in Node's documentation of `net`. */
+/**
+ * Matches the path of a Windows named pipe.
+ *
+ * Source: "Identifying paths for IPC connections" in Node's documentation of `net`.
+ */
 const PIPE = /^[\\/]{2}[.?][\\/]pipe[\\/]./i;
 
 /**
@@ -31,9 +42,11 @@ const PIPE = /^[\\/]{2}[.?][\\/]pipe[\\/]./i;
 const PATH_BYTES_LIMIT = process.platform === "linux" ? 107 : 103;
 
 /**
- * @returns `undefined` if the text is not the address of a socket file.
- * @throws {AddressError} if the path is missing or too long, or the mode is invalid; on
- * Windows, if it is no named pipe or has a mode.
+ * Parses a `unix:` address.
+ *
+ * @returns `undefined` if the string does not start with `unix:`.
+ * @throws {AddressError} if the path is missing or too long, or the mode is invalid. On Windows, it
+ *   is thrown if the path is not a named pipe or if a mode is given.
  *
  * @example
  * parseUnixAddress("unix:/run/serf/serf.sock,mode=0660"); // => { path: "/run/serf/serf.sock", mode: 432 }

@@ -21,7 +21,10 @@ const MEMBER_NAMES = {
  * Additional names count only towards the total.
  */
 export const SUBJECT_LIMIT = 1_000;
-/** Events and queries with longer names have no counter of their own. */
+/**
+ * The maximum length of an event or query name that gets its own counter. Longer names count only
+ * towards the total.
+ */
 export const SUBJECT_LENGTH_LIMIT = 128;
 
 type Recorder = (value: number) => void;
@@ -42,7 +45,8 @@ export class CoreMetrics {
   #healthScore = 0;
 
   /**
-   * @param nowMs - monotonic milliseconds with fractions, since a gossip round takes less than one.
+   * @param nowMs - reads a monotonic clock in milliseconds. It needs sub-millisecond precision,
+   *   because a gossip round usually takes less than a millisecond.
    */
   constructor(metrics: Metrics, nowMs: () => number) {
     this.#metrics = metrics;
@@ -64,7 +68,8 @@ export class CoreMetrics {
       case "query":
         return this.#countSubject("queries", subject);
       case "probe-ms":
-        // As in memberlist, each probe sets the gauge, even if the score has not changed.
+        // As in memberlist, set the health score gauge on every probe, even if the score has not
+        // changed.
         this.#metrics.gauge(["memberlist", "health", "score"], this.#healthScore);
     }
     const known = this.#recorders.get(quantity);

@@ -13,7 +13,10 @@ export interface MetricInterval {
   readonly samples: ReadonlyMap<string, MetricSeries>;
 }
 
-/** One line for each metric: gauges, then counters, then samples, each sorted by name. */
+/**
+ * Formats an interval with one line per metric: gauges, then counters, then samples, each sorted by
+ * name.
+ */
 export function formatInterval(interval: MetricInterval): string {
   const time = timeText(interval.startMs);
   const lines: string[] = [];
@@ -46,7 +49,8 @@ function timeText(ms: number): string {
 
 function formatSeries({ count, sum, squares, min, max, lastMs }: MetricSeries): string {
   const last = `LastUpdated: ${timeText(lastMs)}`;
-  // If all values are equal, HashiCorp Serf omits the redundant fields.
+  // If all values are equal, omit the minimum, mean, maximum and standard deviation, as HashiCorp
+  // Serf does.
   if (min === max) return `Count: ${count} Sum: ${sum.toFixed(3)} ${last}`;
   const variance = Math.max(0, (count * squares - sum * sum) / (count * (count - 1)));
   return (

@@ -7,8 +7,8 @@ import type { SerfQuantity } from "@x/serf";
 import type { MetricKind } from "./metrics.ts";
 
 /**
- * The quantities that map to exactly one metric. `core-metrics.ts` handles the remaining
- * quantities.
+ * The quantities measured by the protocol cores that map directly to one metric. `core-metrics.ts`
+ * has special handling for the remaining quantities.
  */
 export type NamedQuantity = Exclude<
   SerfQuantity,
@@ -25,7 +25,7 @@ export interface Metric {
   readonly parts: readonly string[];
 }
 
-/** One metric for each quantity. */
+/** Maps each quantity that a protocol core measures to the metric that records it. */
 export const quantityMetrics: Readonly<Record<NamedQuantity, Metric>> = {
   "alive-accepted": counter("memberlist", "msg", "alive"),
   "suspect-accepted": counter("memberlist", "msg", "suspect"),

@@ -46,9 +46,12 @@ export const METRIC_INTERVAL_LIMIT = 6;
  */
 export const METRIC_NAME_LIMIT = 4096;
 
-/** One counter or sample. `count` and `sum` never decrease, as Prometheus requires. */
+/**
+ * The totals of one counter or sample since the agent started. `count` and `sum` never decrease, as
+ * Prometheus requires.
+ */
 export interface MetricTotal {
-  /** The same name as in the dump: `serf-agent.serf.member.join`. */
+  /** The metric's full name as `Metrics.dump` prints it, such as `serf-agent.serf.member.join`. */
   readonly name: string;
   /** Number of values since the start of the agent. */
   readonly count: number;
@@ -62,9 +65,12 @@ export interface MetricTotal {
   readonly lastMinute: MetricSummary | undefined;
 }
 
-/** One gauge. */
+/** The latest value of one gauge. */
 export interface MetricGauge {
-  /** The same name as in the dump, but always without the host name. */
+  /**
+   * The gauge's full name. Unlike the name that `Metrics.dump` prints, it never includes the host
+   * name.
+   */
   readonly name: string;
   readonly value: number;
 }
@@ -87,20 +93,28 @@ export function metricName(parts: readonly string[]): string {
   return SEPARATORS.test(name) ? name.replaceAll(/[:|\s]/g, "_") : name;
 }
 
-/** Stores metrics for the dump and for snapshots, and passes each value to the sinks. */
+/**
+ * Records an agent's metrics. It aggregates them for `dump` and `snapshot`, and forwards each value
+ * to the sinks.
+ */
 export class Metrics {
   readonly #sinks: MetricSink[] = [];
   readonly #intervals: MetricTables[] = [];
-  /** Counters and samples of the intervals that are no longer kept. */
+  /**
+   * The merged counters and samples of all expired intervals, kept for the totals since startup.
+   */
   readonly #past = new MetricTables(0);
   readonly #gauges = new Map<string, number>();
-  /** How many intervals have begun. */
+  /**
+   * The number of intervals started so far. Recorders use it to detect that a new interval has
+   * begun.
+   */
   #intervalCount = 0;
   readonly #now: () => number;
   readonly #host: string;
 
   /**
-   * @param now - wall-clock milliseconds.
+   * @param now - reads the wall clock, in milliseconds.
    * @param host - the host name. It is added to gauge names when there is a sink, because a sink
    * may receive metrics from many hosts.
    */
@@ -117,7 +131,7 @@ export class Metrics {
     this.#sinks.push(sink);
   }
 
-  /** Adds one, or `value`, to a counter. */
+  /** Increments a counter by `value`, which defaults to 1. */
   count(parts: readonly string[], value = 1): void {
     this.recorder("counter", parts)(value);
   }
@@ -128,8 +142,9 @@ export class Metrics {
   }
 
   /**
-   * A fast path for `count` and `sample` that processes the name only once, for metrics recorded
-   * thousands of times a second.
+   * Returns a function that records values for one counter or sample. It builds the metric's name
+   * only once, so it is faster than `count` and `sample` for metrics that are recorded thousands of
+   * times a second.
    */
   recorder(kind: "counter" | "sample", parts: readonly string[]): (value: number) => void {
     const name = metricName([SERVICE, ...parts]);
@@ -161,7 +176,7 @@ export class Metrics {
 
   /** Returns all metrics since startup, for example for a Prometheus endpoint. */
   snapshot(): MetricsSnapshot {
-    // This removes intervals that are older than a minute.
+    // Called for its side effect of expiring the intervals that are older than a minute.
     this.#current(this.#now());
     const total = new MetricTables(0);
     for (const tables of [this.#past, ...this.#intervals]) total.merge(tables);

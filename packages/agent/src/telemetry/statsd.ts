@@ -9,7 +9,7 @@ import { connect, isIP, type Socket } from "node:net";
 import { AddressError, parsePort, splitHostPort } from "../formats/host-port.ts";
 import type { MetricKind, MetricSink } from "./metrics.ts";
 
-/** Lines are combined in packets of at most this many bytes. */
+/** The maximum size in bytes of a UDP packet of batched metric lines. */
 export const STATSD_PACKET_BYTES = 1400;
 const FLUSH_INTERVAL_MS = 100;
 /** The maximum number of bytes buffered for a statsite daemon. Excess lines are dropped. */
@@ -58,7 +58,11 @@ class LineBatch {
   }
 }
 
-/** @throws {AddressError} if the text is not `host:port`. */
+/**
+ * Parses the address of a statsd or statsite daemon. An empty host means `localhost`.
+ *
+ * @throws {AddressError} if the address is not `host:port`.
+ */
 export function daemonAddress(address: string): { readonly host: string; readonly port: number } {
   const { host, port } = splitHostPort(address);
   const number = parsePort(port);
@@ -83,7 +87,8 @@ class OutageReporter {
   #isReported = false;
 
   constructor(daemon: string, { onFault }: SinkOptions) {
-    // If a name has several addresses and all fail, the error has only a code.
+    // Fall back to `code`, because Node's error has an empty message if a host name has several
+    // addresses and connecting to each of them fails.
     this.#report = ({ message, code }) =>
       onFault?.(`Failed to send metrics to ${daemon}: ${message || code}`);
   }
@@ -100,7 +105,8 @@ class OutageReporter {
 
 /**
  * Sends UDP packets, caching the DNS lookup. Node would otherwise resolve the name for every
- * packet, and with a slow resolver those lookups would delay the lookups for joins.
+ * packet, and with a slow resolver those lookups would delay the lookups that the agent needs to
+ * join a cluster.
  */
 class PacketSender {
   readonly #host: string;
@@ -110,7 +116,10 @@ class PacketSender {
   readonly #sockets = new Map<number, DatagramSocket>();
   readonly #waiting: string[] = [];
   #target: LookupAddress | undefined;
-  /** `Infinity` while a lookup is in progress, or if the host is an IP address. */
+  /**
+   * The time at which to resolve the host again. It is `Infinity` while a lookup is in progress, or
+   * if the host is an IP address.
+   */
   #nextLookupMs = 0;
   #isClosed = false;
 
@@ -139,7 +148,7 @@ class PacketSender {
 
   close(): void {
     this.#isClosed = true;
-    // Closing at once would drop the last packet.
+    // Close on the next event loop turn, because closing immediately would drop the last packet.
     setImmediate(() => {
       for (const socket of this.#sockets.values()) socket.close();
       this.#sockets.clear();
@@ -151,7 +160,7 @@ class PacketSender {
     this.#nextLookupMs = Number.POSITIVE_INFINITY;
     try {
       const found = await this.#lookup(this.#host);
-      // Prefer IPv4, which most daemons listen on, because UDP does not reveal which address works.
+      // UDP does not reveal which address works, so prefer IPv4, which most daemons listen on.
       this.#target = found.find(({ family }) => family === 4) ?? found[0];
     } catch (error) {
       if (this.#target === undefined) this.#outage.begin(error as Error);
@@ -194,11 +203,11 @@ export function openStatsd(address: string, options: SinkOptions = {}): MetricSi
 }
 
 /**
- * Opens a sink that sends metrics in statsd format to a statsite server over TCP. A lost connection
- * is opened again.
+ * Opens a sink that sends metrics in statsd format to a statsite server over TCP. The sink
+ * reconnects if the connection is lost.
  *
  * @param address - `host:port`.
- * @throws {AddressError} if it is invalid.
+ * @throws {AddressError} if the address is invalid.
  */
 export function openStatsite(address: string, options: SinkOptions = {}): MetricSink {
   const { host, port } = daemonAddress(address);

@@ -22,7 +22,7 @@ export interface VersionResponse {
   readonly runtime: string;
   readonly packet_size: number;
   readonly build?: string | undefined;
-  /** Absent without encryption. */
+  /** Whether the agent's encryption keys survive a restart. Absent if encryption is disabled. */
   readonly keys?: KeyKeeping | undefined;
 }
 
@@ -43,14 +43,16 @@ interface VersionQueryParts {
 }
 
 /**
- * Responds if the event is the version query. Returns true in that case, and scripts must not
- * receive the event.
+ * Responds to the event if it is the version query.
+ *
+ * @returns true if the event was the version query, in which case the caller must not pass it on to
+ *   event handler scripts.
  */
 export function handleVersionQuery(event: AgentEvent, parts: VersionQueryParts): boolean {
   if (event.kind !== "query" || event.name !== VERSION_QUERY) return false;
   const { config, log } = parts;
   const { bun } = process.versions;
-  const answer: VersionResponse = {
+  const response: VersionResponse = {
     program: PROGRAM_NAME,
     version: programVersion,
     runtime: bun === undefined ? `node ${process.version}` : `bun v${bun}`,
@@ -59,7 +61,7 @@ export function handleVersionQuery(event: AgentEvent, parts: VersionQueryParts):
     keys: parts.keyKeeping(),
   };
   try {
-    event.respond(JSON.stringify(answer));
+    event.respond(JSON.stringify(response));
   } catch (error) {
     // Log at DEBUG level, because any member could flood the log by sending expired queries.
     log.log("DEBUG", "agent", `Failed to respond to ${VERSION_QUERY}: ${(error as Error).message}`);

@@ -14,13 +14,14 @@ import type { RequestBody } from "../../commands/command.ts";
  */
 export const EXPRESSION_BYTES_LIMIT = 4096;
 
-/** For `^` and `$`. */
+/** The length of the `^` and `$` anchors that are added to every expression. */
 const ANCHOR_BYTES = 2;
 
 /**
  * Compiles a request's filter into a predicate, which throws if matching takes too long.
  *
- * @throws {Error} `Failed to compile regex: …` with the text of HashiCorp Serf's compiler.
+ * @throws {Error} `Failed to compile regex: …` followed by the message that HashiCorp Serf's regex
+ *   compiler would give.
  */
 export function compileMembersFilter(
   request: RequestBody<"members-filtered">,
@@ -37,12 +38,15 @@ export function compileMembersFilter(
     (name === undefined || name(member.name));
 }
 
-/** A missing tag counts as an empty one. */
+/** Returns the value of a member's tag, or an empty string if the member does not have that tag. */
 function tagOf(member: TaggedMember, tag: string): string {
   return Object.hasOwn(member.tags, tag) ? (member.tags[tag] ?? "") : "";
 }
 
-/** The anchors are added without a group, as in HashiCorp Serf, so `a|b` means `^a` or `b$`. */
+/**
+ * Compiles an expression with `^` before it and `$` after it. As in HashiCorp Serf, the expression
+ * is not wrapped in a group, so `a|b` means `^a` or `b$`.
+ */
 function compileAnchored(filters: RequestFilters, expression: string): (text: string) => boolean {
   try {
     return filters.compile(`^${expression}$`, {

@@ -10,7 +10,7 @@ import { toWireMember } from "./wire-records.ts";
 
 export type MembersSource = Pick<Backend, "memberRevision" | "members">;
 
-/** Stores one encoded body. Callers must not modify it. */
+/** Caches the encoded body of the `members` response. Callers must not modify the bytes. */
 export class MembersResponseCache {
   readonly #source: MembersSource;
   #revision: number | undefined;

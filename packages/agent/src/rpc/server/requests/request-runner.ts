@@ -43,27 +43,33 @@ export interface RequestPorts {
   readonly statsBody: StatsResponseCache;
   /** Leaves the cluster gracefully. Concurrent requests share a single leave. */
   readonly leave: () => Promise<void>;
-  /** How many records were dropped so far for slow readers. */
+  /**
+   * Returns the total number of stream records that the server has dropped because clients read too
+   * slowly.
+   */
   readonly droppedRecordCount: () => number;
 }
 
 interface CommandResult {
   readonly error?: string;
   readonly body?: unknown;
-  /** The body, if it is encoded already. */
+  /** An already encoded body, which is sent instead of `body`. */
   readonly encoded?: Uint8Array;
 }
 
-/** Never throws or rejects: an error of the agent becomes the response. */
+/**
+ * Executes a request on the agent and returns the response. Never throws or rejects, because any
+ * error is converted to an error response.
+ */
 export function runRequest(
   ports: RequestPorts,
   request: AgentRequest,
   access: Access,
 ): RequestOutcome | Promise<RequestOutcome> {
   try {
-    const answer = execute(ports, request, access);
-    if (!(answer instanceof Promise)) return toOutcome(request.command, answer);
-    return answer.then(
+    const result = execute(ports, request, access);
+    if (!(result instanceof Promise)) return toOutcome(request.command, result);
+    return result.then(
       (settled) => toOutcome(request.command, settled),
       (error: unknown) => toFailure(request.command, error),
     );
@@ -72,7 +78,10 @@ export function runRequest(
   }
 }
 
-/** @returns an error response if the services token does not permit the request. */
+/**
+ * Returns an error response if the services token does not permit the request, and otherwise
+ * `undefined`.
+ */
 export function checkServicesToken(request: Request): RequestOutcome | undefined {
   if (isAllowedForServices(request)) return undefined;
   const text = `The services token does not allow '${request.command}'. Use the agent's RPC token`;
@@ -107,7 +116,8 @@ function execute(
     case "event": {
       const { Name, Payload, Coalesce } = request.body;
       backend.userEvent(Name, Payload ?? new Uint8Array(), { coalesce: Coalesce });
-      // Backpressure delays only the response. The event is already queued, which preserves order.
+      // If the event queue is too long, apply backpressure by delaying the response. The event
+      // itself is queued straight away, which keeps events in order.
       return backend.hasRoomForEvent ? {} : backend.roomForEvent().then(() => ({}));
     }
     case "tags": {
@@ -146,8 +156,8 @@ function toKeyListResult(outcome: KeyOutcome): CommandResult {
 }
 
 /**
- * Adds `rpc_dropped_records` only if it is non-zero, so the statistics normally match HashiCorp
- * Serf's.
+ * Adds `rpc_dropped_records` to the `agent` group. A count of zero is omitted, so that the
+ * statistics normally have the same keys as HashiCorp Serf's.
  */
 function withDropCount(
   stats: ReturnType<Backend["stats"]>,
@@ -158,16 +168,18 @@ function withDropCount(
   return { ...stats, agent };
 }
 
-function toOutcome(command: CommandName, answer: CommandResult): RequestOutcome {
-  const error = answer.error ?? "";
-  if (answer.encoded !== undefined) return { error, body: answer.encoded };
+function toOutcome(command: CommandName, result: CommandResult): RequestOutcome {
+  const error = result.error ?? "";
+  if (result.encoded !== undefined) return { error, body: result.encoded };
   // The table assigns each command its codec, but the compiler cannot infer the type here.
   const codec = commandCodecs[command].response as Format<unknown> | null;
-  return codec === null ? { error } : { error, body: encodeValue(codec, answer.body) };
+  return codec === null ? { error } : { error, body: encodeValue(codec, result.body) };
 }
 
 /**
- * Builds an error response. It includes a zero-valued body, because clients always read the body.
+ * Builds an error response. If the command's response normally has a body, a zero-valued body is
+ * included, because clients read one even after an error. `Unsupported command` is the exception
+ * and has no body.
  */
 function toFailure(command: CommandName, error: unknown): RequestOutcome {
   const codec = commandCodecs[command].response as Format<unknown> | null;
@@ -177,7 +189,10 @@ function toFailure(command: CommandName, error: unknown): RequestOutcome {
     : { error: text, body: encodeValue(codec, zeroValue(codec)) };
 }
 
-/** The error text for the client. It is never empty, since that would mean success. */
+/**
+ * Returns the error message to send to the client. It is never empty, because an empty error means
+ * success on the wire.
+ */
 export function toErrorText(error: unknown): string {
   const text = error instanceof Error ? error.message : String(error);
   return text === "" ? "unknown error" : text;
@@ -186,7 +201,13 @@ export function toErrorText(error: unknown): string {
 /** The maximum query timeout in milliseconds, which is the `setTimeout` limit of about 24 days. */
 const QUERY_TIMEOUT_LIMIT_MS = 0x7fff_ffff;
 
-/** @throws {Error} with the text for the client. Source: RPC specification §5.1, query. */
+/**
+ * Starts the query that a client requested.
+ *
+ * Source: RPC specification §5.1, query.
+ *
+ * @throws {Error} with the message to send to the client.
+ */
 export function startQuery(backend: Backend, request: QueryRequest): RunningQuery {
   const { Name, Payload, FilterNodes, FilterTags } = request;
   return backend.query({
@@ -202,7 +223,10 @@ export function startQuery(backend: Backend, request: QueryRequest): RunningQuer
   });
 }
 
-/** As in HashiCorp Serf, a negative timeout has expired already and does not mean the default. */
+/**
+ * Converts a query timeout from nanoseconds to milliseconds. Only 0 selects the default. As in
+ * HashiCorp Serf, a negative timeout expires straight away, so it becomes the minimum of 1 ms.
+ */
 function toQueryTimeoutMs(timeoutNs: bigint): number {
   if (timeoutNs === 0n) return 0;
   const wholeMs = Number(timeoutNs / 1_000_000n);

@@ -5,7 +5,10 @@
 import { type Request, commands } from "../../commands/command.ts";
 import { SERVICE_QUERIES } from "../../commands/service-queries.ts";
 
-/** What a token allows. */
+/**
+ * A client's access level: `full` with the agent's RPC token (or if the agent has none), and
+ * `services` with the restricted services token.
+ */
 export type Access = "full" | "services";
 
 /** Whether the services token permits a request. Queries are limited to `SERVICE_QUERIES`. */

@@ -9,7 +9,7 @@ import type { BackendStats } from "./backend.ts";
 
 const END_OF_GROUP = null;
 
-/** Stores one encoded body. Callers must not modify it. */
+/** Caches the encoded body of the `stats` response. Callers must not modify the bytes. */
 export class StatsResponseCache {
   /** The cache key: each group's name, keys and values, followed by `END_OF_GROUP`. */
   #flattenedStats: readonly (string | typeof END_OF_GROUP)[] = [];
@@ -27,18 +27,21 @@ export class StatsResponseCache {
     return this.#encoded;
   }
 
-  /** `for…in` reads properties several times faster than a loop over `Object.keys`. */
+  /**
+   * Whether `stats` equals the cached statistics. It uses `for…in`, which reads properties several
+   * times faster than a loop over `Object.keys`.
+   */
   #isCached(stats: BackendStats): boolean {
-    const words = this.#flattenedStats;
+    const cached = this.#flattenedStats;
     let at = 0;
     for (const name in stats) {
       const group = stats[name];
-      if (words[at++] !== name) return false;
+      if (cached[at++] !== name) return false;
       for (const key in group) {
-        if (words[at++] !== key || words[at++] !== group[key]) return false;
+        if (cached[at++] !== key || cached[at++] !== group[key]) return false;
       }
-      if (words[at++] !== END_OF_GROUP) return false;
+      if (cached[at++] !== END_OF_GROUP) return false;
     }
-    return at === words.length;
+    return at === cached.length;
   }
 }

@@ -21,12 +21,15 @@ export function toWireMember(member: Member): WireMember {
   };
 }
 
-/** The agent does not distinguish an empty payload from a missing one. Both are sent as nil. */
+/**
+ * Converts an empty payload to `null`, which is sent as nil. The agent does not distinguish an
+ * empty payload from a missing one.
+ */
 export function toWirePayload(payload: Uint8Array): Uint8Array | null {
   return payload.length === 0 ? null : payload;
 }
 
-/** Only `list-keys` returns keys. The other commands return nil. */
+/** Builds the response body of a key command. `Keys` is nil unless the command is `list-keys`. */
 export function toWireKeys(
   outcome: KeyOutcome,
   { listsKeys }: { readonly listsKeys: boolean },

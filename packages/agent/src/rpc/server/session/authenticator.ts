@@ -9,7 +9,7 @@ import type { Access } from "../requests/services-token-access.ts";
 
 /** The delay after the first failed attempt. It doubles with each further failure. */
 export const FIRST_DELAY_MS = 50;
-/** The longest delay. */
+/** The maximum delay before the response to a failed attempt. */
 export const DELAY_LIMIT_MS = 2_000;
 /** The backoff resets after this long without a failed attempt. */
 export const BACKOFF_RESET_MS = 10_000;
@@ -17,7 +17,9 @@ export const BACKOFF_RESET_MS = 10_000;
 export class Authenticator {
   readonly #authKey: string;
   readonly #servicesToken: string;
-  /** Whether the agent has a key. If not, clients must send an empty one. */
+  /**
+   * Whether the agent has an RPC token. If not, `auth` is optional and only accepts an empty token.
+   */
   readonly isRequired: boolean;
   #failureCount = 0;
   #lastFailureMs = -Infinity;
@@ -30,12 +32,12 @@ export class Authenticator {
   }
 
   /**
-   * Digests of equal length are compared, so the time does not depend on the key's length.
-   *
-   * @returns what the key allows; `undefined` if it is wrong.
+   * Returns the access level that a token grants, or `undefined` if the token is wrong. Tokens are
+   * compared by their SHA-256 digests, which all have the same length, so that timing does not
+   * reveal the length of the correct token.
    */
   accessOf(authKey: string): Access | undefined {
-    // Without a key there is no secret to protect.
+    // If the agent has no token, there is no secret to leak, so a plain comparison is safe.
     if (!this.isRequired) return authKey === "" ? "full" : undefined;
     const given = sha256(authKey);
     if (timingSafeEqual(sha256(this.#authKey), given)) return "full";
@@ -44,9 +46,10 @@ export class Authenticator {
   }
 
   /**
-   * Counts a wrong key from any connection.
+   * Records a failed attempt. All connections share the backoff, but it never delays a client that
+   * sends a correct token.
    *
-   * @returns how many milliseconds to delay the answer. A correct key is always answered at once.
+   * @returns the number of milliseconds by which to delay the error response.
    */
   failureDelayMs(nowMs: number): number {
     if (!this.isRequired) return 0;

@@ -21,19 +21,22 @@ import { RpcConnection } from "./rpc-connection.ts";
 import type { ConnectionDirective } from "./connection-directive.ts";
 
 /**
- * The delay between a query's last response and `done`. If both arrive together, HashiCorp Serf's
- * CLI may exit before it has printed every response.
+ * The minimum delay between a query's last response and its `done` record. If both arrive together,
+ * HashiCorp Serf's CLI may exit before it has printed every response.
  */
 const DONE_GAP_MS = 200;
 /** The number of batched stream records that triggers an immediate write. */
 const RECORDS_PER_WRITE = 64;
 /**
- * The maximum number of responses batched into one write. With 500 events in flight (median of
- * three runs), one write per response took 1.3 times the CPU time at two thirds of the throughput.
- * Batches above 32 brought no measurable gain.
+ * The maximum number of responses batched into one socket write. Without batching, the agent used
+ * 1.3 times the CPU time and reached two thirds of the throughput (500 events in flight, median of
+ * three runs). Batches above 32 brought no measurable gain.
  */
 const COMMANDS_PER_WRITE = 32;
-/** After running commands for this long, the driver yields so that probes and other clients run. */
+/**
+ * How long the driver runs one client's commands before it yields to the event loop, so that
+ * failure detection probes and other clients are not starved.
+ */
 const TIME_SLICE_MS = 50;
 
 export interface ConnectionDriverOptions {
@@ -41,7 +44,7 @@ export interface ConnectionDriverOptions {
   readonly client: string;
   readonly auth: Authenticator;
   readonly limits: ConnectionLimits;
-  /** A client that accepts no data for this time is disconnected. Milliseconds. */
+  /** A client that reads none of its pending output for this many milliseconds is disconnected. */
   readonly writeTimeoutMs: number;
   readonly ports: RequestPorts;
   readonly now: () => number;
@@ -49,7 +52,7 @@ export interface ConnectionDriverOptions {
 }
 
 export class ConnectionDriver {
-  /** Resolves when the socket is closed and the owner was informed. */
+  /** Resolves once the socket has closed and `onClosed` has been called. */
   readonly closed: Promise<void>;
   readonly #socket: Socket;
   readonly #client: string;
@@ -126,7 +129,7 @@ export class ConnectionDriver {
     return this.#connection.isOpen;
   }
 
-  /** Whether the client has sent the services token. */
+  /** Whether the client authenticated with the restricted services token. */
   get hasServicesToken(): boolean {
     return this.#connection.access === "services";
   }
@@ -135,7 +138,11 @@ export class ConnectionDriver {
     return this.#connection.droppedRecordCount;
   }
 
-  /** @returns how many of this client's streams had no room for the event. */
+  /**
+   * Queues an event on this client's matching streams.
+   *
+   * @returns the number of streams that dropped the event because their queue was full.
+   */
   publishEvent(published: PublishedEvent): number {
     if (!this.#connection.hasEventStreams) return 0;
     const droppedBefore = this.droppedRecordCount;
@@ -151,7 +158,9 @@ export class ConnectionDriver {
     this.#schedulePump();
   }
 
-  /** Resolves when all responses are sent, the socket is closed, or the time is over. */
+  /**
+   * Resolves when all responses have been sent, the socket has closed, or the timeout has expired.
+   */
   async flush(timeoutMs: number): Promise<void> {
     const isFlushed = (): boolean =>
       this.#isClosed || (!this.#connection.hasUnsentReplies && this.#socket.writableLength === 0);
@@ -180,8 +189,9 @@ export class ConnectionDriver {
   }
 
   /**
-   * Batches the records from one event loop turn into one write. A large burst is flushed early, so
-   * that it does not overflow the client's queues while the socket has capacity.
+   * Schedules a write, so that the stream records from one event loop turn are sent together. A
+   * large burst is written early. Otherwise it could overflow the streams' queues even though the
+   * socket has capacity.
    */
   #schedulePump(): void {
     this.#publishedCount += 1;
@@ -196,10 +206,13 @@ export class ConnectionDriver {
     }
   }
 
-  /** Processes new input, replies, and free room in the socket. */
+  /**
+   * Does all the work that is currently possible: runs buffered commands, writes queued frames
+   * while the socket has capacity, and updates backpressure and the timer.
+   */
   #pump(): void {
-    // Guard against re-entry: a directive may log a line that is published to this client's
-    // monitor.
+    // Prevent re-entry. Performing a directive may log a line, and publishing that line to this
+    // client's monitor can call `#pump` again.
     if (this.#isPumping || this.#isClosed) return;
     this.#isPumping = true;
     this.#publishedCount = 0;
@@ -225,7 +238,10 @@ export class ConnectionDriver {
     this.#armTimer();
   }
 
-  /** Reads and answers commands until a limit is reached or the answers should be written. */
+  /**
+   * Runs one batch of buffered commands. Stops when no command is ready, the batch has reached
+   * `COMMANDS_PER_WRITE`, or the time slice has ended.
+   */
   #performBatch(nowMs: number, sliceEndMs: number): void {
     for (let count = 0; count < COMMANDS_PER_WRITE && !this.#isYielding; count += 1) {
       const directives = this.#connection.takeDirectives();
@@ -247,10 +263,10 @@ export class ConnectionDriver {
   #perform(directive: ConnectionDirective): void {
     switch (directive.kind) {
       case "run":
-        this.#answer(directive.seq, runRequest(this.#ports, directive.request, directive.access));
+        this.#reply(directive.seq, runRequest(this.#ports, directive.request, directive.access));
         return;
       case "respond":
-        this.#answer(directive.seq, this.#respond(directive));
+        this.#reply(directive.seq, this.#respond(directive));
         return;
       case "query":
         this.#query(directive.seq, directive.request, directive.stream);
@@ -268,8 +284,11 @@ export class ConnectionDriver {
     }
   }
 
-  /** Replies immediately to synchronous commands, so that their responses stay in order. */
-  #answer(seq: bigint, outcome: RequestOutcome | Promise<RequestOutcome>): void {
+  /**
+   * Queues the response to a command. A synchronous result is queued immediately, so that the
+   * responses to synchronous commands stay in request order.
+   */
+  #reply(seq: bigint, outcome: RequestOutcome | Promise<RequestOutcome>): void {
     if (!(outcome instanceof Promise)) {
       this.#connection.reply(seq, outcome.error, outcome.body);
       return;
@@ -294,21 +313,21 @@ export class ConnectionDriver {
       const running = startQuery(this.#ports.backend, request);
       this.#connection.reply(seq, "");
       this.#connection.openQuery(stream);
-      void this.#relayAnswers(running, stream);
+      void this.#relayQueryResponses(running, stream);
     } catch (error) {
       this.#connection.forgetQuery(stream);
       this.#connection.reply(seq, toErrorText(error));
     }
   }
 
-  async #relayAnswers(running: RunningQuery, stream: QueryStream): Promise<void> {
+  async #relayQueryResponses(running: RunningQuery, stream: QueryStream): Promise<void> {
     this.#runningQueries.add(running);
-    let lastAnswerMs = -Infinity;
+    let lastResponseMs = -Infinity;
     try {
       for await (const answer of running) {
         if (!this.#connection.awaitsAnswers(stream)) break;
         stream.offer(answer);
-        lastAnswerMs = this.#now();
+        lastResponseMs = this.#now();
         this.#schedulePump();
         if (stream.isFull) await this.#waitForCapacity(stream);
       }
@@ -317,7 +336,7 @@ export class ConnectionDriver {
     }
     running.close();
     this.#runningQueries.delete(running);
-    const gapMs = lastAnswerMs + DONE_GAP_MS - this.#now();
+    const gapMs = lastResponseMs + DONE_GAP_MS - this.#now();
     if (gapMs > 0) await delay(gapMs);
     stream.end();
     this.#pump();
@@ -339,14 +358,14 @@ export class ConnectionDriver {
     else if (this.#socket.isPaused()) this.#socket.resume();
   }
 
-  /** Closes this side of the connection, and waits a limited time for the client to do the same. */
+  /** Half-closes the socket, and gives the client `writeTimeoutMs` to close its side. */
   #endSocket(): void {
     this.#isEnding = true;
     if (this.#socket.writableEnded) return;
     this.#socket.end();
     this.#socket.resume();
-    // Later data from the client is ignored. But it must be read, since otherwise the end of the
-    // connection is not noticed.
+    // Keep reading, but discard the data. Node does not notice that the client has closed its side
+    // while unread data remains.
     this.#socket.removeAllListeners("data");
     this.#socket.on("data", () => {});
     this.#lastProgressMs = this.#now();
@@ -360,8 +379,8 @@ export class ConnectionDriver {
     if (dueMs >= this.#timerDueMs) return;
     clearTimeout(this.#timer);
     this.#timerDueMs = dueMs;
-    // `setImmediate` lets pending I/O run first, so a stalled process does not cause false
-    // timeouts.
+    // `setImmediate` lets pending I/O run before the deadlines are checked. Otherwise, if this
+    // process had stalled, a client could time out although its data had already arrived.
     this.#timer = setTimeout(
       () => setImmediate(() => this.#handleTimer()),
       Math.max(0, Math.ceil(dueMs - this.#now())),

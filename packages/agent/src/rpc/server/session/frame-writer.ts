@@ -1,11 +1,20 @@
-/** Writes the frames of one connection to its socket, as long as the socket has room. */
+/**
+ * Writes one connection's frames (encoded messages) to its socket while the socket buffer has
+ * capacity.
+ */
 import type { Socket } from "node:net";
 import { joinFrames } from "../../codec/frame-codec.ts";
 import type { RpcConnection } from "./rpc-connection.ts";
 
-/** If this many bytes wait in the socket, no more frames are written. */
+/**
+ * The high-water mark of the socket's write buffer. No frames are written while this many bytes are
+ * buffered.
+ */
 const SOCKET_BYTES_LIMIT = 64 * 1024;
-/** Larger frames are split into chunks, so that a partly sent frame counts as progress. */
+/**
+ * The maximum size of one socket write. Each completed chunk restarts the write timeout, so a
+ * client that slowly reads a large frame is not disconnected.
+ */
 const CHUNK_BYTES = 64 * 1024;
 const NO_BYTES = new Uint8Array(0);
 
@@ -23,7 +32,7 @@ export class FrameWriter {
     this.#onProgress = onProgress;
   }
 
-  /** Writes waiting frames. @returns whether anything was written. */
+  /** Writes queued frames until the socket buffer is full. Returns whether anything was written. */
   pump(nowMs: number): boolean {
     let hasSent = false;
     while (this.#socket.writable) {
@@ -35,7 +44,10 @@ export class FrameWriter {
     return hasSent;
   }
 
-  /** Takes frames while there is room for at least one byte. The last frame may be longer. */
+  /**
+   * Dequeues frames until their total size reaches `roomBytes`. The last frame may overshoot that
+   * size.
+   */
   #takeFrames(roomBytes: number, nowMs: number): Uint8Array[] {
     const frames: Uint8Array[] = [];
     for (let left = roomBytes; left > 0;) {
@@ -51,8 +63,8 @@ export class FrameWriter {
     const fitsOneChunk = bytes.length <= CHUNK_BYTES;
     for (let at = 0; at < bytes.length; at += CHUNK_BYTES) {
       this.#socket.write(fitsOneChunk ? bytes : bytes.subarray(at, at + CHUNK_BYTES));
-      // Request a callback only if the chunk was buffered, because each callback costs an extra
-      // tick.
+      // The empty write calls `onProgress` once the chunk has been flushed. Make it only if the
+      // chunk was buffered, because each write callback costs an extra tick.
       if (this.#socket.writableLength > 0) this.#socket.write(NO_BYTES, this.#onProgress);
     }
   }

@@ -1,15 +1,17 @@
 /**
- * A sans-I/O state machine for one RPC session. It consumes bytes and time, and produces frames and
- * directives.
+ * A sans-I/O state machine for one RPC session. It takes received bytes and the current time, and
+ * produces frames and directives.
  *
- * It contains the protocol: framing, the order of handshake and authentication, the commands, the
- * start and end of streams, and which queries may be answered. It opens no socket and reads no
- * clock, and no input can make it throw. Commands for the agent leave as `run`, `respond` or
- * `query` directives, and their results come back through `reply`. No more input is read until the
- * driver has taken the directive, so commands that are answered at once are answered in order.
+ * It implements the protocol: framing, the order of handshake and authentication, command dispatch,
+ * the start and end of streams, and which queries the client may respond to. It opens no socket and
+ * reads no clock, and no input can make it throw.
  *
- * Source: RPC specification §3 to §11. Read next: `connection-driver.ts`, which connects it to a
- * socket.
+ * A command that the agent must execute becomes a `run`, `respond` or `query` directive, and the
+ * driver passes the result to `reply`. No more input is parsed until the driver has taken that
+ * directive, so the responses to synchronous commands stay in request order.
+ *
+ * Source: RPC specification §3 to §11. Read next: `connection-driver.ts`, which connects the state
+ * machine to a socket.
  */
 import { WireError } from "@x/swim/wire";
 import type { LogLevel } from "../../../log/log-level.ts";
@@ -34,10 +36,10 @@ import { ConnectionStreams } from "../streams/connection-streams.ts";
 import type { PublishedEvent } from "../streams/event-stream.ts";
 import type { QueryStream } from "../streams/query-stream.ts";
 
-const WRONG_KEY = "Invalid authentication token";
+const INVALID_TOKEN = "Invalid authentication token";
 
 export interface RpcConnectionOptions {
-  /** The client's name in the log: `ip:port`. */
+  /** The client's name in the log: `ip:port`, or `unix` for a client of a Unix socket. */
   readonly client: string;
   readonly auth: Authenticator;
   readonly limits: ConnectionLimits;
@@ -83,7 +85,7 @@ export class RpcConnection {
     return this.#handshake.isOpen;
   }
 
-  /** What the client's key allows; `undefined` until it has sent a correct one. */
+  /** The client's access level, or `undefined` if the client still has to authenticate. */
   get access(): Access | undefined {
     return this.#handshake.access;
   }
@@ -93,7 +95,10 @@ export class RpcConnection {
     return this.#streams.droppedRecordCount;
   }
 
-  /** Whether more input can be processed. If not, leave it in the socket. */
+  /**
+   * Whether the connection can process more input. If not, the driver should pause the socket to
+   * apply backpressure.
+   */
   get wantsInput(): boolean {
     return (
       !this.#isClosing &&
@@ -108,7 +113,7 @@ export class RpcConnection {
     return this.#directives.length > 0;
   }
 
-  /** Whether there is a response that was not taken yet. */
+  /** Whether any response is still waiting to be dequeued with `takeFrame`. */
   get hasUnsentReplies(): boolean {
     return this.#outbox.hasReplies;
   }
@@ -128,18 +133,25 @@ export class RpcConnection {
    */
   handleEnd(): void {
     if (this.#isClosing || this.#hasInputEnded) return;
-    if (this.#isAtBody) this.#logRefusal("EOF");
+    if (this.#isAtBody) this.#logReadError("EOF");
     this.#finish();
   }
 
-  /** Handles a socket error. @param why - the error, worded as in HashiCorp Serf. */
+  /**
+   * Handles a socket error by closing the connection.
+   *
+   * @param why - the error message, worded as in HashiCorp Serf.
+   */
   handleFailure(why: string): void {
     if (this.#isClosing) return;
-    if (!this.#hasInputEnded) this.#logRefusal(why);
+    if (!this.#hasInputEnded) this.#logReadError(why);
     this.#close("now");
   }
 
-  /** Continues to read, if the limits allow it. Call it after directives or frames were taken. */
+  /**
+   * Parses more of the buffered input, as far as the limits allow. Call it after `takeDirectives`
+   * or `takeFrame`, either of which can unblock parsing.
+   */
   advance(nowMs: number): void {
     while (this.wantsInput && !this.#isAwaitingDriver) {
       try {
@@ -149,7 +161,7 @@ export class RpcConnection {
         this.#handleValue(value, nowMs);
       } catch (error) {
         if (!(error instanceof WireError)) throw error;
-        this.#logRefusal(error.message);
+        this.#logReadError(error.message);
         this.#finish();
       }
     }
@@ -158,10 +170,10 @@ export class RpcConnection {
 
   handleTimeout(nowMs: number): void {
     if (this.#isClosing) return;
-    const held = this.#delayedAuthFailure;
-    if (held !== undefined && held.untilMs <= nowMs) {
+    const delayed = this.#delayedAuthFailure;
+    if (delayed !== undefined && delayed.untilMs <= nowMs) {
       this.#delayedAuthFailure = undefined;
-      this.#outbox.addReply(held.seq, WRONG_KEY);
+      this.#outbox.addReply(delayed.seq, INVALID_TOKEN);
       this.#closeIfDone();
       this.advance(nowMs);
     }
@@ -176,8 +188,8 @@ export class RpcConnection {
 
   nextDeadlineMs(): number {
     if (this.#isClosing) return Infinity;
-    const heldUntilMs = this.#delayedAuthFailure?.untilMs ?? Infinity;
-    return Math.min(this.#handshake.deadlineMs, this.#messageDeadlineMs, heldUntilMs);
+    const authFailureDueMs = this.#delayedAuthFailure?.untilMs ?? Infinity;
+    return Math.min(this.#handshake.deadlineMs, this.#messageDeadlineMs, authFailureDueMs);
   }
 
   takeDirectives(): readonly ConnectionDirective[] {
@@ -187,14 +199,17 @@ export class RpcConnection {
     return directives;
   }
 
-  /** The next frame to send: a header together with its body. */
+  /** Dequeues the next frame to send, which is a header together with its body. */
   takeFrame(nowMs: number): Uint8Array | undefined {
     const frame = this.#outbox.takeFrame(nowMs);
     this.#streams.forgetEndedQueries();
     return frame;
   }
 
-  /** Answers a directive. An empty error means success. */
+  /**
+   * Queues the response for a `run`, `respond` or `query` directive. An empty `error` means
+   * success.
+   */
   reply(seq: bigint, error: string, body?: Uint8Array): void {
     this.#inFlightCount -= 1;
     if (this.#isClosing) return;
@@ -202,17 +217,20 @@ export class RpcConnection {
     this.#closeIfDone();
   }
 
-  /** The query has started, so its answers are sent from now on. Call it after `reply`. */
+  /**
+   * Starts sending a query's acks and responses to the client. Call it after `reply` has confirmed
+   * the query.
+   */
   openQuery(stream: QueryStream): void {
     this.#streams.openQuery(stream);
   }
 
-  /** The query was rejected, so there are no answers. */
+  /** Discards the stream of a query that failed to start. */
   forgetQuery(stream: QueryStream): void {
     this.#streams.forgetQuery(stream);
   }
 
-  /** Whether the client still waits for answers to the query. */
+  /** Whether the client is still waiting for the query's acks and responses. */
   awaitsAnswers(stream: QueryStream): boolean {
     return this.#streams.hasQuery(stream);
   }
@@ -233,7 +251,10 @@ export class RpcConnection {
     this.#streams.publishLog(line);
   }
 
-  /** Releases everything, because the socket is closed. */
+  /**
+   * Stops processing input and discards all streams. Call it when the socket is closed or about to
+   * close.
+   */
   abandon(): void {
     this.#isClosing = true;
     this.#streams.close();
@@ -266,7 +287,7 @@ export class RpcConnection {
     this.#directives.push({ kind: "count-command" });
     const isKnown = isCommandName(name);
     if (this.#handshake.access === undefined && name !== "handshake" && name !== "auth") {
-      this.#refuse(seq);
+      this.#rejectUnauthenticated(seq);
       if (isKnown && commandCodecs[name].request !== null) this.#bodyOf = "refused";
       return;
     }
@@ -286,8 +307,8 @@ export class RpcConnection {
   #handleRequest(request: Request, nowMs: number): void {
     const seq = this.#header.Seq;
     const access = this.#handshake.access ?? "services";
-    const refusal = access === "full" ? undefined : checkServicesToken(request);
-    if (refusal !== undefined) return this.#outbox.addReply(seq, refusal.error, refusal.body);
+    const rejection = access === "full" ? undefined : checkServicesToken(request);
+    if (rejection !== undefined) return this.#outbox.addReply(seq, rejection.error, rejection.body);
     switch (request.command) {
       case "handshake":
         this.#outbox.addReply(seq, this.#handshake.handleHandshake(request.body.Version));
@@ -316,8 +337,11 @@ export class RpcConnection {
     }
   }
 
-  /** Logs the first rejected command, and closes the connection after a few more. */
-  #refuse(seq: bigint): void {
+  /**
+   * Rejects a command that was sent before authentication. Only the first such command is logged,
+   * and the connection is closed once there have been `REFUSAL_LIMIT` of them.
+   */
+  #rejectUnauthenticated(seq: bigint): void {
     const { isFirst, isLast } = this.#handshake.refuseCommand();
     this.#outbox.addReply(seq, AUTHENTICATION_REQUIRED);
     if (isFirst) this.#log("WARN", "Client sending commands before auth");
@@ -333,10 +357,13 @@ export class RpcConnection {
       this.#outbox.addReply(seq, "");
       this.#raiseFrameLimits();
     } else if (delayMs > 0) this.#delayedAuthFailure = { seq, untilMs: nowMs + delayMs };
-    else this.#outbox.addReply(seq, WRONG_KEY);
+    else this.#outbox.addReply(seq, INVALID_TOKEN);
   }
 
-  /** After the authentication the client may send large messages. */
+  /**
+   * Lifts the small pre-authentication limit on message size once the handshake and any required
+   * authentication are complete.
+   */
   #raiseFrameLimits(): void {
     if (this.isOpen) this.#splitter.setLimits(requestLimits);
   }
@@ -362,7 +389,7 @@ export class RpcConnection {
     return this.#bodyOf !== undefined && this.#bodyOf !== "refused";
   }
 
-  #logRefusal(why: string): void {
+  #logReadError(why: string): void {
     const what = this.#isAtBody
       ? "Failed to evaluate request: decode failed"
       : "failed to decode request header";
@@ -378,7 +405,7 @@ export class RpcConnection {
     }
   }
 
-  /** Stops reading, and closes after all earlier commands were answered. */
+  /** Stops reading, and closes the connection once every pending command has had its response. */
   #finish(): void {
     this.#hasInputEnded = true;
     this.#streams.close();

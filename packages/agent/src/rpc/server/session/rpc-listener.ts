@@ -9,8 +9,10 @@ import { splitHostPort } from "../../../formats/host-port.ts";
 import type { UnixAddress } from "../../unix-address.ts";
 
 /**
- * @param host - IP address or host name. An empty string means all interfaces. @throws the system
- * error.
+ * Listens on a TCP port.
+ *
+ * @param host - an IP address or host name. An empty string means all interfaces.
+ * @throws the system error if listening fails.
  */
 export async function listenOnPort(listener: Server, host: string, port: number): Promise<void> {
   // Prefer a host name's IPv4 address, because clients connect to that address.
@@ -23,11 +25,12 @@ export async function listenOnPort(listener: Server, host: string, port: number)
 /**
  * Listens on a Unix socket, replacing a stale socket file unless another process is using it.
  *
- * @throws the system error.
+ * @throws the system error if listening fails.
  */
 export async function listenOnFile(listener: Server, address: UnixAddress): Promise<void> {
   const { mode, path } = address;
-  // A named pipe has no file and no mode, and ends with its process.
+  // On Windows the path is a named pipe. A pipe disappears when its process exits and has no mode,
+  // so there is no stale file to remove and no `chmod`.
   if (process.platform === "win32") return listening(listener, () => listener.listen({ path }));
   const open = (): Promise<void> => listening(listener, () => listenWithUmask(listener, address));
   try {
@@ -67,13 +70,14 @@ export function listenError(address: string, error: unknown): string {
 }
 
 /**
- * Creates the file without permissions for others, so that nobody can connect before its mode is
- * set.
+ * Listens with a temporary umask, so that the socket file never has more permissions than `mode`.
+ * Otherwise other users could connect before the `chmod`. The umask cannot be set in a worker
+ * thread.
  */
 function listenWithUmask(listener: Server, { mode, path }: UnixAddress): void {
-  // Loaded only here, since it adds 3 ms to a start.
+  // Load `node:worker_threads` lazily, because importing it adds 3 ms to startup.
   if (!process.getBuiltinModule("node:worker_threads").isMainThread) {
-    // The mask applies to the whole process, and only the main thread may change it.
+    // The umask applies to the whole process, and only the main thread may change it.
     listener.listen({ path });
     return;
   }

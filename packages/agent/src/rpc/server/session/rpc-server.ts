@@ -22,7 +22,10 @@ import type { UnixAddress } from "../../unix-address.ts";
 import { listenOnFile, listenOnPort } from "./rpc-listener.ts";
 import type { Backend, Unsubscribe } from "../requests/backend.ts";
 
-/** Like the public `RpcServerOptions` (see there for the fields), but requires a full `Backend`. */
+/**
+ * The internal form of the public `RpcServerOptions`, which documents the fields in
+ * `compat/rpc-server.ts`. This form requires a complete `Backend`.
+ */
 export interface RpcServerOptions {
   readonly host: string;
   readonly port: number;
@@ -36,7 +39,10 @@ export interface RpcServerOptions {
   readonly onDrop?: (streamCount: number) => void;
 }
 
-/** Totals since the start of the server. */
+/**
+ * The numbers of accepted connections, rejected connections and dropped stream records since the
+ * server started.
+ */
 export interface RpcServerCounters {
   readonly acceptedCount: number;
   readonly refusedCount: number;
@@ -44,12 +50,18 @@ export interface RpcServerCounters {
 }
 
 const DEFAULT_CONNECTION_LIMIT = 1024;
-/** The fraction of the connection limit that services-token clients can hold without eviction. */
+/**
+ * The fraction of the connection limit that clients with the services token are allowed to keep
+ * when the server is full. Any excess can be evicted to admit a new client.
+ */
 const SERVICES_SHARE = 7 / 8;
 const DEFAULT_WRITE_TIMEOUT_MS = 30_000;
 /** The timeout for sending the `leave` response, after which the agent stops anyway. */
 const LEAVE_FLUSH_TIMEOUT_MS = 1_000;
-/** How long clients may read the remaining data when the server closes. */
+/**
+ * When the server closes, how long clients have to read their remaining data before their sockets
+ * are destroyed.
+ */
 const CLOSE_TIMEOUT_MS = 500;
 const KEEP_ALIVE_MS = 30_000;
 
@@ -99,15 +111,15 @@ export class RpcServer implements AsyncDisposable {
   readonly #connectionLimit: number;
   readonly #writeTimeoutMs: number;
   readonly #drivers = new Set<ConnectionDriver>();
-  /** Clients that asked for a leave. They get the answer before the agent stops. */
+  /** The clients that sent `leave`. Their responses are flushed before the agent stops. */
   readonly #leaveRequesters = new Set<ConnectionDriver>();
   readonly #unsubscribes: readonly Unsubscribe[];
   #leaving: Promise<void> | undefined;
   #closing: Promise<void> | undefined;
   #acceptedCount = 0;
   #refusedCount = 0;
-  #isRefusing = false;
-  /** Records dropped for clients that have disconnected. */
+  #isRejecting = false;
+  /** The number of stream records that were dropped for clients that have since disconnected. */
   #droppedRecordCount = 0;
 
   /** Use `startRpcServer` instead. @internal */
@@ -164,11 +176,11 @@ export class RpcServer implements AsyncDisposable {
   }
 
   #accept(socket: Socket): void {
-    if (this.#drivers.size >= this.#connectionLimit && !this.#makeRoom()) {
-      this.#refuse(socket);
+    if (this.#drivers.size >= this.#connectionLimit && !this.#evictClient()) {
+      this.#reject(socket);
       return;
     }
-    this.#isRefusing = false;
+    this.#isRejecting = false;
     this.#acceptedCount += 1;
     const client = clientName(socket);
     this.#backend.count("agent.ipc.accept");
@@ -198,11 +210,14 @@ export class RpcServer implements AsyncDisposable {
   }
 
   /**
-   * Evicts one client so that the operator cannot be locked out. The oldest unauthenticated client
-   * goes first. Otherwise, the newest services-token client is evicted if such clients exceed
-   * `SERVICES_SHARE`.
+   * Evicts one client when the server is full, so that other clients cannot lock the operator out.
+   * It picks the oldest client that has not completed the handshake and authentication. If there is
+   * none, it picks the newest client with the services token, provided that such clients exceed
+   * `SERVICES_SHARE` of the limit.
+   *
+   * @returns whether a client was evicted.
    */
-  #makeRoom(): boolean {
+  #evictClient(): boolean {
     const drivers = [...this.#drivers];
     const share = Math.floor(this.#connectionLimit * SERVICES_SHARE);
     const driver =
@@ -217,22 +232,22 @@ export class RpcServer implements AsyncDisposable {
     return true;
   }
 
-  #refuse(socket: Socket): void {
+  #reject(socket: Socket): void {
     this.#refusedCount += 1;
-    if (!this.#isRefusing) {
-      this.#isRefusing = true;
+    if (!this.#isRejecting) {
+      this.#isRejecting = true;
       const text = `agent.ipc: Rejecting new clients: the limit of ${this.#connectionLimit} connections is reached`;
       this.#backend.log("WARN", text);
     }
     socket.on("error", () => {
-      // The refused client has disconnected already.
+      // Ignore errors, because the rejected socket is being destroyed anyway.
     });
     socket.destroy();
   }
 
   /**
-   * Several clients may ask for the leave. The agent leaves once, answers all of them, and then
-   * stops.
+   * Handles a `leave` command. If several clients send it, the agent leaves only once, responds to
+   * all of them, and then stops.
    */
   #leave(driver: ConnectionDriver): Promise<void> {
     this.#leaveRequesters.add(driver);
@@ -247,8 +262,8 @@ export class RpcServer implements AsyncDisposable {
     try {
       await leaving;
     } catch {
-      // Each client gets the reason. The agent stops nevertheless. Source: RPC specification §5.1,
-      // leave.
+      // Stop the agent even if the leave failed. Each client receives the error in its own
+      // response. Source: RPC specification §5.1, leave.
     }
     // Let the other callbacks on `leaving` queue their responses first.
     await new Promise((resolve) => setImmediate(resolve));
@@ -271,13 +286,16 @@ export class RpcServer implements AsyncDisposable {
 }
 
 function addressOf(listener: Server): RpcServer["address"] {
-  // A server with a port has an address object. With a socket file, the address is the path.
+  // Node returns an object for a TCP listener, and the path for a Unix socket.
   const address = listener.address() as AddressInfo | string;
   if (typeof address === "string") return { host: address, port: 0 };
   return { host: address.address, port: address.port };
 }
 
-/** `ip:port`, IPv6 in brackets. Clients of a socket file have no address. */
+/**
+ * Returns a client's name for the log: `ip:port`, with an IPv6 address in brackets, or `unix` for a
+ * client of a Unix socket.
+ */
 function clientName(socket: Socket): string {
   if (socket.remotePort === undefined) return "unix";
   return joinHostPort(unmappedAddress(socket.remoteAddress ?? "?"), socket.remotePort);

@@ -1,8 +1,8 @@
 /**
- * The start of a session: the handshake, then the authentication if the agent has a key.
+ * The start of a session: the handshake, followed by authentication if the agent has a token.
  *
- * An unauthenticated client is limited in message size, in time and in the number of rejected
- * commands. Only its first rejected command is logged.
+ * An unauthenticated client may send only small messages, must authenticate before a deadline, and
+ * is disconnected after a few rejected commands. Only its first rejected command is logged.
  *
  * Source: RPC specification §4 and §15.
  */
@@ -11,10 +11,13 @@ import { requestLimits, type FrameLimits } from "../../codec/frame-codec.ts";
 import type { Access } from "../requests/services-token-access.ts";
 import type { Authenticator } from "./authenticator.ts";
 
-/** Limits for one value before the authentication. Handshake and key need about a hundred bytes. */
+/**
+ * The size limit for a header or body from an unauthenticated client. The `handshake` and `auth`
+ * requests need only about a hundred bytes.
+ */
 export const preAuthLimits: FrameLimits = { ...requestLimits, valueBytesLimit: 4 * 1024 };
 
-/** After this many commands without authentication, the connection is closed. */
+/** The connection is closed once the client has sent this many commands without authenticating. */
 export const REFUSAL_LIMIT = 8;
 
 /** Tracks a client's progress through the handshake and authentication. */
@@ -23,7 +26,7 @@ export class SessionHandshake {
   readonly #deadlineMs: number;
   #isHandshakeDone = false;
   #access: Access | undefined;
-  #refusedCount = 0;
+  #rejectedCount = 0;
 
   /** @param deadlineMs - the deadline for completing the handshake and authentication. */
   constructor(auth: Authenticator, deadlineMs: number) {
@@ -36,7 +39,7 @@ export class SessionHandshake {
     return this.#isHandshakeDone;
   }
 
-  /** What the client's key allows; `undefined` until it has sent a correct one. */
+  /** The client's access level, or `undefined` if the client still has to authenticate. */
   get access(): Access | undefined {
     return this.#access;
   }
@@ -46,12 +49,15 @@ export class SessionHandshake {
     return this.#isHandshakeDone && this.#access !== undefined;
   }
 
-  /** `Infinity` after all steps are complete. */
+  /** The deadline for the handshake and authentication, or `Infinity` once both are complete. */
   get deadlineMs(): number {
     return this.isOpen ? Infinity : this.#deadlineMs;
   }
 
-  /** @returns the error for the answer. An empty string means success. */
+  /**
+   * Handles the `handshake` command. Returns the error to respond with, or an empty string on
+   * success.
+   */
   handleHandshake(version: number): string {
     if (version !== IPC_VERSION) return "Unsupported IPC version";
     if (this.#isHandshakeDone) return "Handshake already performed";
@@ -60,8 +66,10 @@ export class SessionHandshake {
   }
 
   /**
-   * @returns `undefined` if the key is correct, otherwise how many milliseconds to delay the
-   * refusal.
+   * Handles the `auth` command.
+   *
+   * @returns `undefined` if the token is correct, and otherwise the number of milliseconds by which
+   *   to delay the error response.
    */
   authenticate(authKey: string, nowMs: number): number | undefined {
     const access = this.#auth.accessOf(authKey);
@@ -70,9 +78,12 @@ export class SessionHandshake {
     return undefined;
   }
 
-  /** Counts a command that came before the authentication. */
+  /**
+   * Counts a command that was rejected because the client has not authenticated. `isLast` means
+   * that the count has reached `REFUSAL_LIMIT`, so the connection must be closed.
+   */
   refuseCommand(): { readonly isFirst: boolean; readonly isLast: boolean } {
-    this.#refusedCount += 1;
-    return { isFirst: this.#refusedCount === 1, isLast: this.#refusedCount === REFUSAL_LIMIT };
+    this.#rejectedCount += 1;
+    return { isFirst: this.#rejectedCount === 1, isLast: this.#rejectedCount === REFUSAL_LIMIT };
   }
 }

@@ -1,8 +1,8 @@
 /**
  * A connection's send queue. Responses have priority, and streams are served round-robin.
  *
- * Records are encoded only when they are taken. So a slow reader needs memory only for references
- * to events.
+ * Stream records are encoded only when they are dequeued, so a slow client's backlog consists of
+ * references to shared events instead of encoded copies.
  */
 import { recordCodecs } from "../../commands/command.ts";
 import { joinFrames } from "../../codec/frame-codec.ts";
@@ -21,7 +21,7 @@ export class ConnectionOutbox {
   #streams: OpenStream[] = [];
   #turn = 0;
 
-  /** Bytes of the responses that were not taken yet. */
+  /** The total size of the queued responses, excluding stream records. */
   get unsentBytes(): number {
     return this.#replyBytes;
   }
@@ -49,7 +49,10 @@ export class ConnectionOutbox {
     this.#streams = [];
   }
 
-  /** The next header together with its body, since nothing may come between them. */
+  /**
+   * Dequeues the next frame. A frame is a header together with its body, because no other message
+   * may be sent between the two.
+   */
   takeFrame(nowMs: number): Uint8Array | undefined {
     const reply = this.#replies.shift();
     if (reply !== undefined) {

@@ -1,6 +1,6 @@
 /**
- * The subscriptions of a connection: event streams, the monitor and running queries, and also the
- * received queries that its client may still answer.
+ * Tracks one connection's subscriptions: its event streams, its log monitor and the queries that
+ * its client has sent. It also tracks the incoming queries that the client can still respond to.
  *
  * Source: RPC specification §6 to §10.
  */
@@ -47,7 +47,10 @@ export class ConnectionStreams {
     return this.#droppedRecordCount;
   }
 
-  /** Opens a stream if that is allowed, and replies. */
+  /**
+   * Handles the `stream` command: opens an event stream and queues the response, or queues an
+   * error.
+   */
   openStream(seq: bigint, filter: string): void {
     const matches = parseEventFilter(filter);
     if (this.#streams.has(seq)) {
@@ -69,7 +72,10 @@ export class ConnectionStreams {
     }
   }
 
-  /** Opens the monitor if that is allowed, and replies. */
+  /**
+   * Handles the `monitor` command: opens the log stream and queues the response, or queues an
+   * error.
+   */
   openMonitor(seq: bigint, levelName: string): void {
     const level = levelName.toUpperCase();
     if (!isLogLevel(level)) {
@@ -102,8 +108,8 @@ export class ConnectionStreams {
   }
 
   /**
-   * @returns the response stream for a new query. At the query limit, sends an error to the client
-   * and returns `undefined`.
+   * Creates the stream for a new query's acks and responses. If the connection is at its query
+   * limit, queues an error response and returns `undefined`.
    */
   prepareQuery(seq: bigint): QueryStream | undefined {
     const { queryLimit, recordLimit } = this.#limits;
@@ -170,8 +176,8 @@ export class ConnectionStreams {
   #noteDrops(outcome: OfferOutcome, what: "event" | "logs"): void {
     if (outcome === "queued") return;
     this.#droppedRecordCount += 1;
-    // Log once per burst. HashiCorp Serf logs every dropped record, which overflows monitors
-    // further.
+    // Log only the first drop of a burst. HashiCorp Serf logs every dropped record, and those extra
+    // lines make an overloaded log monitor drop even more.
     if (outcome === "first-dropped") this.#onDropping(what);
   }
 }

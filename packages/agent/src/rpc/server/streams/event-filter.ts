@@ -8,7 +8,10 @@ import { isValidFilter, matchesFilter, parseEventFilters } from "../../../format
  */
 export const FILTER_ITEM_LIMIT = 1024;
 
-/** @returns `undefined` if an item is unknown or there are too many. */
+/**
+ * Compiles a comma-separated event filter into a predicate. Returns `undefined` if an item is
+ * invalid or there are more than `FILTER_ITEM_LIMIT` items.
+ */
 export function parseEventFilter(text: string): ((event: EventOrLoss) => boolean) | undefined {
   const filters = parseEventFilters(text);
   if (filters.length > FILTER_ITEM_LIMIT || !filters.every(isValidFilter)) return undefined;

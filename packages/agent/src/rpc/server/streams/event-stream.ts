@@ -1,8 +1,8 @@
 /**
  * The events that one client receives.
  *
- * Events are shared: a slow stream stores only references, and a record is encoded once for all
- * streams.
+ * All streams share the same event objects, so a slow stream queues only references. Each event
+ * other than a query is encoded once for all streams.
  *
  * Source: RPC specification §6 and §10.
  */
@@ -15,13 +15,19 @@ import type { PendingQueries } from "./pending-queries.ts";
 import type { EventOrLoss } from "../../../events/agent-event.ts";
 import { toWireMember, toWirePayload } from "../requests/wire-records.ts";
 
-/** The byte limit for one stream's queue, needed because a single query can be 64 KiB. */
+/**
+ * The maximum total size of the events in one stream's queue. Limiting only their number is not
+ * enough, because a single query can be 64 KiB.
+ */
 export const STREAM_BYTES_LIMIT: number = 4 * 1_048_576;
 
 /** An event that is sent to any number of streams. */
 export class PublishedEvent {
   readonly event: EventOrLoss;
-  /** When the agent delivered the event. The timeout for answering a query starts here. */
+  /**
+   * The time at which the agent delivered the event. For a query, the response timeout is counted
+   * from this time.
+   */
   readonly publishedAtMs: number;
   #sharedBody: Uint8Array | undefined;
 
@@ -31,7 +37,8 @@ export class PublishedEvent {
   }
 
   /**
-   * Encodes the record body. Streams share the result, except for queries, which each need an ID.
+   * Encodes the event as a record body. The result is cached for all streams, unless the event is a
+   * query, which gets a new ID for each stream.
    */
   encode(pendingQueries: PendingQueries, nowMs: number): Uint8Array {
     const { event } = this;
@@ -81,7 +88,10 @@ export class EventStream implements RecordSource {
     this.#queue = new BoundedQueue({ count: options.recordLimit, bytes: STREAM_BYTES_LIMIT });
   }
 
-  /** @returns what happened to the event. If the filter does not match, the result is `queued`. */
+  /**
+   * Queues the event if it matches the filter, and returns whether it was queued or dropped. An
+   * event that does not match is reported as `queued`, so that it is not counted as a drop.
+   */
   offer(published: PublishedEvent): OfferOutcome {
     const { event } = published;
     return this.#matches(event) ? this.#queue.offer(published, eventBytes(event)) : "queued";

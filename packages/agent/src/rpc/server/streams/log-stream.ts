@@ -1,5 +1,6 @@
 /**
- * The log lines that one client receives: first the stored lines, then new ones.
+ * The log lines that one client receives: the agent's most recent lines first, followed by new
+ * lines as they are logged.
  *
  * Source: RPC specification §7.
  */
@@ -10,20 +11,23 @@ import { recordCodecs } from "../../commands/command.ts";
 import { encodeValue } from "../../codec/rpc-values.ts";
 import type { RecordSource } from "./record-source.ts";
 
-/** A line is shown unless its level is below `least`. Lines without a level are always shown. */
-export function passesLevel(line: string, least: LogLevel): boolean {
+/** Whether a log line's level is at least `minLevel`. A line without a level always passes. */
+export function passesLevel(line: string, minLevel: LogLevel): boolean {
   const open = line.indexOf("[");
   const close = open < 0 ? -1 : line.indexOf("]", open);
   if (close < 0) return true;
   const level = line.slice(open + 1, close);
-  return !isLogLevel(level) || isLevelEnabled(level, least);
+  return !isLogLevel(level) || isLevelEnabled(level, minLevel);
 }
 
 export class LogStream implements RecordSource {
   readonly seq: bigint;
   readonly hasEnded = false;
   readonly #level: LogLevel;
-  /** Recent lines are queued separately, so that they cannot crowd out new lines. */
+  /**
+   * The lines that were logged before the stream opened. They have their own queue, so that they
+   * cannot fill the main queue and cause new lines to be dropped.
+   */
   readonly #backlog: BoundedQueue<string>;
   readonly #queue: BoundedQueue<string>;
 

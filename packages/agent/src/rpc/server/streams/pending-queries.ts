@@ -6,7 +6,10 @@
 import type { QueryEvent } from "@x/serf";
 import { eventBytes } from "@x/serf/internal";
 
-/** Larger queries are stored without their names and payload, which responding does not need. */
+/**
+ * A query larger than this is stored without its name, sender name and payload. This saves memory,
+ * and responding does not need those fields.
+ */
 const RETAINED_BYTES_LIMIT = 512;
 const NO_CONTENT = { name: "", sourceNode: "", payload: new Uint8Array(0) };
 
@@ -28,9 +31,9 @@ export class PendingQueries {
     return this.#byId.size;
   }
 
-  /** @returns the ID for the answer: 1 for the first query, then one more each time. */
+  /** Stores a query and returns the ID that the client must use to respond. IDs count up from 1. */
   register(event: QueryEvent, deadlineMs: number, nowMs: number): bigint {
-    if (this.#byId.size >= this.#limit) this.#makeRoom(nowMs);
+    if (this.#byId.size >= this.#limit) this.#evict(nowMs);
     this.#lastId += 1n;
     const kept = eventBytes(event) > RETAINED_BYTES_LIMIT ? { ...event, ...NO_CONTENT } : event;
     this.#byId.set(this.#lastId, { event: kept, deadlineMs });
@@ -38,7 +41,8 @@ export class PendingQueries {
   }
 
   /**
-   * An answered query is kept until its deadline, so that a second answer gets the correct error.
+   * Returns the query with this ID, unless its deadline has passed. A query is kept even after a
+   * response, so that a second response is rejected as a duplicate and not as an unknown ID.
    */
   find(id: bigint, nowMs: number): QueryEvent | undefined {
     const pending = this.#byId.get(id);
@@ -52,7 +56,7 @@ export class PendingQueries {
     this.#byId.clear();
   }
 
-  #makeRoom(nowMs: number): void {
+  #evict(nowMs: number): void {
     for (const [id, { deadlineMs }] of this.#byId) {
       if (deadlineMs <= nowMs) this.#byId.delete(id);
     }

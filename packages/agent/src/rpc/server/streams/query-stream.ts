@@ -1,7 +1,8 @@
 /**
- * The answers to a client's query: acks and responses, then one `done`.
+ * The stream of results for a client's query: acks and responses, followed by one `done` record.
  *
- * Nothing is dropped. While `isFull` is true, no more answers are taken from the cluster.
+ * The stream uses backpressure instead of dropping records: while `isFull` is true, the driver
+ * stops reading from the running query.
  *
  * Source: RPC specification §8.
  */
@@ -31,8 +32,8 @@ export class QueryStream implements RecordSource {
   }
 
   /**
-   * Skips responses with an empty sender, which HashiCorp Serf clients treat as the end of the
-   * stream.
+   * Queues an ack or a response. One with an empty sender name is skipped, because HashiCorp Serf's
+   * clients would treat it as the end of the stream.
    */
   offer(answer: QueryAnswer): void {
     if (answer.from !== "") this.#queue.offer(answer);
