@@ -31,7 +31,10 @@ import { ID_SPAN, type SessionReport, type EventSyncState } from "../wire/sessio
 export const STATE_BYTES_LIMIT: number = 8 * 1_048_576;
 /** Events are merged in slices of this size, so that the member can handle packets in between. */
 export const SLICE_BYTES = 262_144;
-/** The policies for old events that apply only when this member itself initiated the join. */
+/**
+ * The policies for old events which indicate that this member has called `join` to enter another
+ * cluster.
+ */
 const LOCAL_JOIN_MODES = new Set<OldEventPolicy>(["replay", "skip-all", "skip-listed"]);
 
 type EventPart = Pick<PushPullStateMessage, "events" | "standing">;

@@ -61,7 +61,8 @@ const ID_LIMIT = 0x8000_0000;
 export type { QueryEnd, QueryListener };
 
 /**
- * A running query. If it is waiting for the first join, `lamportTime` and `expected` may change.
+ * A running query. A query that is issued during this member's first join is delayed until the join
+ * completes, and its `lamportTime` and `expected` may change when it is sent.
  */
 export interface QueryHandle {
   readonly id: number;
@@ -83,14 +84,18 @@ export interface QueryHandle {
 /** Delivers a query to the local member, as if it had come from a peer. */
 export type LocalDelivery = (message: QueryMessage, encoded: Uint8Array, nowMs: number) => void;
 
-/** A query accepts two replies per known member, plus this many for members not yet known. */
+/**
+ * A query accepts acks and responses from up to twice as many names as there are known members,
+ * plus this many. The margin allows for members that are not yet known.
+ */
 const UNKNOWN_RESPONDER_ALLOWANCE = 32;
 
 /**
- * With this many queries outstanding, a new query requests acks only if its caller does. In a burst of
- * queries, the extra acks would crowd responses out of the receive buffer.
+ * Queries normally request acks even if the caller does not, to make retransmission safe. Once this
+ * many queries are outstanding, new queries stop doing so, because the extra acks of a burst would
+ * crowd responses out of the receive buffer.
  */
-const HIDDEN_ACK_QUERY_LIMIT = 64;
+const IMPLICIT_ACK_QUERY_LIMIT = 64;
 
 const NO_PAYLOAD = new Uint8Array(0);
 
@@ -124,7 +129,10 @@ export class Queries {
     return options.swim.gossipIntervalMs * rounds;
   }
 
-  /** Sends a query. See `Serf.query` for the errors that it throws. */
+  /**
+   * Validates and sends a query, and passes its acks and responses to `listener`. Throws the errors
+   * that are documented for `Serf.query`.
+   */
   ask(
     name: string,
     payload: Payload | undefined,
@@ -159,8 +167,8 @@ export class Queries {
       mayGoDirect ? DIRECT_FLAGS : 0,
     );
     const encoded = encodeSerfMessage(message);
-    const sizeFault = this.#sizeError(message, encoded.length);
-    if (sizeFault !== undefined) throw new SerfError("query-too-large", sizeFault);
+    const sizeError = this.#sizeError(message, encoded.length);
+    if (sizeError !== undefined) throw new SerfError("query-too-large", sizeError);
     const query = this.#register(message, parameters, listener, nowMs);
     if (isHeld) this.#holdUntilFirstSync(query, { ...parameters }, nowMs);
     else this.#send(query, encoded, parameters, nowMs);
@@ -180,7 +188,8 @@ export class Queries {
     const isAck = (message.flags & QueryResponseFlag.ack) !== 0;
     if (isAck && !query.wantsAcks) {
       if (!query.runsOnce) return this.#drop(message, "ack-unwanted");
-      // This ack only decides what is retransmitted, so the caller and the metrics never see it.
+      // The caller did not ask for acks. This ack was requested only to make retransmission safe,
+      // so keep it from the caller and the metrics.
       if (query.expected.has(message.from)) query.acked.add(message.from);
       return;
     }
@@ -247,11 +256,15 @@ export class Queries {
     };
   }
 
-  /** Retransmission needs acks even if the caller does not (`retransmission.ts`). */
+  /**
+   * Whether to set the query's ack flag. Acks may be requested even if the caller does not want
+   * them, because they show which members already have the query and must not run it again after a
+   * restart (`retransmission.ts`).
+   */
   #requestsAcks(name: string, parameters: QueryParameters): boolean {
     if (parameters.ack === true) return true;
     if (this.#context.options.reaskMemberLimit === 0) return false;
-    return runsOnce(name, parameters) && this.#outstanding.size < HIDDEN_ACK_QUERY_LIMIT;
+    return runsOnce(name, parameters) && this.#outstanding.size < IMPLICIT_ACK_QUERY_LIMIT;
   }
 
   /**
@@ -275,14 +288,19 @@ export class Queries {
   }
 
   /**
-   * Delays a query until the first sync. Before then, this member has no peers and its Lamport
-   * clock is behind. The delay is at most half of the timeout, in case the member stays alone.
+   * Delays a query until this member's first push/pull. Before then, this member has no peers and
+   * its Lamport clock is behind. The delay is at most half of the timeout, so that the query still
+   * runs if no peer is reached.
    *
    * Deviation: HashiCorp Serf sends the query immediately, even with no peers.
    */
-  #holdUntilFirstSync(query: OutstandingQuery, parameters: QueryParameters, askedMs: number): void {
+  #holdUntilFirstSync(
+    query: OutstandingQuery,
+    parameters: QueryParameters,
+    issuedMs: number,
+  ): void {
     const { clocks, firstSync } = this.#context;
-    const untilMs = Math.min(firstSync.holdsUntilMs, (askedMs + query.deadlineMs) / 2);
+    const untilMs = Math.min(firstSync.holdsUntilMs, (issuedMs + query.deadlineMs) / 2);
     firstSync.wait(untilMs, () => {
       const { message, deadlineMs } = query;
       const { nowMs } = this.#context;
@@ -323,9 +341,9 @@ export class Queries {
     }
     this.#deliverLocally(message, encoded, nowMs);
     if (parameters.probe === undefined) return scheduleReasks(context, query, nowMs);
-    const answered = (answer: QueryResponseMessage): void =>
-      this.handleResponse(answer, context.nowMs);
-    sendProbe(context, parameters.probe, message, answered, nowMs);
+    const onResponse = (response: QueryResponseMessage): void =>
+      this.handleResponse(response, context.nowMs);
+    sendProbe(context, parameters.probe, message, onResponse, nowMs);
   }
 
   #register(

@@ -15,7 +15,10 @@ const SHORTHAND_CLASS_COST = 10;
 const BRACKET_CLASS_COST = 10;
 const ANY_CHARACTER_COST = 4;
 
-/** Case folding visits every character in a range. Visiting this many costs one unit. */
+/**
+ * The number of characters that can be case-folded for one cost unit. To compile a case-insensitive
+ * range, the engine visits every character in it.
+ */
 const FOLDED_CHARACTERS_PER_UNIT = 200;
 /** The highest code point affected by case folding. Source: `MAX_FOLD` in re2js. */
 const LAST_FOLDED_CHARACTER = 0x1e943;
@@ -36,7 +39,8 @@ const CLASS_ITEM = new RegExp(`\\[:[^\\]]*:\\]|${UNICODE_CLASS.source}|\\\\[^]?|
 /** Matches one token of a pattern. A `]` at the start of a character class is a literal. */
 const PART = new RegExp(
   [
-    // A repetition count that follows a transparent token applies to the preceding token.
+    // Tokens that are not operands themselves: `*`, `+`, `?`, an empty `\Q\E` and flag groups. A
+    // repetition count that follows one of them applies to the token before it.
     String.raw`(?<transparent>[*+?]|\\Q\\E|\(\?[a-zA-Z-]*\))`,
     String.raw`(?<quoted>\\Q[^]*?(?:\\E|$))`,
     `(?<unicode>${UNICODE_CLASS.source})`,

@@ -42,7 +42,10 @@ export interface Re2Options {
    * The maximum compile cost, in `estimateRe2Cost` units. Default `DEFAULT_EXPRESSION_COST_LIMIT`.
    */
   readonly costLimit?: number;
-  /** Called with the estimated cost before compilation. Throw to cancel the compilation. */
+  /**
+   * Called with the estimated cost before compilation. Throw to cancel the compilation. It is not
+   * called for a literal pattern, which needs no compilation.
+   */
   readonly beforeCompile?: (cost: number) => void;
 }
 

@@ -15,12 +15,15 @@ import { INTERNAL_QUERY_PREFIX } from "./query-parameters.ts";
 import { hasFullyResponded, type OutstandingQuery } from "./outstanding-query.ts";
 import { retransmissionTo } from "./retransmission.ts";
 
-/** The number of members to retry as a sample, to distinguish packet loss from missing handlers. */
+/**
+ * The number of members to retry first when most responses are missing. If one of them responds,
+ * the cause is packet loss and not a missing handler, so the remaining members are retried too.
+ */
 const SAMPLE_COUNT = 4;
 
 /**
- * The retransmission limit grows by `reaskMemberLimit` for each group of this many expected
- * responders.
+ * Scales the retry limit with the cluster size. Each retransmission goes to at most
+ * `reaskMemberLimit` members for every group of this many expected responders.
  */
 const MEMBERS_PER_LIMIT = 256;
 
@@ -36,8 +39,8 @@ export function scheduleReasks(context: SerfContext, query: OutstandingQuery, no
     const timer = timers.set(dueMs, (atMs) => {
       const isPacketLoss =
         !mayBeUnhandled(query) || sampled.some((name) => query.answered.has(name));
-      const silent = silentMembers(context, query);
-      const targets = isPacketLoss ? silent : sample(context, silent);
+      const unresponsive = unresponsiveMembers(context, query);
+      const targets = isPacketLoss ? unresponsive : sample(context, unresponsive);
       if (!isPacketLoss) sampled.push(...targets.map(({ name }) => name));
       reask(context, query, { members: targets.slice(0, limit), isLast }, atMs);
     });
@@ -61,7 +64,7 @@ function mayBeUnhandled(query: OutstandingQuery): boolean {
  * Returns the live members that have yet to respond. Members that have acked are sorted last,
  * because they may simply have no handler.
  */
-function silentMembers(
+function unresponsiveMembers(
   { name, registry }: SerfContext,
   query: OutstandingQuery,
 ): readonly RegistryEntry[] {
@@ -73,8 +76,11 @@ function silentMembers(
     .toSorted((a, b) => Number(acked.has(a.name)) - Number(acked.has(b.name)));
 }
 
-function sample(context: SerfContext, silent: readonly RegistryEntry[]): readonly RegistryEntry[] {
-  const remaining = [...silent];
+function sample(
+  context: SerfContext,
+  unresponsive: readonly RegistryEntry[],
+): readonly RegistryEntry[] {
+  const remaining = [...unresponsive];
   const take = (): RegistryEntry[] =>
     remaining.splice(Math.floor(context.random() * remaining.length), 1);
   return Array.from({ length: SAMPLE_COUNT }, take).flat();

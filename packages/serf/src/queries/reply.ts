@@ -39,7 +39,10 @@ export class Reply {
     this.#send = send;
   }
 
-  /** Implements `QueryEvent.respond`. Unlike `answer`, it can be called from outside the core. */
+  /**
+   * Implements `QueryEvent.respond`. Unlike the `answer` method, this enters the protocol core
+   * through the driver, so application code can call it at any time.
+   */
   readonly respond = (payload: Payload): void => {
     const bytes = payloadBytes(payload) ?? NO_PAYLOAD;
     const { environment, nowMs } = this.#context;
@@ -51,7 +54,11 @@ export class Reply {
     this.#send("ack", this.#encode(QueryResponseFlag.ack, undefined), nowMs);
   }
 
-  /** @throws {SerfError} `response-too-large`, `response-already-sent` or `past-deadline`. */
+  /**
+   * Encodes and sends the response.
+   *
+   * @throws {SerfError} `response-too-large`, `response-already-sent` or `past-deadline`.
+   */
   answer(payload: Uint8Array, nowMs: number): void {
     const { queryResponseSizeLimit } = this.#context.options;
     const bytesLimit = Math.max(queryResponseSizeLimit, this.#isDirect ? DIRECT_BYTES_LIMIT : 0);

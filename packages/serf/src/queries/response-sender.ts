@@ -53,7 +53,11 @@ export class ResponseSender {
     this.#budget = new TokenBucket(context.options.relaysPerSecond);
   }
 
-  /** @param relayFactor - how many extra copies of the response go through other members. */
+  /**
+   * Sends an ack or a response to the requester.
+   *
+   * @param relayFactor - how many extra copies of the response go through other members.
+   */
   send(requester: Requester, encoded: Uint8Array, relayFactor: number, nowMs: number): void {
     if (this.#isSelf(requester)) {
       // Defer delivery so that the caller has the query handle before the first response arrives.
@@ -187,8 +191,8 @@ function recipientOf(name: string, endpoint: Endpoint): Recipient {
 }
 
 /**
- * Allows only responses and direct queries. Neither is rebroadcast, so a relayed message cannot
- * trigger gossip.
+ * Whether a message may be relayed. Only responses and direct queries are allowed, because neither
+ * is rebroadcast. A relayed message therefore cannot trigger gossip.
  */
 function mayBeRelayed(bytes: Uint8Array): boolean {
   const message = attempt(() => decodeSerfMessage(bytes));

@@ -2,7 +2,9 @@
 import { SwimError, type Recipient } from "@x/swim";
 import type { SerfContext } from "../serf-context.ts";
 
-/** The type byte of a user message that is sent alone in a datagram. */
+/**
+ * The size of the type byte that SWIM puts before a user message that is sent alone in a datagram.
+ */
 const USER_TYPE_BYTES = 1;
 
 /** Options of `sendToMember`. */
@@ -10,7 +12,10 @@ export interface SendOptions {
   /** `stream` forces TCP even if the message fits in a datagram. */
   readonly path: "any" | "stream";
   readonly nowMs: number;
-  /** Return false to drop a message that is still waiting for its TCP connection. */
+  /**
+   * Checked while the message is waiting for its TCP connection. If it returns false, the message
+   * is dropped.
+   */
   readonly isWanted?: (() => boolean) | undefined;
   /** Called with the error message if sending is known to have failed. */
   readonly failed: (reason: string) => void;
