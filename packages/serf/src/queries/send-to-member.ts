@@ -13,8 +13,8 @@ export interface SendOptions {
   readonly path: "any" | "stream";
   readonly nowMs: number;
   /**
-   * Checked while the message is waiting for its TCP connection. If it returns false, the message
-   * is dropped.
+   * Checked before a queued message is written to its TCP connection. If it returns false, the
+   * message is dropped.
    */
   readonly isWanted?: (() => boolean) | undefined;
   /** Called with the error message if sending is known to have failed. */
