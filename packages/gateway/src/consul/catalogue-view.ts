@@ -71,8 +71,8 @@ export class CatalogueView {
     const selected = (this.#parts.catalogue.service(name)?.instances ?? []).filter(
       (instance) => this.#isSelected(instance.member) && hasTags(instance),
     );
-    // `mostTrusted` drops doubtful instances if better ones exist. Apply it after filtering, so
-    // that an instance is never dropped in favour of one that does not match the request.
+    // `mostTrusted` drops deprioritised instances if better ones exist. Apply it after filtering,
+    // so that an instance is never dropped in favour of one that does not match the request.
     const trusted = new Set(mostTrusted(selected));
     return selected
       .map((instance) => ({

@@ -98,8 +98,8 @@ export class ServiceRecords {
     const hasTag = ({ serviceTags }: ClusterInstance): boolean =>
       tag === undefined || serviceTags.some((each) => each.toLowerCase() === tag);
     if (!service.instances.some(hasTag)) return undefined;
-    // `mostTrusted` drops doubtful instances if better ones exist. Filter by tag first, so that an
-    // instance without the tag cannot displace a matching instance.
+    // `mostTrusted` drops deprioritised instances if better ones exist. Filter by tag first, so
+    // that an instance without the tag cannot displace a matching instance.
     const serving = service.lastResort
       ? service.serving.filter(hasTag)
       : mostTrusted(service.instances.filter(hasTag));

@@ -98,7 +98,10 @@ export class HttpGate {
     return this.#timeSlicer.take();
   }
 
-  /** Waits for a time slice that is not shared with other requests, for expensive work. */
+  /**
+   * Yields to the event loop and then waits for a time slice, so that requests that woke up
+   * together build their responses one at a time.
+   */
   takeTurnAlone(): Promise<void> {
     return this.#timeSlicer.takeAlone();
   }

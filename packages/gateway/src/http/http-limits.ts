@@ -16,8 +16,8 @@ export const httpLimits = {
    */
   pipelinedRequests: 32,
   /**
-   * The maximum number of further bytes that a client may send while one of its pipelined requests
-   * is queued. A connection that exceeds it is closed.
+   * The maximum number of bytes that a client may send while one of its pipelined requests is
+   * already queued. A connection that exceeds this limit is closed.
    */
   pipelinedBytes: 32_768,
   /**
@@ -43,7 +43,7 @@ export type HttpLimits = { readonly [Limit in keyof typeof httpLimits]: number }
 
 /**
  * Returns the share of a connection or stream limit that the read and services tokens may use
- * together. The remainder is reserved for the full token and for health checks.
+ * together. The remaining eighth is reserved for the full-access token and for health checks.
  *
  * @example
  * readersShare(512); // => 448

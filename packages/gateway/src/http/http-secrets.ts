@@ -1,4 +1,4 @@
-/** Reads the read token and the certificate of a server from their files. */
+/** Loads an HTTP server's read-only token and TLS certificate from their files. */
 import { certificateFault, readInputFile, readSecret } from "@x/agent/formats/internal";
 import { decodeText } from "@x/swim/text/internal";
 import { createPrivateKey, X509Certificate } from "node:crypto";
@@ -28,14 +28,14 @@ export interface HttpSecrets {
 
 /** The agent settings that supply the HTTP secrets, where an empty string means unset. */
 export interface HttpSecretSources {
-  /** Takes precedence over the token file. */
+  /** The token for read-only access. It takes precedence over `httpReadTokenFile`. */
   readonly httpReadToken: string;
   readonly httpReadTokenFile: string;
   readonly httpCertFile: string;
   readonly httpKeyFile: string;
 }
 
-/** Longer than any chain of certificates. */
+/** The maximum size of a PEM file, which is more than any real certificate chain needs. */
 const PEM_LIMIT_BYTES = 1024 * 1024;
 
 /**
@@ -96,7 +96,8 @@ async function readReadToken(sources: HttpSecretSources): Promise<string> {
           "http_read_token_file",
           readSecret(`@${resolve(path)}`, undefined, "token"),
         );
-  // Such a token would never match, since a header cannot carry it.
+  // An HTTP header cannot carry surrounding whitespace or control characters, so no client could
+  // ever present such a token.
   if (token !== token.trim() || /\p{Cc}/u.test(token)) {
     throw new Error(
       "http_read_token: the token must be one line, without leading or trailing whitespace",
@@ -130,7 +131,7 @@ function checkIdentity({ cert, key, files }: Required<TlsIdentity>): void {
     `http_cert_file: ${certPath} contains no PEM certificate ("-----BEGIN CERTIFICATE-----")`,
   );
   const privateKey = parsed(
-    // Without a passphrase OpenSSL would ask for one on the terminal.
+    // Pass an empty passphrase, or OpenSSL would prompt on the terminal for an encrypted key.
     () => createPrivateKey({ key, passphrase: "" }),
     key.includes("ENCRYPTED")
       ? `http_key_file: the key in ${keyPath} has a passphrase: remove it with openssl pkey`
@@ -146,14 +147,17 @@ function checkIdentity({ cert, key, files }: Required<TlsIdentity>): void {
   parsed(() => createSecureContext({ cert, key }), `http_cert_file: ${certPath} cannot be used`);
 }
 
-/** Strips indentation, which OpenSSL rejects and which is common in PEM copied from YAML. */
+/**
+ * Reads a PEM file and strips its indentation. OpenSSL rejects indented PEM, which is common in
+ * text copied from YAML.
+ */
 async function readPem(path: string): Promise<string> {
   const { text } = decodeText(await readInputFile(resolve(path), PEM_LIMIT_BYTES));
   const lines = text.split(/[\r\n]/).map((line) => line.trim());
   return `${lines.filter((line) => line !== "").join("\n")}\n`;
 }
 
-/** Puts the name of the setting before an error. */
+/** Prefixes the error message with the setting's name if `reading` rejects. */
 function withSettingName<Value>(setting: string, reading: Promise<Value>): Promise<Value> {
   return reading.catch((cause: Error) => {
     throw new Error(`${setting}: ${cause.message}`, { cause });

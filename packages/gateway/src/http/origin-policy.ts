@@ -32,9 +32,9 @@ export class OriginPolicy {
    * @param further - matches additional names that this listener allows.
    * @throws {HttpProblem} 403 if the name is not allowed.
    */
-  checkHost(host: string, further?: RegExp): void {
+  checkHost(host: string, extraNames?: RegExp): void {
     const { name } = siteOf(host);
-    if (host === "" || this.#isAllowedHost(name) || further?.test(name) === true) return;
+    if (host === "" || this.#isAllowedHost(name) || extraNames?.test(name) === true) return;
     const text = `The host name ${JSON.stringify(name)} is not allowed. Use the gateway's IP address, or add the name to http_names (-http-name).`;
     throw new HttpProblem(403, text);
   }
@@ -62,7 +62,11 @@ export class OriginPolicy {
     return name === "localhost" || this.#names.has(name) || isIP(name) !== 0;
   }
 
-  /** Falls back to the configured names, because a proxy may rewrite `Host` or drop its port. */
+  /**
+   * Checks whether the requesting page is on the same host and port as the request. A page on one
+   * of the configured names can also be allowed, because a proxy may rewrite `Host` or drop its
+   * port.
+   */
   #isAllowedOrigin(page: Site, host: Site): boolean {
     if (page.name === "") return false;
     if (page.name !== host.name) return this.#names.has(page.name);
@@ -76,7 +80,10 @@ export function isNavigation(method: string, headers: RequestHeaders): boolean {
   return method === "GET" && destination === "document" && headers["origin"] === undefined;
 }
 
-/** Reads a URL or `NAME:PORT`. The name is in lower case, without brackets or a last dot. */
+/**
+ * Parses a URL or `NAME:PORT`. The name is returned in lower case, without IPv6 brackets or a
+ * trailing dot.
+ */
 function siteOf(text: string): Site {
   const [, authority = ""] = /^(?:https?:\/\/)?([^/?#]*)/.exec(text.toLowerCase()) ?? [];
   const { host, port = "" } = splitAddress(authority);

@@ -16,14 +16,17 @@ const TITLES: Readonly<Record<number, string>> = {
   503: "Not available now",
 };
 
-/** Ends a request with an error. `detail` says what the client can do. */
+/**
+ * An error that ends a request with an HTTP error response. `detail` is the message for the client,
+ * and should say what the client can do.
+ */
 export class HttpProblem extends Error {
   override readonly name = "HttpProblem";
   readonly status: number;
   readonly fields: Readonly<Record<string, unknown>>;
   readonly headers: Readonly<Record<string, string>>;
 
-  /** @param more - further fields of the response, and headers. */
+  /** @param more - additional fields for the response body, and additional headers. */
   constructor(
     status: number,
     detail: string,

@@ -13,7 +13,10 @@ export interface RecordStream extends HeldSource {
   readonly lastEventId: number | undefined;
 }
 
-/** JSON lines if the client asks for them, otherwise server-sent events. */
+/**
+ * Chooses the format from the `Accept` header: JSON lines if requested, and server-sent events
+ * otherwise.
+ */
 export function streamFormat(accept: string): StreamFormat {
   return /\bapplication\/(?:x-)?(?:ndjson|jsonl?ines|jsonl)\b/i.test(accept) ? "lines" : "events";
 }
@@ -61,7 +64,10 @@ export async function sendRecords(
 ): Promise<void> {
   const { record, position, keepAlive } = FORMATS[format];
   let lastSentId = lastEventId;
-  /** Advances the resume position of a client that has received no matching records. */
+  /**
+   * Returns the output that moves the client's resume position past records that its filter
+   * skipped, or an empty string if the position is unchanged.
+   */
   const newPosition = (): string => {
     const id = source.caughtUpId;
     if (id === undefined || id === lastSentId) return "";

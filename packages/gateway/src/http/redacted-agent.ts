@@ -20,12 +20,14 @@ const HANDLER_METRIC = /(?<=^[^.]*\.agent\.invoke\.).*/s;
 
 /** Wraps an agent to hide configured commands and log excerpts. */
 export function redactedAgent(agent: ClusterAgent): ClusterAgent {
-  const hiding: Partial<ClusterAgent> = {
+  const overrides: Partial<ClusterAgent> = {
     get link() {
       const { fault, doubt, incomplete, ...state } = agent.link;
       const hiddenDoubt = doubt !== undefined && { doubt: redactJoinCommand(doubt) };
-      const hiddenLack = incomplete !== undefined && { incomplete: redactJoinCommand(incomplete) };
-      return { ...state, fault: redactJoinCommand(fault), ...hiddenDoubt, ...hiddenLack };
+      const hiddenIncomplete = incomplete !== undefined && {
+        incomplete: redactJoinCommand(incomplete),
+      };
+      return { ...state, fault: redactJoinCommand(fault), ...hiddenDoubt, ...hiddenIncomplete };
     },
     stats: async () => redactHandlerCommands(await agent.stats()),
     metrics() {
@@ -49,7 +51,7 @@ export function redactedAgent(agent: ClusterAgent): ClusterAgent {
   };
   return new Proxy(agent, {
     get(_, key) {
-      const value: unknown = Reflect.get(Object.hasOwn(hiding, key) ? hiding : agent, key);
+      const value: unknown = Reflect.get(Object.hasOwn(overrides, key) ? overrides : agent, key);
       return typeof value === "function" ? (value.bind(agent) as unknown) : value;
     },
   });

@@ -5,7 +5,10 @@ import { HttpProblem } from "./problem-details.ts";
 
 const decoder = new TextDecoder("utf-8", { fatal: true });
 
-/** Caps the reported field errors, because a maximum-size body can contain 30,000. */
+/**
+ * The maximum number of field errors in a response. A body of the maximum size can contain about
+ * 30,000 invalid fields.
+ */
 const FIELD_ERROR_LIMIT = 100;
 
 const noQuery = z.strictObject({});
@@ -33,12 +36,15 @@ export function readInput(
   const querySchema = schemas.query ?? noQuery;
   const query = querySchema.safeParse(queryFields(new URLSearchParams(search), querySchema));
   const body = schemas.body?.safeParse(parseJson(bodyText ?? ""));
-  const faults = [...fieldErrorsOf("query", query), ...(body ? fieldErrorsOf("body", body) : [])];
-  if (faults.length > 0) {
-    const errors = faults.slice(0, FIELD_ERROR_LIMIT);
+  const allErrors = [
+    ...fieldErrorsOf("query", query),
+    ...(body ? fieldErrorsOf("body", body) : []),
+  ];
+  if (allErrors.length > 0) {
+    const errors = allErrors.slice(0, FIELD_ERROR_LIMIT);
     const texts = errors.map(({ field, problem }) => `${field}: ${problem}`);
-    if (faults.length > FIELD_ERROR_LIMIT)
-      texts.push(`and ${faults.length - FIELD_ERROR_LIMIT} more`);
+    if (allErrors.length > FIELD_ERROR_LIMIT)
+      texts.push(`and ${allErrors.length - FIELD_ERROR_LIMIT} more`);
     throw new HttpProblem(400, texts.join("; "), { fields: { errors } });
   }
   return { query: query.data, body: body?.data };

@@ -21,24 +21,31 @@ export interface HttpRequest {
 
 /** The other end of a connection. */
 export interface HttpClient {
-  /** Its IP address. */
+  /** The client's IP address. */
   readonly address: string;
   /** Aborted when the connection is closed. */
   readonly gone: AbortSignal;
-  /** Set once a request on this connection has been authenticated. */
+  /**
+   * The client's access level, which is set once a request on this connection has been
+   * authenticated.
+   */
   readonly role: Role | undefined;
   /** Sets `role`. Returns `false` instead if that role has reached its connection limit. */
   takeRole(role: Role): boolean;
   /**
-   * Treats a half-close during this request as a disconnect. The two cases are indistinguishable,
-   * and a disconnected client must not keep a stream open.
+   * Treats a TCP half-close during this request as a disconnect. The server cannot tell a
+   * half-close from a full close, and a disconnected client must not keep a stream open.
    */
   watchForEnd(): void;
 }
 
 /**
- * `operator` has full access, `reader` has the read token and `service` has the services token.
- * `neighbour` is a local user when no token is configured but RPC access is restricted.
+ * A client's access level.
+ *
+ * - `operator` has full access.
+ * - `reader` has presented the read token.
+ * - `service` has presented the services token.
+ * - `neighbour` is a local user of a gateway that has no token, while RPC access is restricted.
  */
 export type Role = "operator" | "reader" | "service" | "neighbour";
 

@@ -29,7 +29,10 @@ export interface Call<Query, Body> {
    * @throws {HttpProblem} 503 if the stream limit has been reached.
    */
   readonly stream: (open: () => RecordSource | Promise<RecordSource>) => Promise<HttpResponse>;
-  /** Like `stream`, but the handler consumes the records and must release the source. */
+  /**
+   * Opens a record source that counts against the stream limit, for a handler that consumes the
+   * records itself. The handler must release the source.
+   */
   readonly hold: <Source extends RecordSource>(
     open: () => Promise<Source>,
   ) => Promise<HeldSource<Source>>;
@@ -50,14 +53,21 @@ interface Definition<Query extends z.ZodObject, Body extends z.ZodObject> {
   readonly summary: string;
   readonly query?: Query;
   readonly body?: Body;
-  /** The responses by status. Errors that all routes have are added. */
+  /**
+   * The responses by status code, for the OpenAPI document. The errors that are common to all
+   * routes are added automatically.
+   */
   readonly replies: Readonly<Record<number, Reply>>;
-  /** The read token may call every route that needs only `read`. */
+  /**
+   * The permission that a client needs. The read token may call every route that needs only `read`.
+   */
   readonly needs: RequiredPermission;
   readonly answer: (call: Call<z.infer<Query>, z.infer<Body>>) => Promise<HttpResponse>;
 }
 
-/** A definition without the types of its schemas, which `route` has checked. */
+/**
+ * A route definition with its schema types erased. The `route` function has already checked them.
+ */
 export type Route = Omit<Definition<z.ZodObject, z.ZodObject>, "answer"> & {
   readonly answer: (call: Call<unknown, unknown>) => Promise<HttpResponse>;
 };

@@ -6,13 +6,13 @@ import type { RequiredPermission } from "./token-auth.ts";
 export interface RequestTarget {
   /** The host of an absolute target such as `http://host/path`. It overrides the `Host` header. */
   readonly host: string | undefined;
-  /** Still percent-encoded. */
+  /** The path, still percent-encoded. */
   readonly path: string;
   /** The text after `?`. */
   readonly search: string;
 }
 
-/** Splits a target in the forms of RFC 9112 §3.2. */
+/** Splits a request target into host, path and query. Source: RFC 9112 §3.2. */
 export function parseTarget(target: string): RequestTarget {
   // Percent-encode raw UTF-8, which curl sends unescaped and Node decodes as Latin-1.
   const encoded = target.replaceAll(
@@ -36,11 +36,14 @@ export function decodePath(text: string): string {
 
 /** The route fields that are needed for matching. */
 export interface RoutePattern {
-  /** In lower case. */
+  /** The HTTP method, in lower case. */
   readonly method: string;
-  /** With parameters in braces: `/v1/members/{name}`. */
+  /** The path, with parameters in braces: `/v1/members/{name}`. */
   readonly path: string;
-  /** GET routes that need `nothing` also accept OPTIONS, for health checks. */
+  /**
+   * The permission that a client needs. GET routes that need `nothing` also accept OPTIONS, which
+   * HAProxy uses for health checks.
+   */
   readonly needs: RequiredPermission;
 }
 
@@ -53,7 +56,10 @@ export interface RouteMatch<Route> {
 /** The routes by path and method. */
 export class RouteTable<Route extends RoutePattern> {
   readonly #strict: readonly (readonly [RegExp, Route])[];
-  /** Fallback patterns that allow `/` in parameters, as nginx decodes `%2F` under a sub-path. */
+  /**
+   * Fallback patterns that allow `/` inside a path parameter. They are needed because nginx decodes
+   * `%2F` to `/` when it proxies the gateway under a sub-path.
+   */
   readonly #withSlashes: readonly (readonly [RegExp, Route])[];
   readonly #notFound: (path: string) => HttpProblem;
 
@@ -86,7 +92,10 @@ export class RouteTable<Route extends RoutePattern> {
   }
 }
 
-/** Public routes also accept OPTIONS, which is HAProxy's default health check method. */
+/**
+ * Returns the methods that a route accepts. GET routes that need no token also accept OPTIONS,
+ * which is HAProxy's default health check method.
+ */
 function methodsOf({ method, needs }: RoutePattern): readonly string[] {
   if (method !== "get") return [method.toUpperCase()];
   return needs === "nothing" ? ["GET", "HEAD", "OPTIONS"] : ["GET", "HEAD"];

@@ -2,7 +2,10 @@
 import { DurationError, parseDuration, parseTag, TagError } from "@x/agent/formats";
 import * as z from "zod";
 
-/** A payload as text, or as base64 if it is not UTF-8. Requests that have both are refused. */
+/**
+ * The request fields for a payload: text, or base64 for data that is not UTF-8. A request may have
+ * only one of the two.
+ */
 export const payloadShape: {
   readonly payload: z.ZodOptional<z.ZodString>;
   readonly payloadBase64: z.ZodOptional<z.ZodBase64>;
@@ -44,7 +47,7 @@ function parsedString<Value>(
   });
 }
 
-/** `KEY=VALUE`, as in flags. */
+/** A tag in the `KEY=VALUE` form of the command-line flags, parsed into a key/value pair. */
 export const tagSchema: z.ZodType<readonly [string, string], string> = parsedString(
   parseTag,
   "expected KEY=VALUE",

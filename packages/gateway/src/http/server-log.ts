@@ -9,7 +9,7 @@ export interface ServerLogOptions {
   readonly onWarning?: ((text: string) => void) | undefined;
 }
 
-/** This limit applies separately to errors and to warnings. */
+/** The maximum number of log lines per minute. Errors and warnings are counted separately. */
 const LINES_PER_MINUTE = 10;
 /** The maximum number of distinct messages that `warnOnce` logs per kind. */
 const ONCE_LIMIT = 100;

@@ -8,9 +8,9 @@ import type {
 } from "../../agent/cluster-agent.ts";
 
 export interface AgentState {
-  /** Its `doubt` is empty unless the agent is ready. */
+  /** Whether the agent is responding and ready. `link.doubt` is empty unless the agent is ready. */
   readonly link: Required<ReaderLink>;
-  /** Empty if the agent was never reached. */
+  /** The agent's statistics, which are empty if the agent has never been reached. */
   readonly stats: AgentStats;
   readonly missing: readonly MissingMember[];
 }
@@ -29,7 +29,7 @@ export async function agentState(agent: ClusterAgent): Promise<AgentState> {
   };
 }
 
-/** The result of a call, or `fallback` if the agent cannot give it. */
+/** Returns the call's result, or `fallback` if the call fails with an `RpcError`. */
 export function withFallback<Value>(call: Promise<Value>, fallback: Value): Promise<Value> {
   return call.catch((error: unknown) => {
     if (error instanceof RpcError) return fallback;

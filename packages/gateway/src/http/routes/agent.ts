@@ -7,7 +7,9 @@ import { HttpProblem } from "../problem-details.ts";
 import { type Route, route } from "../route.ts";
 import { texts } from "../schemas.ts";
 
-/** How many addresses a request may have. The agent contacts all of them at the same time. */
+/**
+ * The maximum number of addresses in a join request. The agent contacts all of them concurrently.
+ */
 const JOIN_ADDRESS_LIMIT = 64;
 
 const infoRoute = route({
@@ -21,7 +23,7 @@ const infoRoute = route({
   async answer({ agent }) {
     const groups = Object.entries(sortedKeys(await agent.stats()));
     return jsonResponse(
-      Object.fromEntries(groups.map(([name, figures]) => [name, sortedKeys(figures)])),
+      Object.fromEntries(groups.map(([name, stats]) => [name, sortedKeys(stats)])),
     );
   },
 });
@@ -48,8 +50,8 @@ const joinRoute = route({
     502: { description: "No address could be joined; `failed` has the reasons" },
   },
   async answer({ agent, body: { addresses, replay } }) {
-    // Each address needs its own call: if one address of a call succeeds, the agent does not say
-    // why the others failed.
+    // Make one call per address. If a call has several addresses and one succeeds, the agent does
+    // not report why the others failed.
     const outcomes = await Promise.allSettled(
       addresses.map((address) => agent.join(address, { replay })),
     );

@@ -1,4 +1,4 @@
-/** The route of `serf doctor`. */
+/** The HTTP equivalent of `serf doctor`. */
 import type { Diagnosis } from "@x/agent/doctor";
 import * as z from "zod";
 import type { ClusterAgent } from "../../agent/cluster-agent.ts";
@@ -37,15 +37,18 @@ const CACHE_TTL_MS = 5_000;
 
 const cache = new WeakMap<ClusterAgent, Promise<Diagnosis>>();
 
-/** Shares one diagnosis among clients, because it queries every member. Errors are not cached. */
+/**
+ * Returns a diagnosis that is shared among clients, because each diagnosis queries every member.
+ * Errors are not cached.
+ */
 function cachedDiagnosis(agent: ClusterAgent): Promise<Diagnosis> {
   const known = cache.get(agent);
   if (known !== undefined) return known;
-  const examination = agent.diagnose();
+  const diagnosis = agent.diagnose();
   const forget = (): void => void cache.delete(agent);
-  examination.then(() => setTimeout(forget, CACHE_TTL_MS).unref(), forget);
-  cache.set(agent, examination);
-  return examination;
+  diagnosis.then(() => setTimeout(forget, CACHE_TTL_MS).unref(), forget);
+  cache.set(agent, diagnosis);
+  return diagnosis;
 }
 
 export const doctorRoutes: readonly Route[] = [

@@ -46,7 +46,7 @@ const drainRoute = route({
   body: drainSchema,
   replies,
   async answer({ agent, query, body }) {
-    const { for: duration, ...drain } = oneOf(query, body);
+    const { for: duration, ...drain } = mergeParameters(query, body);
     const forMs = duration === undefined ? undefined : drainDurationMs(duration);
     await agent.services.drain({ ...drain, forMs, account: "HTTP API" }).catch(throwAsProblem);
     return { status: 204 };
@@ -62,13 +62,17 @@ const endDrainRoute = route({
   body: targetSchema,
   replies,
   async answer({ agent, query, body }) {
-    await agent.services.endDrain(oneOf(query, body)).catch(throwAsProblem);
+    await agent.services.endDrain(mergeParameters(query, body)).catch(throwAsProblem);
     return { status: 204 };
   },
 });
 
-/** A drain may be described in the query or in the body. @throws {HttpProblem} 400 for both. */
-function oneOf<Fields extends object>(query: Fields, body: Fields): Fields {
+/**
+ * Merges the drain parameters from the query and the body.
+ *
+ * @throws {HttpProblem} 400 if a parameter appears in both.
+ */
+function mergeParameters<Fields extends object>(query: Fields, body: Fields): Fields {
   const twice = Object.keys(query).find((field) => field in body);
   if (twice === undefined) return { ...query, ...body };
   throw new HttpProblem(400, `Specify '${twice}' in the query or in the body, not in both`);

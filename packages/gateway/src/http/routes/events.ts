@@ -13,7 +13,8 @@ import { type Route, route } from "../route.ts";
 import { hasOnePayload, ONE_PAYLOAD, payloadBytes, payloadShape } from "../schemas.ts";
 
 /**
- * Limits the entries in a filter, because every record is matched against each entry per client.
+ * The maximum number of entries in an event filter. It bounds CPU time, because every record is
+ * matched against every entry of every client's filter.
  */
 const FILTER_ITEM_LIMIT = 256;
 
@@ -56,9 +57,9 @@ const eventsRoute = route({
   replies: {
     200: stream("One record per event. A `gap` record reports how many events were missed."),
   },
-  async answer({ agent, query, lastEventId, stream: answerStream }) {
+  async answer({ agent, query, lastEventId, stream: openStream }) {
     const filter = eventFilter(query.filter);
-    return answerStream(() => agent.events.read(filter, lastEventId ?? "new"));
+    return openStream(() => agent.events.read(filter, lastEventId ?? "new"));
   },
 });
 
@@ -113,8 +114,8 @@ const logsRoute = route({
       .describe("The minimum log level"),
   }),
   replies: { 200: stream("One record for each line.") },
-  async answer({ agent, query, lastEventId, stream: answerStream }) {
-    return answerStream(async () => {
+  async answer({ agent, query, lastEventId, stream: openStream }) {
+    return openStream(async () => {
       const feed = await agent.logs(query.level);
       return feed.read(() => true, lastEventId ?? "kept");
     });

@@ -31,15 +31,17 @@ async function namedMessages(
   agent: ClusterAgent,
   { messages, memberCount, responseCount, errorCount }: RpcKeyOutcome,
 ): Promise<Readonly<Record<string, string>>> {
-  const troubledCount = memberCount - responseCount + errorCount;
-  if (Object.keys(messages).length >= troubledCount) return messages;
+  const failedCount = memberCount - responseCount + errorCount;
+  if (Object.keys(messages).length >= failedCount) return messages;
   const silent = (await findUnresponsiveMembers(agent)).map((name) => [name, "No answer in time"]);
   return { ...Object.fromEntries(silent), ...messages };
 }
 
 /**
- * @returns 207 if only some members succeeded.
- * @throws {HttpProblem} 502 if none did.
+ * Converts the outcome of a key operation to a response, with status 207 if only some members
+ * succeeded.
+ *
+ * @throws {HttpProblem} 502 if no member succeeded.
  */
 async function outcomeResponse(
   agent: ClusterAgent,

@@ -10,7 +10,7 @@ import { HttpProblem } from "../problem-details.ts";
 import { type Route, route } from "../route.ts";
 import { memberSchema, tagSchema } from "../schemas.ts";
 
-/** How many coordinates are requested at the same time. */
+/** The maximum number of concurrent coordinate requests to the agent. */
 const COORDINATE_CALLS = 256;
 
 const expression = z
@@ -66,7 +66,10 @@ const memberRoute = route({
 
 const memberJsonCache = new WeakMap<ClusterMember, string>();
 
-/** Caches the JSON by object identity, which is safe because member objects are immutable. */
+/**
+ * Returns a member's JSON. It is cached by object identity, which is safe because member objects
+ * are immutable.
+ */
 function cachedMemberJson(member: ClusterMember): string {
   const known = memberJsonCache.get(member);
   if (known !== undefined) return known;
@@ -132,17 +135,20 @@ const coordinatesRoute = route({
   },
   answer({ agent }) {
     const answer =
-      collecting.get(agent) ??
+      pendingCoordinates.get(agent) ??
       allCoordinates(agent)
         .then((coordinates) => jsonResponse({ coordinates }))
-        .finally(() => collecting.delete(agent));
-    collecting.set(agent, answer);
+        .finally(() => pendingCoordinates.delete(agent));
+    pendingCoordinates.set(agent, answer);
     return answer;
   },
 });
 
-/** Coalesces concurrent requests, because a remote agent needs one RPC call per member. */
-const collecting = new WeakMap<ClusterAgent, Promise<HttpResponse>>();
+/**
+ * The response to `GET /v1/coordinates` that is being built for each agent. Concurrent requests
+ * share it, because a remote agent needs one RPC call per member.
+ */
+const pendingCoordinates = new WeakMap<ClusterAgent, Promise<HttpResponse>>();
 
 async function allCoordinates(agent: ClusterAgent): Promise<readonly unknown[]> {
   const names = (await agent.members()).map(({ name }) => name);

@@ -1,4 +1,4 @@
-/** The route for queries. */
+/** The route that sends a query to the cluster and returns the members' responses. */
 import { sortedKeys } from "@x/agent/formats/internal";
 import * as z from "zod";
 import type { ClusterQuery } from "../../agent/cluster-agent.ts";
@@ -34,7 +34,10 @@ const querySchema = z
   })
   .refine(hasOnePayload, ONE_PAYLOAD);
 
-/** If a member responded several times, its last response wins, as in `serf query -format=json`. */
+/**
+ * Formats a query's results as `serf query -format=json` does. If a member responded several times,
+ * its last response wins.
+ */
 function tallyJson({ acks, responses }: QueryTally): unknown {
   const textsOf = new Map<string, string>();
   const bytesOf = new Map<string, string>();
@@ -89,8 +92,8 @@ const queryRoute = route({
       relayFactor: relay,
       timeoutMs: timeout ?? 0,
     };
-    const ask = async (): Promise<QueryRecords> => new QueryRecords(await agent.query(query));
-    return wantsOneObject(accept) ? collect(await hold(ask)) : stream(ask);
+    const sendQuery = async (): Promise<QueryRecords> => new QueryRecords(await agent.query(query));
+    return wantsOneObject(accept) ? collect(await hold(sendQuery)) : stream(sendQuery);
   },
 });
 

@@ -9,7 +9,7 @@ import { type CatalogueService, serviceJson } from "@x/serf/services";
 import { instanceJson } from "@x/services/internal";
 import { TimeSlicer } from "../time-slicer.ts";
 
-/** Instances per chunk. One chunk takes about a millisecond to serialise. */
+/** How many instances are serialised before yielding. One such chunk takes about a millisecond. */
 const CHUNK_LENGTH = 50;
 
 const serviceCache = new WeakMap<CatalogueService, Promise<Buffer>>();

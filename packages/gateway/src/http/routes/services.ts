@@ -96,20 +96,22 @@ const serviceRoute = route({
     404: { description: "No member offers the service" },
     503: { description: "The result would be empty, and the list state is unknown" },
   },
-  async answer({ agent, waitForTimeSlice, params: { name: asked = "" }, query }) {
+  async answer({ agent, waitForTimeSlice, params: { name: serviceName = "" }, query }) {
     const list = await (query.usable ? readyList(agent) : currentList(agent));
     const { catalogue } = list;
-    const service = catalogue.service(asked);
+    const service = catalogue.service(serviceName);
     if (service === undefined || (query.usable && service.usableCount === 0))
       requireKnown(list, agent);
     if (service === undefined) {
-      const text = `There is no service ${JSON.stringify(asked)}: GET /v1/services lists them`;
+      const text = `There is no service ${JSON.stringify(serviceName)}: GET /v1/services lists them`;
       throw new HttpProblem(404, text);
     }
     const details = query.usable ? undefined : await instanceDetails(agent, service.instances);
     await waitForTimeSlice();
     if (!query.usable) return jsonResponse(serviceJson(service, details));
-    // A partitioned agent keeps treating previously usable instances as usable.
+    // Last-resort instances normally do not count as usable. The exception is an agent that has
+    // lost all other members and may be partitioned: it keeps returning the instances on the failed
+    // members.
     const { lastResort, serving, instances: all } = service;
     const areUsable = !lastResort || (lastResort === "failed-member" && catalogue.isAlone);
     const instances = areUsable ? serving.map(asServed) : [];

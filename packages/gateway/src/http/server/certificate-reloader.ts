@@ -19,13 +19,16 @@ export class CertificateReloader {
   readonly #options: CertificateReloaderOptions;
   #identity: TlsIdentity;
   #endMs: number;
-  /** `undefined` after `close`. */
+  /** The timer for the next poll, or `undefined` after `close`. */
   #timer: NodeJS.Timeout | undefined;
   #hasWarnedOfDates = false;
   /** The error from the last poll, and how many consecutive polls have produced it. */
   #fileError = { text: "", count: 0 };
 
-  /** Invalid certificate dates cause only a warning, so that the rest of the agent still runs. */
+  /**
+   * Starts polling. A certificate that has expired or is not yet valid causes only a warning, so
+   * that the rest of the agent still runs.
+   */
   constructor(identity: TlsIdentity, options: CertificateReloaderOptions) {
     this.#options = options;
     this.#identity = identity;
@@ -65,7 +68,10 @@ export class CertificateReloader {
     this.#timer?.refresh();
   }
 
-  /** Warns only on the second failure, as one poll can fall between the writes of the two files. */
+  /**
+   * Warns when two consecutive polls fail with the same error. A single failure is ignored, because
+   * a poll can fall between the updates of the certificate file and the key file.
+   */
   #noteFileError(text: string): void {
     const count = text === this.#fileError.text ? this.#fileError.count + 1 : 1;
     this.#fileError = { text, count };

@@ -1,8 +1,9 @@
 /**
  * Tracks a server's connections and enforces their limits.
  *
- * Node's built-in limit rejects new connections, so idle attackers could lock everyone out. We
- * evict the oldest unauthenticated connection instead, and reserve capacity for the full token.
+ * Node's built-in limit rejects new connections, so an attacker could lock everyone out by holding
+ * idle connections. We evict the oldest unauthenticated connection instead, and reserve capacity
+ * for clients with the full-access token.
  */
 import type { Socket } from "node:net";
 import { type HttpClient, isLimited, type Role } from "../request-response.ts";
@@ -32,7 +33,10 @@ export class Connection implements HttpClient {
   #role: Role | undefined;
   #hasEnded = false;
   #isEndWatched = false;
-  /** The request queue, with the socket's byte count at each arrival. The head is running. */
+  /**
+   * The queue of pipelined requests, of which the first is being handled. `bytesRead` is how many
+   * bytes the socket had received when the request arrived.
+   */
   readonly #requests: { readonly handle: () => Promise<void>; readonly bytesRead: number }[] = [];
 
   constructor(socket: Socket, limits: ConnectionLimits, shared: Shared) {
@@ -106,12 +110,18 @@ export class Connection implements HttpClient {
   }
 }
 
-/** All connections, the oldest first. */
+/** The open connections of one server. Iteration yields the oldest connection first. */
 export class Connections implements Iterable<Connection> {
   readonly #limits: ConnectionLimits;
-  /** Keyed by endpoints, so that a TLS socket and its underlying TCP socket share an entry. */
+  /**
+   * The open connections, keyed by remote address, remote port and local address. With this key, a
+   * TLS socket and its underlying TCP socket share one entry.
+   */
   readonly #open = new Map<string, Connection>();
-  /** One budget per role, so that read-only clients cannot evict the full token's responses. */
+  /**
+   * The memory budgets for unread responses. Each access level has its own, so that read-only
+   * clients cannot evict the responses of full-access clients.
+   */
   readonly #budgets = new Map<Role | undefined, ResponseMemoryBudget>();
 
   constructor(limits: ConnectionLimits) {
@@ -121,10 +131,10 @@ export class Connections implements Iterable<Connection> {
   /** Finds or adds a socket's connection. Returns `undefined` if it is closed or rejected. */
   of(socket: Socket): Connection | undefined {
     if (socket.destroyed) return undefined;
-    const ends = `${socket.remoteAddress} ${socket.remotePort} ${socket.localAddress}`;
-    const known = this.#open.get(ends);
+    const endpoints = `${socket.remoteAddress} ${socket.remotePort} ${socket.localAddress}`;
+    const known = this.#open.get(endpoints);
     if (known !== undefined) return known;
-    // A socket has no address if the client has gone already.
+    // A socket has no remote address if the client has already disconnected.
     if (socket.remoteAddress === undefined || !this.#makeRoom()) {
       socket.destroy();
       return undefined;
@@ -133,9 +143,9 @@ export class Connections implements Iterable<Connection> {
       hasRoomForReader: () => this.#hasRoomForReader(),
       budgetOf: (role) => this.#budgetOf(role),
     });
-    this.#open.set(ends, connection);
+    this.#open.set(endpoints, connection);
     socket.once("close", () => {
-      if (this.#open.get(ends) === connection) this.#open.delete(ends);
+      if (this.#open.get(endpoints) === connection) this.#open.delete(endpoints);
     });
     return connection;
   }
@@ -158,9 +168,9 @@ export class Connections implements Iterable<Connection> {
 
   #makeRoom(): boolean {
     if (this.#open.size < this.#limits.connections) return true;
-    for (const [ends, connection] of this.#open) {
+    for (const [endpoints, connection] of this.#open) {
       if (connection.role !== undefined) continue;
-      this.#open.delete(ends);
+      this.#open.delete(endpoints);
       connection.destroy();
       return true;
     }

@@ -26,12 +26,17 @@ const ENTITIES: Readonly<Record<string, string>> = {
   "'": "&#39;",
 };
 
-/** Escapes names and tags, since any member can choose them freely. */
+/**
+ * Escapes text for HTML. Member names and tags are untrusted, because each member chooses its own.
+ */
 function escapeHtml(text: string): string {
   return text.replaceAll(/[&<>"']/g, (character) => ENTITIES[character] ?? "");
 }
 
-/** A table cell whose writing direction does not affect the cells after it. */
+/**
+ * Creates a table cell. `<bdi>` stops right-to-left text in the cell from affecting the cells after
+ * it.
+ */
 function cell(text: string): string {
   return `<td><bdi>${escapeHtml(text)}</bdi></td>`;
 }

@@ -57,7 +57,10 @@ export const apiRoutes: readonly Route[] = [
 /** The dashboard entry paths, to which cross-site navigation is allowed. */
 const DASHBOARD_PATHS: ReadonlySet<string> = new Set(["/", "/ui", "/ui/", "/ui/index.html"]);
 
-/** AWS and Google load balancers probe `/`, and treat a redirect as a failure. */
+/**
+ * Matches the `User-Agent` of AWS and Google load balancer health checks. They probe `/`, and would
+ * treat the redirect to the dashboard as a failure.
+ */
 const CLOUD_HEALTH_CHECK = /^(?:ELB-HealthChecker|GoogleHC)\//;
 
 export class HttpApp {
@@ -98,11 +101,13 @@ export class HttpApp {
     gate.tokens.checkPermission(role, route.needs);
     const bodyText =
       route.method === "get" ? undefined : await readBody(request, gate.limits.bodyBytes);
-    // Health requests are cheap, and must not wait behind costly ones.
+    // Routes that need no token are health probes. They are cheap, and must not wait behind
+    // expensive requests.
     if (!isOpen) await gate.waitForTimeSlice();
     const lastEventId = readLastEventId(headerValue(headers, "last-event-id"));
     return route.answer({
-      // Ignore the query of health checks, to which load balancers add cache-busting parameters.
+      // Ignore the query string of health probes, because load balancers add cache-busting
+      // parameters that validation would reject.
       ...readInput(route, isOpen ? "" : search, bodyText),
       agent,
       certificateEndMs,

@@ -29,14 +29,14 @@ export interface ServedApp {
   answer(request: HttpRequest): Promise<HttpResponse>;
 }
 
-/** A running server. */
+/** A running HTTP or HTTPS server. */
 export interface HttpServer {
   /** The base URL, such as `http://127.0.0.1:8373/`. */
   readonly url: string;
   close(): Promise<void>;
 }
 
-/** A running server whose names, read token and certificate can be replaced. */
+/** A running server whose allowed host names, read token and certificate can be replaced. */
 export interface ReloadableHttpServer extends HttpServer {
   /**
    * Applies new settings. Connections stay open unless their read token is no longer valid.
@@ -47,7 +47,11 @@ export interface ReloadableHttpServer extends HttpServer {
   reload(settings: HttpSecrets & Pick<AccessRules, "names">): void;
 }
 
-/** @throws {RangeError} if the tokens do not protect this address. */
+/**
+ * Checks that the tokens are sufficient to protect the listen address.
+ *
+ * @throws {RangeError} if the tokens conflict, or if a non-loopback address has no token.
+ */
 export function checkHttpAccess(
   settings: Pick<ServerOptions, "listen" | "token" | "readToken" | "servicesToken">,
 ): void {
@@ -74,7 +78,7 @@ export function checkHttpAccess(
 /**
  * Starts the HTTP API, with the metrics and the dashboard.
  *
- * @throws {RangeError} as `checkHttpAccess`.
+ * @throws {RangeError} if the tokens conflict, or if a non-loopback address has no token.
  * @throws the system's error if it cannot listen at the address.
  */
 export async function startHttpServer(options: ServerOptions): Promise<ReloadableHttpServer> {
@@ -149,7 +153,8 @@ function createNodeServer(limits: HttpLimits): Server {
     requireHostHeader: false,
   });
   // Support clients that half-close after sending the request, such as `nc -N`. By default Node
-  // disconnects them unless the response is ready immediately, and it has no public option.
+  // disconnects them unless the response is ready immediately. There is no public option for this,
+  // so set the undocumented property.
   return Object.assign(server, { httpAllowHalfOpen: true });
 }
 
@@ -181,7 +186,10 @@ function createTlsServer(
   return tlsServer;
 }
 
-/** Headers beyond this limit are ignored. Thousands of short headers would use 100 kB. */
+/**
+ * The maximum number of headers per request. Further headers are ignored. Without a limit, a
+ * request with thousands of short headers would use 100 kB of memory.
+ */
 const HEADER_COUNT_LIMIT = 200;
 
 function serve(
@@ -193,12 +201,13 @@ function serve(
   const { limits, log } = app.gate;
   const onRequest = (request: IncomingMessage, response: ServerResponse): void => {
     const client = connections.of(request.socket);
-    const isTaken = client?.enqueue(async () => {
+    const isQueued = client?.enqueue(async () => {
       const { method = "GET", url: target = "/", headers } = request;
       const body = (): AsyncIterable<Uint8Array> => request.iterator({ destroyOnReturn: false });
       try {
         const certificateEndMs = certificate?.endMs;
-        // Avoid a local variable, which would retain a large response until it is fully sent.
+        // Do not store the response in a local variable, which would keep a large body in memory
+        // until it has been sent completely.
         await app
           .answer({ method, target, headers, body, client, certificateEndMs })
           .then((answer) => sendResponse(answer, response, client, limits));
@@ -207,7 +216,7 @@ function serve(
         client.destroy();
       }
     });
-    if (isTaken !== true) abandon(request.socket);
+    if (isQueued !== true) abandon(request.socket);
   };
   server.maxHeadersCount = HEADER_COUNT_LIMIT;
   server.on("connection", (socket) => {

@@ -71,7 +71,7 @@ function operation(route: Route): Json {
   };
 }
 
-/** `GET /v1/members/{name}` → `getMembersName`. */
+/** Derives an operation ID from a route: `GET /v1/members/{name}` becomes `getMembersName`. */
 function operationId({ method, path }: Route): string {
   const words = path.replace(/^\/v1\//, "").match(/[a-zA-Z]+/g) ?? [];
   return method + words.map((word) => word.charAt(0).toUpperCase() + word.slice(1)).join("");
@@ -104,7 +104,10 @@ function queryParameters(query: z.ZodObject | undefined): readonly Json[] {
   }));
 }
 
-/** Without `$schema`, because an OpenAPI document has it only once. */
+/**
+ * Converts a Zod schema to JSON Schema. `$schema` is omitted, because an OpenAPI document uses one
+ * dialect for all its schemas.
+ */
 function schemaJson(schema: z.ZodType, io: "input" | "output"): Json {
   const { $schema: _, ...rest } = z.toJSONSchema(schema, { io });
   return rest;

@@ -5,7 +5,10 @@
  * evicted. New responses never wait for memory, because stalled clients could then block everyone.
  */
 
-/** This many bodies are allowed regardless of size, so that huge bodies do not evict each other. */
+/**
+ * How many bodies may be retained even if they exceed the budget. Otherwise a few huge responses
+ * would keep evicting each other.
+ */
 const MIN_RETAINED_BODIES = 4;
 
 /** One client's reference to a shared body. */
