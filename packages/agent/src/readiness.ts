@@ -1,22 +1,24 @@
 /**
  * Readiness: whether an agent is still waiting to find its cluster, and why.
  *
- * A newly started member knows only itself, and the readiness gate in `@x/swim` decides when it has
- * waited long enough. `readiness-tracker.ts` reports that decision with its evidence. Whether the
- * service list is complete is decided separately, by `list-state.ts` in `@x/services`.
+ * A newly started member knows only itself. `@x/swim` decides when it has waited long enough for
+ * other members, and `readiness-tracker.ts` reports that decision together with the join outcomes
+ * that explain it. Whether the service list is complete is decided separately, by `list-state.ts`
+ * in `@x/services`.
  */
 import type { MissingMember } from "@x/serf";
 import type { AddressOutcome } from "@x/swim/node";
 
 /**
- * An agent's readiness, and what it knows about the completeness of its member list. Names and
- * messages in it come from other machines.
+ * An agent's readiness, and what the agent knows about the completeness of its member list. The
+ * member names and messages in this object come from other machines, so treat them as untrusted.
  */
 export interface Readiness {
   /** True if the agent has no seeds, has found a peer, or has waited for `ready_timeout`. */
   readonly isReady: boolean;
   /**
-   * A one-sentence explanation while the agent has seeds but has found no peer. Empty otherwise.
+   * One sentence that explains why the agent has found no peer although it has seeds. Empty if the
+   * agent has found a peer or has no seeds.
    */
   readonly reason: string;
   /** Whether the agent has seeds from `retry_join`, `start_join`, `discover` or its snapshot. */
@@ -39,8 +41,8 @@ export interface Readiness {
 }
 
 /**
- * Whether the agent expects peers but has not reached any. The released field for this is
- * `isInDoubt`.
+ * Whether the agent expects peers but has not reached any. This is a more descriptive name for the
+ * public field `isInDoubt`.
  *
  * @param readiness - `undefined` for an agent that does not report readiness, such as HashiCorp
  * Serf.
@@ -59,20 +61,23 @@ export interface AgentKnowledge extends Pick<Readiness, "isReady" | "isInDoubt" 
 }
 
 /**
- * Whether an agent is responding to a consumer, and whether the consumer is still waiting for a
- * complete list.
+ * The state of an agent as seen by a consumer of its catalogue: whether the agent is responding,
+ * and whether the consumer is still waiting for a complete service list.
  */
 export interface AgentLink {
   /**
-   * Whether the agent is responding and the wait has ended. This does not imply that the list is
-   * complete.
+   * Whether the agent is responding and the consumer has stopped waiting for the service list. The
+   * list may still be incomplete.
    */
   readonly isReady: boolean;
   /** Why the agent is not ready; empty if it is. */
   readonly fault: string;
   /** Whether the agent is responding, even if it is not ready. Defaults to `isReady`. */
   readonly isAnswering?: boolean;
-  /** Set if the agent is ready but may be partitioned from its cluster, and explains why. */
+  /**
+   * Explains why the agent, although ready, may be partitioned from its cluster. Absent if there is
+   * no sign of that.
+   */
   readonly doubt?: string;
   /**
    * Explains why the service list is incomplete and how to fix that. Absent if the list is

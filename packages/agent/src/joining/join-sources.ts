@@ -38,7 +38,7 @@ export interface JoinSourceOptions {
   readonly resolveSrv?: (
     name: string,
   ) => Promise<readonly { readonly name: string; readonly port: number }[]>;
-  /** Kills any command that is still running. */
+  /** When aborted, kills any `exec:` command that is still running. */
   readonly signal?: AbortSignal;
   /** Returns numbers in [0, 1). Defaults to `Math.random`. */
   readonly random?: () => number;
@@ -84,10 +84,10 @@ async function readEntry(entry: string, options: JoinSourceOptions): Promise<See
     // Drop overlong addresses, which would flood the log by appearing in the errors of every
     // attempt.
     const addresses = words.filter((word) => word.length <= MAX_ADDRESS_LENGTH);
-    const fault = `an entry of more than ${MAX_ADDRESS_LENGTH} characters is not a valid address`;
+    const message = `an entry of more than ${MAX_ADDRESS_LENGTH} characters is not a valid address`;
     return {
       addresses: sampleAddresses(addresses, options.random ?? Math.random),
-      unresolved: addresses.length < words.length ? [unresolvedOutcome(entry, fault)] : [],
+      unresolved: addresses.length < words.length ? [unresolvedOutcome(entry, message)] : [],
       ...(entry.startsWith("_") && { origins: new Map(addresses.map((each) => [each, entry])) }),
     };
   } catch (error) {
@@ -96,16 +96,16 @@ async function readEntry(entry: string, options: JoinSourceOptions): Promise<See
 }
 
 async function addressesOf(entry: string, options: JoinSourceOptions): Promise<readonly string[]> {
-  const [, kind, place = ""] = SOURCE_PATTERN.exec(entry) ?? [];
+  const [, kind, target = ""] = SOURCE_PATTERN.exec(entry) ?? [];
   if (kind === "file") {
-    // Reject pipes, which could block forever. Resolve the path so that `-` is not read as standard
-    // input.
-    await refuseSpecialFile(place);
-    return addressesIn(await readInputFile(resolve(place), SOURCE_LIMIT_BYTES));
+    // Reject special files such as pipes, because reading them could block forever. Make the path
+    // absolute, so that `readInputFile` does not take `-` to mean standard input.
+    await refuseSpecialFile(target);
+    return addressesIn(await readInputFile(resolve(target), SOURCE_LIMIT_BYTES));
   }
   if (kind === "exec") {
     const limits = { timeoutMs: COMMAND_TIMEOUT_MS, limitBytes: SOURCE_LIMIT_BYTES };
-    return addressesIn(await commandOutput(place, { ...limits, signal: options.signal }));
+    return addressesIn(await commandOutput(target, { ...limits, signal: options.signal }));
   }
   if (!entry.startsWith("_")) return [entry];
   const records = await (options.resolveSrv ?? lookupSrv)(entry);
@@ -121,7 +121,9 @@ function addressesIn(bytes: Uint8Array): readonly string[] {
 }
 
 /**
- * Each attempt uses a random selection, so that live members are found in a long list of dead ones.
+ * Limits a list to `ADDRESS_LIMIT` consecutive addresses, starting at a random position. Each
+ * attempt thus tries a different part of the list, so live members are eventually found even if
+ * most addresses are dead.
  */
 function sampleAddresses(addresses: readonly string[], random: () => number): readonly string[] {
   if (addresses.length <= ADDRESS_LIMIT) return addresses;

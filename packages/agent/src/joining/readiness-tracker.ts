@@ -1,8 +1,10 @@
 /**
  * Tracks whether an agent is still waiting to join its cluster, and why.
  *
- * A load balancer that trusted the empty list of a freshly started agent would drop all its
- * backends. The readiness gate itself is `serf.ready`. This file adds the agent's join outcomes.
+ * Readiness matters because a freshly started agent knows no other members, and a load balancer
+ * that trusted its empty list would drop all its backends. The member decides when it is ready, and
+ * signals that through `serf.ready`. This file passes the agent's join outcomes to the member, and
+ * uses them to explain the wait.
  */
 import type { Member, SerfReport } from "@x/serf";
 import type { LocalSerf } from "@x/serf/node";
@@ -19,7 +21,7 @@ export type JoinSetting = "start_join" | "retry_join" | "discover";
 /** The number of most recent join outcomes that are kept per setting. */
 export const OUTCOME_LIMIT = 256;
 /** The maximum number of addresses listed in the readiness reason. */
-const NAMED_LIMIT = 3;
+const LISTED_ADDRESS_LIMIT = 3;
 
 const OUTCOME_DESCRIPTIONS: Readonly<Record<AddressOutcome["kind"], string>> = {
   joined: "responded",
@@ -52,8 +54,8 @@ export class ReadinessTracker {
   readonly #outcomes = new Map<JoinSetting, Map<string, AddressOutcome>>();
   readonly #suspects = new Set<string>();
   /**
-   * An index of live members, so that reading the readiness after each change needs no linear
-   * search.
+   * The names of live members, keyed by address. This index avoids a scan of the member list each
+   * time the readiness is read.
    */
   readonly #liveNamesByAddress = new Map<string, string>();
   readonly #listeners = new Set<() => void>();
@@ -75,7 +77,8 @@ export class ReadinessTracker {
       this.#outcomes.size > 0 || config.discover !== "" || this.#missing.length > 0;
     this.#hadReachedNoPeer = this.#hasJoinTargets && !this.#hasMetOthers;
     this.#wasWaiting = this.#hadReachedNoPeer;
-    // Tell the member not to wait for seeds, since its snapshot may list only its own former name.
+    // With nobody to join, tell the member that there are no seeds, so that it becomes ready. It
+    // could otherwise keep waiting because of a snapshot that lists only this member's former name.
     if (!this.#hasJoinTargets) serf.noteSeeds?.([]);
     // `serf.ready` rejects when the agent stops, which needs no handling here.
     serf.ready.then(
@@ -97,10 +100,13 @@ export class ReadinessTracker {
     };
   }
 
-  /** The readiness facts that the catalogue needs. The cost is independent of the cluster size. */
+  /**
+   * The part of the readiness that the service catalogue depends on. The cost of reading it does
+   * not grow with the size of the cluster.
+   */
   get knowledge(): AgentKnowledge {
-    // With mDNS, only a push/pull sets this flag, because discovery never signals that it is
-    // finished.
+    // An agent that expects no peers need not wait for a push/pull. That shortcut does not apply
+    // with mDNS, because discovery never finishes and may still find a peer.
     this.#hasExchanged ||= this.#options.config.discover === "" && !this.#expectsPeers();
     const [isReady, hasExchanged] = [this.#options.serf.isReady, this.#hasExchanged];
     return { isReady, isInDoubt: this.#hasReachedNoPeer(), reason: this.#reason(), hasExchanged };
@@ -141,7 +147,7 @@ export class ReadinessTracker {
    */
   noteAnswers(outcomes: readonly AddressOutcome[]): void {
     for (const known of this.#outcomes.values()) {
-      for (const { address, kind, message } of outcomes.filter(hasAnswered)) {
+      for (const { address, kind, message } of outcomes.filter(hasResponded)) {
         const earlier = known.get(address);
         if (earlier !== undefined) known.set(address, { ...earlier, kind, message });
       }
@@ -149,7 +155,10 @@ export class ReadinessTracker {
     this.#reevaluate();
   }
 
-  /** Tracks membership through reports, because coalescing delays member events. */
+  /**
+   * Updates the live members and the suspects from a report. Reports are used instead of member
+   * events because they arrive immediately, whereas events are delayed by coalescing.
+   */
   handleReport(report: SerfReport | SwimReport): void {
     if (report.kind === "member-suspected") {
       if (report.member.status !== "failed") this.#suspects.add(report.member.name);
@@ -190,8 +199,9 @@ export class ReadinessTracker {
   }
 
   /**
-   * Warns that `ready_timeout` has expired. Every other cause of readiness has already cleared
-   * `#wasWaiting`.
+   * Called when the member becomes ready. If `#wasWaiting` is still set, the cause must be that
+   * `ready_timeout` has expired, because every other cause clears that flag first. In that case, a
+   * warning is logged.
    */
   #noteReady(): void {
     if (!this.#wasWaiting) return;
@@ -202,8 +212,8 @@ export class ReadinessTracker {
   }
 
   /**
-   * Updates the readiness gate and notifies listeners after the join outcomes or missing members
-   * change.
+   * Called after the join outcomes or the missing members change. Passes the outcomes to the
+   * member, which may then become ready, and notifies the listeners.
    */
   #reevaluate(): void {
     const { config, serf } = this.#options;
@@ -222,8 +232,8 @@ export class ReadinessTracker {
   }
 
   /**
-   * Defers the listeners, because reports are emitted while the member is still processing a
-   * message.
+   * Calls the `knowledge` listeners in a microtask. Reports are emitted while the member is still
+   * processing a message, and the listeners must not run in the middle of that.
    */
   #notifyKnowledge(): void {
     for (const listener of this.#knowledgeListeners) queueMicrotask(listener);
@@ -236,7 +246,8 @@ export class ReadinessTracker {
 
   #expectsPeers(): boolean {
     if (this.#missing.length > 0) return true;
-    // A setting without outcomes is still at its first attempt.
+    // A setting without outcomes has not finished its first join attempt, so it may still yield
+    // peers.
     return [...this.#outcomes.values()].some(
       (known) => known.size === 0 || [...known.values()].some(({ kind }) => kind !== "only-itself"),
     );
@@ -245,10 +256,11 @@ export class ReadinessTracker {
   #joinAddresses(): readonly AddressOutcome[] {
     const all = new Map([...this.#outcomes.values()].flatMap((known) => [...known]));
     const outcomes = [...all.values()];
-    if (outcomes.every(hasAnswered)) return outcomes;
-    // A member that was down at the last attempt may have joined by itself since.
+    if (outcomes.every(hasResponded)) return outcomes;
+    // If a live member has an address whose last join attempt failed, report that address as
+    // joined. The member may have started later and joined the cluster on its own.
     return outcomes.map((outcome) =>
-      !hasAnswered(outcome) && this.#liveNamesByAddress.has(outcome.address)
+      !hasResponded(outcome) && this.#liveNamesByAddress.has(outcome.address)
         ? { ...outcome, kind: "joined", message: "" }
         : outcome,
     );
@@ -256,16 +268,19 @@ export class ReadinessTracker {
 
   #reason(): string {
     if (this.#hasMetOthers || !this.#hasJoinTargets) return "";
-    const facts = [
+    const problems = [
       ...this.#joinAddresses()
-        .toSorted((a, b) => Number(hasAnswered(a)) - Number(hasAnswered(b)))
+        .toSorted((a, b) => Number(hasResponded(a)) - Number(hasResponded(b)))
         .map(outcomeText),
       ...this.#missing.map(({ address }) => `${address} from the snapshot has not responded`),
     ];
-    const moreCount = facts.length - NAMED_LIMIT;
-    const named = [...facts.slice(0, NAMED_LIMIT), ...(moreCount > 0 ? [`${moreCount} more`] : [])];
-    const why = named.length === 0 ? "" : ` (${named.join("; ")})`;
-    return `the agent is configured to join a cluster, but has not found another member yet${why}`;
+    const moreCount = problems.length - LISTED_ADDRESS_LIMIT;
+    const named = [
+      ...problems.slice(0, LISTED_ADDRESS_LIMIT),
+      ...(moreCount > 0 ? [`${moreCount} more`] : []),
+    ];
+    const detail = named.length === 0 ? "" : ` (${named.join("; ")})`;
+    return `the agent is configured to join a cluster, but has not found another member yet${detail}`;
   }
 }
 
@@ -278,6 +293,6 @@ function keyOf({ address, text }: AddressOutcome): string {
   return address === "" ? text : address;
 }
 
-function hasAnswered({ kind }: AddressOutcome): boolean {
+function hasResponded({ kind }: AddressOutcome): boolean {
   return kind === "joined" || kind === "only-itself";
 }

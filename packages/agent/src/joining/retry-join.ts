@@ -18,7 +18,10 @@ export interface RetryJoinOptions {
   readonly join: (addresses: readonly string[]) => Promise<number>;
   /** Receives the log line for each step. */
   readonly log: (level: LogLevel, text: string) => void;
-  /** Resolves after this time, or as soon as the signal is aborted. */
+  /**
+   * Waits between attempts. Must resolve after `ms` milliseconds, or as soon as `signal` is
+   * aborted.
+   */
   readonly wait: (ms: number, signal: AbortSignal) => Promise<unknown>;
   /** Stops the retries. */
   readonly signal: AbortSignal;
@@ -57,13 +60,13 @@ export function attemptLine(step: AttemptStep, isReplaying: boolean): [LogLevel,
     case "answered":
       return ["INFO", `Join completed. Synced with ${step.count} initial agents`];
     case "only-itself": {
-      const why = "the join reached only this agent itself";
+      const reason = "the join reached only this agent itself";
       const again = `retrying in ${durationText(step.waitMs)}`;
-      return ["INFO", `No other member found yet: ${why}, ${again}`];
+      return ["INFO", `No other member found yet: ${reason}, ${again}`];
     }
     case "failed": {
-      const why = (step.error as Error).message;
-      return ["WARN", `Join failed: ${why}, retrying in ${durationText(step.waitMs)}`];
+      const reason = (step.error as Error).message;
+      return ["WARN", `Join failed: ${reason}, retrying in ${durationText(step.waitMs)}`];
     }
     case "exhausted":
       return step.hasCompany

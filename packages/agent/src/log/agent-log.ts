@@ -1,5 +1,6 @@
 /**
- * Sends the log of an agent to the terminal, syslog and the monitors.
+ * Sends the log of an agent to the terminal, to syslog and to monitors, which are RPC clients such
+ * as `serf monitor`.
  *
  * Terminal output is buffered ("gated") until the agent has started, so that it does not interrupt
  * the startup banner. Monitors and syslog receive every line immediately.
@@ -26,7 +27,7 @@ export interface AgentLogOptions {
   readonly format: "text" | "json";
   /** Writes one formatted line, including its newline, to the terminal. */
   readonly writeTerminal: (text: string) => void;
-  /** Adds the journal priority to a formatted record. @internal */
+  /** Adds the systemd journal's priority prefix to a formatted record. @internal */
   readonly withPriority?: (level: LogLevel, text: string) => string;
   /** Returns the current time, for timestamps. */
   readonly now: () => Date;
@@ -107,7 +108,7 @@ export class AgentLog {
   }
 }
 
-/** A record whose text and line are created when they are first read. */
+/** A log record that builds its message and its formatted line only when they are first read. */
 class LazyRecord implements LogRecord, LogEntry {
   readonly time: Date;
   readonly level: LogLevel;

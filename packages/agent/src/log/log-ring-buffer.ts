@@ -1,5 +1,6 @@
 /**
- * Keeps the last log lines of all levels, for monitors that connect later.
+ * Keeps the most recent log lines of all levels, so that a `serf monitor` client that connects
+ * later still receives them.
  *
  * Source: RPC specification §7.
  */
@@ -37,7 +38,11 @@ export class LogRing {
     return this.#entries.peek();
   }
 
-  /** @returns a function that ends the subscription. */
+  /**
+   * Calls the listener for each new line.
+   *
+   * @returns a function that ends the subscription.
+   */
   subscribe(listener: (entry: LogEntry) => void): () => void {
     this.#listeners.add(listener);
     return () => {

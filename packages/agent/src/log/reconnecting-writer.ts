@@ -19,7 +19,10 @@ export interface ReconnectingWriterOptions {
   readonly lossLine: (count: number) => string;
 }
 
-/** Delivers each line once and in order, unless the receiver exits during a write. */
+/**
+ * Writes lines to a stream, and reopens the stream whenever it closes. Each line is delivered once
+ * and in order, unless the receiver exits during a write.
+ */
 export class ReconnectingWriter {
   readonly #options: ReconnectingWriterOptions;
   #output: Writable | undefined;
@@ -35,7 +38,9 @@ export class ReconnectingWriter {
     this.#attach(output);
   }
 
-  /** @param line - including its newline. */
+  /**
+   * Queues a line for writing, or drops it if the buffer is full. The line must end with a newline.
+   */
   write(line: string): void {
     if (this.#isClosed) return;
     const bytes = Buffer.byteLength(line);

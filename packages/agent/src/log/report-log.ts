@@ -21,11 +21,14 @@ export const PEER_TRIGGERED_LINE_LIMIT = 20;
 export const PEER_TRIGGERED_WINDOW_MS = 10_000;
 
 /**
- * The limit for each of joins, leaves, failures and reaps. It is high because these can affect the
- * whole cluster at once.
+ * The number of lines allowed per window for joins, and separately for leaves, failures and reaps.
+ * The limit is high because such a change can affect every member of the cluster at once.
  */
 export const MEMBER_LINE_LIMIT = 2_000;
-/** The limit for tag updates. It is lower because a single member can send them at any rate. */
+/**
+ * The number of lines allowed per window for tag updates. It is lower than `MEMBER_LINE_LIMIT`
+ * because a single member can send updates at any rate.
+ */
 export const UPDATE_LINE_LIMIT = 100;
 
 /** Lines are truncated to this many characters, because a name can be as long as a packet. */
@@ -76,8 +79,9 @@ const PEER_TRIGGERED_KINDS: ReadonlySet<string> = new Set([
 ]);
 
 /**
- * Name conflicts are rate-limited per name, so that one conflict cannot hide another. Once this
- * many rate limit keys exist, additional names share one key.
+ * Caps the number of rate limit counters that name conflicts can create. Each conflicting name gets
+ * its own counter, so that one conflict cannot suppress the lines of another. Once this many
+ * counters exist, further names share one counter.
  */
 const SEPARATE_NAME_LIMIT = 64;
 
@@ -93,7 +97,11 @@ export class ReportLog {
     this.#write = write;
   }
 
-  /** @param nowMs - monotonic milliseconds. */
+  /**
+   * Logs a report from the Serf or SWIM layer, unless its kind has exceeded its rate limit.
+   *
+   * @param nowMs - the time on a monotonic clock, in milliseconds.
+   */
   handle(report: SerfReport | SwimReport, nowMs: number): void {
     if (this.#limits.hides(report.kind, nowMs)) return;
     for (const each of [this.#memberLimits, this.#updateLimit, this.#otherLimits]) {
@@ -142,7 +150,8 @@ export class ReportLog {
   }
 
   /**
-   * The key includes the component, because memberlist and Serf each log the same name conflict.
+   * Returns the rate limit key for a name conflict. The key includes the component, because the
+   * `memberlist` and `serf` components both log the same conflict and should be counted separately.
    */
   #conflictKey(component: LogComponent, name: string): string {
     const own = `${component} ${name}`;

@@ -2,8 +2,9 @@
  * Logs other members' drains and instance changes, so that any agent's log shows what happened even
  * after the affected machine is gone.
  *
- * The agent never fetches service documents just for logging. Instance IDs therefore appear only
- * once the catalogue has a consumer.
+ * Instance IDs are found only in service documents, which the agent never fetches just for logging.
+ * The IDs therefore appear in the log only once a consumer is reading the catalogue, which causes
+ * the documents to be fetched.
  */
 import type { SerfReport, Tags } from "@x/serf";
 import type { CatalogueView, Instance } from "@x/serf/services";
@@ -22,14 +23,20 @@ import {
 interface LastSeen {
   readonly tags: Tags;
   /**
-   * Prevents a late service document from being logged as a change. `first` means that the member
-   * is unchanged since it was discovered, and `logged` that its state was already logged from its
-   * tags.
+   * What to log when the catalogue reports a change for this member. A service document arrives
+   * later than the member's tags, and its arrival must not be mistaken for a change of state.
+   *
+   * - `first`: the tags are unchanged since the member was discovered. Only drains are logged.
+   * - `logged`: the current state has already been logged from the tags. Nothing is logged.
+   * - `changed`: the tags have changed. Both drains and state changes are logged.
    */
   readonly stage: "first" | "logged" | "changed";
 }
 
-/** Skips the local member, whose changes are logged in more detail elsewhere. */
+/**
+ * Logs the drains and instance changes of other members. The local member is skipped, because its
+ * changes are logged in more detail elsewhere.
+ */
 export class ServiceChangeLog {
   readonly #localName: string;
   /**
@@ -47,7 +54,10 @@ export class ServiceChangeLog {
     this.#logState = limitLines("services of other members", log);
   }
 
-  /** Uses reports because member events are coalesced, which could hide a short drain. */
+  /**
+   * Logs the changes that are visible in a member's tags. Reports are used instead of member events
+   * because events are coalesced, which could hide a short drain.
+   */
   handleReport(report: SerfReport | SwimReport): void {
     if (report.kind !== "member-changed" || report.member.name === this.#localName) return;
     const { name, tags } = report.member;
@@ -56,15 +66,15 @@ export class ServiceChangeLog {
     if (seen?.tags === tags) return;
     this.#seen.set(name, { tags, stage: seen === undefined ? "first" : "changed" });
     const before = { name, tags: seen?.tags ?? {} };
-    this.#drains(drainLines(tagDrainFacts(before), tagDrainFacts(report.member)));
+    this.#logDrainLines(drainLines(tagDrainFacts(before), tagDrainFacts(report.member)));
     if (this.#hasCatalogue) return;
     const [old, now] = [tagInstanceFacts(before), tagInstanceFacts(report.member)];
-    this.#drains(drainLines(old, now));
+    this.#logDrainLines(drainLines(old, now));
     if (seen === undefined) return;
     // Members with and without a service document are logged in different forms. When the form
     // changes, ignore the old states so that they are not logged as removed.
     const isSameForm = hasDocument(before.tags) === hasDocument(tags) || now.states.size === 0;
-    this.#states(stateLines(isSameForm ? old : { ...old, states: new Map() }, now));
+    this.#logStateLines(stateLines(isSameForm ? old : { ...old, states: new Map() }, now));
   }
 
   /**
@@ -86,19 +96,20 @@ export class ServiceChangeLog {
         }
         known.set(name, after);
         const [old, now] = [instanceFacts(before), instanceFacts(after)];
-        // A missing member has no entry in `#seen`, so nothing is logged for it.
+        // A member that is only remembered from before a restart has no entry in `#seen`. It
+        // defaults to the stage `logged`, so nothing is logged for it.
         const { stage = "logged" } = this.#seen.get(name) ?? {};
-        if (stage !== "logged") this.#drains(drainLines(old, now));
-        if (stage === "changed") this.#states(stateLines(old, now));
+        if (stage !== "logged") this.#logDrainLines(drainLines(old, now));
+        if (stage === "changed") this.#logStateLines(stateLines(old, now));
       }
     });
   }
 
-  #drains(lines: readonly string[]): void {
+  #logDrainLines(lines: readonly string[]): void {
     for (const line of lines) this.#logDrain("INFO", line);
   }
 
-  #states(lines: readonly string[]): void {
+  #logStateLines(lines: readonly string[]): void {
     for (const line of lines) this.#logState("INFO", line);
   }
 }

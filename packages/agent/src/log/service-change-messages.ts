@@ -29,12 +29,16 @@ interface LoggedDrain {
   /** What is drained, for example `the service web on a`. */
   readonly subject: string;
   /**
-   * May be undefined for an instance drain, whose reason is announced only if the tags have room.
+   * The reason given for the drain. It may be `undefined` for an instance drain, whose reason is
+   * announced only if it fits in the member's tags.
    */
   readonly reason: string | undefined;
 }
 
-/** Extracts member drains and service drains, which are always visible in tags. */
+/**
+ * Extracts the drains of a whole member or a whole service from the member's tags, where such
+ * drains are always visible.
+ */
 export function tagDrainFacts({ name, tags }: Pick<Member, "name" | "tags">): LoggedFacts {
   const drains = drainsInTags(tags).map((drain): [string, LoggedDrain] => {
     const what = drain.service === undefined ? "the member" : `${describeTarget(drain)} on`;
@@ -44,8 +48,9 @@ export function tagDrainFacts({ name, tags }: Pick<Member, "name" | "tags">): Lo
 }
 
 /**
- * Extracts instance states from tags alone. For a member with a service document, the states are
- * only counted, because matching them to instances would require the document.
+ * Extracts instance states from a member's tags alone. If the member has a service document, its
+ * tags list the states without saying which instance each belongs to. The result then gives only
+ * the number of instances in each state.
  */
 export function tagInstanceFacts({ name, tags }: Pick<Member, "name" | "tags">): LoggedFacts {
   const portTags = portTagInstances(tags);

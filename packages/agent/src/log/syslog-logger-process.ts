@@ -12,7 +12,11 @@ import type { Writable } from "node:stream";
 /** The installed implementation of `logger`. */
 export type LoggerKind = "util-linux" | "plain";
 
-/** @returns which `logger` is installed. @throws the system's error if there is none. */
+/**
+ * Detects which implementation of `logger` is installed.
+ *
+ * @throws the system's error if `logger` cannot be run.
+ */
 export function findLogger(): Promise<LoggerKind> {
   return new Promise((resolve, reject) => {
     execFile("logger", ["--version"], { timeout: 5_000 }, (error, output) => {
@@ -28,12 +32,13 @@ export function findLogger(): Promise<LoggerKind> {
  * The process runs in its own session and ignores termination signals. Otherwise a terminal or
  * supervisor that signals all of the agent's processes would cut off the last log lines.
  *
- * `--id` is not used, because the system rejects sending the agent's PID in a rootless container.
+ * We do not use `--id` to log under the agent's PID, because in a rootless container the system
+ * rejects a message that claims another process's PID.
  */
-export function startLogger(words: readonly string[]): Promise<Writable> {
+export function startLogger(args: readonly string[]): Promise<Writable> {
   return new Promise((resolve, reject) => {
     const script = 'trap "" HUP INT QUIT TERM; exec logger "$@"';
-    const child = spawn("/bin/sh", ["-c", script, "logger", ...words], {
+    const child = spawn("/bin/sh", ["-c", script, "logger", ...args], {
       stdio: ["pipe", "ignore", "ignore"],
       detached: true,
     });

@@ -17,7 +17,7 @@ import { findLogger, startLogger } from "./syslog-logger-process.ts";
 const FACILITIES = "KERN USER MAIL DAEMON AUTH SYSLOG LPR NEWS UUCP CRON AUTHPRIV FTP".split(" ");
 const FIRST_LOCAL_FACILITY = 16;
 
-/** Number and name of the severity for each level. */
+/** The number and name of the syslog severity for each log level. */
 const SEVERITIES: Readonly<Record<LogLevel, readonly [number, string]>> = {
   TRACE: [7, "debug"],
   DEBUG: [6, "info"],
@@ -91,7 +91,10 @@ function connectStream(path: string): Promise<Writable> {
   });
 }
 
-/** Uses a single `logger` process, and prefixes each line with its priority. */
+/**
+ * Creates a sink for the util-linux `logger`. One process serves all levels, because this
+ * implementation reads the priority from a prefix on each line.
+ */
 async function utilLinuxSink(path: string, facility: number): Promise<LogSink> {
   const tag = `serf[${process.pid}]`;
   const start = (): Promise<Writable> =>
@@ -104,8 +107,8 @@ async function utilLinuxSink(path: string, facility: number): Promise<LogSink> {
 }
 
 /**
- * Uses one `logger` process per level, because each process has a fixed priority. Lines of
- * different levels may be reordered.
+ * Creates a sink for a `logger` that supports only one fixed priority, by starting one process per
+ * log level. Lines of different levels may be reordered.
  */
 async function plainLoggerSink(facilityName: string): Promise<LogSink> {
   const sinks = new Map<LogLevel, LogSink>();
@@ -134,8 +137,9 @@ async function openLogger(path: string, facilityName: string, facility: number):
 /**
  * Opens the machine's syslog as a sink for an `AgentLog`.
  *
- * @param facilityName - upper or lower case, for example `LOCAL0`.
- * @param paths - sockets to try, in order. Default: the usual paths.
+ * @param facilityName - the syslog facility, for example `LOCAL0`. Case is ignored.
+ * @param paths - sockets to try, in order. Default: `/dev/log`, `/var/run/syslog` and
+ *   `/var/run/log`.
  * @throws {Error} `Unix syslog delivery error` if no daemon listens.
  */
 export async function openSyslog(

@@ -15,9 +15,11 @@ interface ProcessStat {
 }
 
 /**
+ * Finds the processes that a command has started outside its own process group.
+ *
  * @param pid - the PID of the command.
- * @returns targets for `process.kill`, excluding the command's own process group. A negative number
- * targets a whole group, including any children that start after the search.
+ * @returns targets for `process.kill`. A negative number targets a whole process group, including
+ *   any children that start after the search.
  */
 export function findDescendants(pid: number, { hasEnded }: { hasEnded: boolean }): number[] {
   const [own] = readProcessStat(process.pid);
@@ -37,8 +39,11 @@ export function findDescendants(pid: number, { hasEnded }: { hasEnded: boolean }
 }
 
 /**
- * @param after - lists only processes that started after this PID. The filter matters because this
- * runs after every script check, and reading all processes can take many milliseconds.
+ * Lists the PIDs in `/proc`.
+ *
+ * @param after - if given, only processes that started after the process with this PID are listed.
+ *   The filter matters because the search runs after every script check, and reading the status of
+ *   all processes can take many milliseconds.
  */
 function listProcesses(after: number | undefined): number[] {
   try {
@@ -55,7 +60,10 @@ function listProcesses(after: number | undefined): number[] {
   }
 }
 
-/** Returns an empty array if the process has already exited. */
+/**
+ * Reads a process's parent, group and session from `/proc`. Returns an array with one entry, or an
+ * empty array if the process has already exited.
+ */
 function readProcessStat(pid: number): ProcessStat[] {
   try {
     const stat = readFileSync(`/proc/${pid}/stat`, "latin1");

@@ -39,11 +39,14 @@ export interface ShellOptions extends Pick<SpawnOptions, "cwd" | "env" | "stdio"
 export interface ShellRun extends Pick<ShellOptions, "env" | "mergesOutput"> {
   readonly input?: Uint8Array;
   /**
-   * The number of output bytes to keep. Unmerged standard error has a separate limit of the same
-   * size.
+   * The number of output bytes to keep. If standard error is not merged into the output, it has a
+   * separate limit of the same size.
    */
   readonly limitBytes: number;
-  /** What to do when the output exceeds `limitBytes`. */
+  /**
+   * What to do when the output exceeds `limitBytes`: keep its start, keep its end, or stop the
+   * command.
+   */
   readonly whenFull: "keep-first" | "keep-last" | "stop";
   /** The command is stopped after this many milliseconds. 0 disables the timeout. */
   readonly timeoutMs: number;
@@ -56,12 +59,13 @@ export interface ShellRun extends Pick<ShellOptions, "env" | "mergesOutput"> {
   /** How long to wait for the command to exit after `stopSignal`. By default, there is no limit. */
   readonly stopWaitMs?: number;
   /**
-   * What to do with processes that outlive the command. `wait` waits until they close the output.
+   * What to do with processes that outlive the command: kill them, leave them running, or wait
+   * until they have closed the command's output pipes.
    */
   readonly leftovers: "kill" | "leave" | "wait";
   /**
-   * The longest time to keep reading output after the command exits, unless `leftovers` is `wait`.
-   * Default 1,000.
+   * The longest time to keep reading output after the command exits. Ignored if `leftovers` is
+   * `wait`. Default 1,000 ms.
    */
   readonly lastOutputMs?: number;
   /** The failure message if the command times out. */
@@ -240,8 +244,8 @@ export function startShell(
       windowsHide: true,
     });
   }
-  const words = mergesOutput ? ['exec /bin/sh -c "$0" 2>&1', command] : [command];
-  return spawn("/bin/sh", ["-c", ...words], { ...options, detached: hasOwnGroup });
+  const args = mergesOutput ? ['exec /bin/sh -c "$0" 2>&1', command] : [command];
+  return spawn("/bin/sh", ["-c", ...args], { ...options, detached: hasOwnGroup });
 }
 
 /**
@@ -257,27 +261,32 @@ export function killShell(
   if (system.platform === "win32") {
     // The PID of an exited process may already have been reused.
     if (child.exitCode !== null || child.signalCode !== null) return;
-    const words = ["/pid", String(child.pid), "/t", "/f"];
+    const args = ["/pid", String(child.pid), "/t", "/f"];
     const options = { env: system.env, windowsHide: true, timeout: TASKKILL_LIMIT_MS };
-    execFile("taskkill", words, options, (error) => {
+    execFile("taskkill", args, options, (error) => {
       // Do not warn if `kill` fails too, which means that the shell has already exited.
       if (error === null || !child.kill(signal)) return;
-      const why = error.message.trim().replaceAll(/\s+/g, " ");
+      const detail = error.message.trim().replaceAll(/\s+/g, " ");
       process.emitWarning(
-        `taskkill failed, so the command's child processes may still be running: ${why}`,
+        `taskkill failed, so the command's child processes may still be running: ${detail}`,
       );
     });
     return;
   }
-  // Find the descendants before killing, because orphaned processes are reparented.
+  // Find the descendants before killing the command. Afterwards they would have a new parent, and
+  // could not be traced back to the command.
   const hasEnded = child.exitCode !== null || child.signalCode !== null;
   const others = system.platform === "linux" ? findDescendants(child.pid, { hasEnded }) : [];
-  // Signal the child alone if its process group is gone or was never created.
+  // Signal the child's process group. If that group is gone or was never created, signal only the
+  // child.
   if (!sendSignal(-child.pid, signal)) child.kill(signal);
   for (const target of others) sendSignal(target, signal);
 }
 
-/** Returns false if the target does not exist or permission is denied. */
+/**
+ * Sends a signal to a process or process group. Returns false if the target does not exist or
+ * permission is denied.
+ */
 function sendSignal(target: number, signal: NodeJS.Signals): boolean {
   try {
     return process.kill(target, signal);

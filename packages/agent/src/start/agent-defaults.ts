@@ -11,8 +11,8 @@ import { Metrics } from "../telemetry/metrics.ts";
 import { checkMisplacedSettings } from "./misplaced-settings.ts";
 
 /**
- * Options for `Agent.start`. By default the network is the one that the configuration names, the
- * log goes to standard error, metrics stay in memory, and a client's request to stop closes the
+ * Options for `Agent.start`. By default, the addresses are resolved from the configuration, the log
+ * goes to standard error, metrics stay in memory, and an RPC client's request to stop closes the
  * agent.
  */
 export interface AgentStartOptions extends Partial<Omit<AgentParts, "config" | "log">> {
@@ -20,7 +20,12 @@ export interface AgentStartOptions extends Partial<Omit<AgentParts, "config" | "
   readonly log?: AgentLog | Logger;
   /** The agent's configuration. Omitted fields get their defaults. */
   readonly config?: Partial<AgentConfig>;
-  /** @internal The caller applies all other settings, so no warning is needed. */
+  /**
+   * Suppresses the warning about unused settings. Set by a caller, such as `startNode`, that
+   * applies the settings which `Agent.start` does not.
+   *
+   * @internal
+   */
   readonly isFullNode?: boolean;
 }
 
@@ -35,9 +40,11 @@ const KINDS = {
 };
 
 /**
- * @param close - closes the agent.
- * @throws {TypeError} naming a part or a field of the wrong type.
- * @throws {NetworkError} if an address of the configuration cannot be used.
+ * Validates the options of `Agent.start` and fills in their defaults.
+ *
+ * @param close - closes the agent. It is the default for `onShutdownRequest`.
+ * @throws {TypeError} if an option or a configuration field has the wrong type.
+ * @throws {NetworkError} if a configured address cannot be used.
  */
 export async function completeParts(
   given: AgentStartOptions,
@@ -56,7 +63,11 @@ export async function completeParts(
   };
 }
 
-/** Gives each missing field its default. @throws {TypeError} naming a field of the wrong type. */
+/**
+ * Gives each missing field its default. An empty node name becomes the host name.
+ *
+ * @throws {TypeError} if a field has the wrong type.
+ */
 export function startConfig(given: Partial<AgentConfig>): CompleteAgentConfig {
   const complete = completeConfig(given as AgentConfig);
   return { ...complete, nodeName: complete.nodeName || hostname() };

@@ -6,7 +6,8 @@ import type { AgentLog } from "../log/agent-log.ts";
 import type { Metrics } from "../telemetry/metrics.ts";
 
 /**
- * The parts of an agent. The caller owns the log and the metrics, and closes them after the agent.
+ * The configuration, dependencies and callbacks that an agent is started with. The caller owns the
+ * log and the metrics, and must close them after closing the agent.
  */
 export interface AgentParts {
   readonly config: AgentConfig;
@@ -21,7 +22,12 @@ export interface AgentParts {
    * Called when an RPC client requests a reload. If omitted, reload requests fail with an error.
    */
   readonly onReloadRequest?: () => Promise<ReloadOutcome>;
-  /** @internal Called at the end of `reload`, for the servers that run beside the agent. */
+  /**
+   * Called at the end of `reload`, so that the gateway's servers can apply the new configuration
+   * too.
+   *
+   * @internal
+   */
   readonly onReloaded?: (config: CompleteAgentConfig) => Promise<void>;
 }
 

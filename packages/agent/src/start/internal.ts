@@ -1,5 +1,5 @@
 /**
- * Setup functions that a full node calls before it starts its agent. This API is unstable.
+ * Setup functions that `@x/gateway` calls before it starts an agent. This API is unstable.
  *
  * @packageDocumentation
  */

@@ -23,11 +23,20 @@ export interface AgentSetup {
   readonly keyKeeping: () => KeyKeeping | undefined;
 }
 
-/** Tracks drift between a running agent and its files on disk. */
+/**
+ * Tracks the ways in which a running agent differs from its configuration and keyring files on
+ * disk.
+ */
 export interface AgentFiles {
-  /** The broken definition files skipped at startup. The application sets this for the doctor. */
+  /**
+   * The `.hcl` files whose services or checks were skipped at startup because of errors.
+   * `serf agent` sets this field, so that `serf doctor` can report them.
+   */
   broken: readonly string[];
-  /** When the last reload failed (RFC 3339). The program clears it after a successful reload. */
+  /**
+   * The time of the last reload as an RFC 3339 string, if that reload failed. `serf agent` clears
+   * it after a successful reload.
+   */
   reloadFailedAt?: string | undefined;
   /** Whether the keyring file is unusable or differs from the keys in use. */
   hasOtherKeys(): Promise<boolean>;
@@ -36,6 +45,8 @@ export interface AgentFiles {
 type Log = (level: LogLevel, text: string) => void;
 
 /**
+ * Loads the tags and encryption keys that the agent starts with.
+ *
  * @throws {AgentError} `setup-failed` with HashiCorp Serf's message.
  */
 export async function setUpAgent(config: AgentConfig, log: Log): Promise<AgentSetup> {
@@ -50,7 +61,11 @@ export async function setUpAgent(config: AgentConfig, log: Log): Promise<AgentSe
   return { tags, keyring, keyKeeping };
 }
 
-/** @param keyring - the keyring returned by `setUpAgent`. */
+/**
+ * Creates the `AgentFiles` status for a newly started agent.
+ *
+ * @param keyring - the keyring returned by `setUpAgent`.
+ */
 export function agentFiles({ keyringFile }: AgentConfig, keyring: Keyring | undefined): AgentFiles {
   // The first key is the primary key. The order of the remaining keys does not matter.
   const textOf = (keys: readonly Uint8Array[] = []): string =>
@@ -74,7 +89,8 @@ function singleKeyKeyring(encryptKey: string): Keyring | undefined {
   try {
     return Keyring.create([], decodeBase64(encryptKey));
   } catch (error) {
-    // Leave an invalid key for member startup to reject, which uses HashiCorp Serf's message.
+    // Do not report an invalid key here. Starting the member rejects the key later, with HashiCorp
+    // Serf's error message.
     if (error instanceof Base64Error || error instanceof KeyringError) return undefined;
     throw error;
   }
@@ -84,7 +100,11 @@ function setupError(message: string, cause?: unknown): AgentError {
   return new AgentError("setup-failed", message, { cause });
 }
 
-/** @throws {AgentError} `setup-failed`. */
+/**
+ * Returns the tags from the tags file if one is configured, and otherwise the configured tags.
+ *
+ * @throws {AgentError} `setup-failed`.
+ */
 export async function readTags({ tags, tagsFile: path }: AgentConfig, log: Log): Promise<Tags> {
   if (path === "") return tags;
   if (Object.keys(tags).length > 0)
@@ -101,7 +121,11 @@ export async function readTags({ tags, tagsFile: path }: AgentConfig, log: Log):
   return file.tags;
 }
 
-/** @throws {AgentError} `setup-failed`. */
+/**
+ * Loads the keyring file. Returns `undefined` if no keyring file is configured.
+ *
+ * @throws {AgentError} `setup-failed`.
+ */
 export async function readKeyring(config: AgentConfig, log: Log): Promise<Keyring | undefined> {
   const { encryptKey, keyringFile: path } = config;
   // The size of `encrypt_key` is checked later, by member startup, with HashiCorp Serf's message.
@@ -125,8 +149,8 @@ function keyringError(path: string, { code, message, cause }: KeyringFileError):
       return `Failed to read keyring file: open ${path}: ${errnoText(cause)}`;
     }
     case "not-a-keyring": {
-      const why = cause instanceof Error ? cause.message : "expected an array of strings";
-      return `Failed to decode keyring file: ${why} in ${path}`;
+      const reason = cause instanceof Error ? cause.message : "expected an array of strings";
+      return `Failed to decode keyring file: ${reason} in ${path}`;
     }
     case "empty":
       return `Keyring file contains no keys: ${path}`;

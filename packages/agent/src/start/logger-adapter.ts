@@ -26,7 +26,11 @@ export const logKind: ArgumentKind = {
   accepts: (value) => isLogger(value) || (has(value, "log") && has(value, "addSink")),
 };
 
-/** @throws {TypeError} for a level that does not exist. */
+/**
+ * Returns the configured log level in upper case.
+ *
+ * @throws {TypeError} if the log level is unknown.
+ */
 export function levelOf({ logLevel }: Pick<AgentConfig, "logLevel">): LogLevel {
   const level = logLevel.toUpperCase();
   if (isLogLevel(level)) return level;

@@ -14,7 +14,10 @@ const ALIASES = new Map<string, keyof AgentConfig>([
   ["keyringPath", "keyringFile"],
 ]);
 
-/** Maps each misplaced top-level option to its correct location. */
+/**
+ * Maps each name that a caller might wrongly pass as a top-level option to the correct option, for
+ * example `name` to `config.nodeName`.
+ */
 const PLACES = new Map(
   [...[...FIELDS].map((field) => [field, field] as const), ...ALIASES].map(([name, field]) => [
     name,
@@ -46,8 +49,9 @@ export function checkMisplacedSettings(
     );
   }
   warnOfMisplacing(call, beside, PLACES);
-  // A caller that passes `encryptKey` without `keyringFile` intends to encrypt, even if the key is
-  // empty. A copy of the default configuration would contain both fields.
+  // Decide whether the caller intends to encrypt, so that an empty key causes a warning. Passing
+  // `encryptKey` without `keyringFile` shows that intent. Passing both as empty strings does not,
+  // because that is what a copy of the default configuration contains.
   const meansKey =
     key !== undefined || ("encryptKey" in config && config.keyringFile === undefined);
   const protections = {

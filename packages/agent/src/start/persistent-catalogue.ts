@@ -23,7 +23,11 @@ export interface LoadedCatalogue {
   readonly saved: SavedCatalogue | undefined;
 }
 
-/** Never rejects. @returns `undefined` for an agent without a snapshot. */
+/**
+ * Reads the catalogue file that is stored next to the snapshot. Never rejects.
+ *
+ * @returns `undefined` if the agent has no persistent snapshot.
+ */
 export async function loadSavedCatalogue(
   { snapshotPath, nodeName }: CompleteAgentConfig,
   log: WriteLine,
@@ -42,7 +46,7 @@ export interface PersistentCatalogueParts {
   readonly log: WriteLine;
 }
 
-/** The catalogue of one agent, with its file. */
+/** An agent's service catalogue, which is saved to a file if the agent has a snapshot. */
 export class PersistentCatalogue {
   readonly catalogue: LocalCatalogue;
   readonly #file: CatalogueFile | undefined;

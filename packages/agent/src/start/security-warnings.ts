@@ -24,7 +24,10 @@ const SPECIAL_NETWORKS = `
   ::/127 64:ff9b::/96 100::/64 2001::/23 2001:db8::/32 2002::/16 fc00::/7 fe80::/10`;
 const LOOPBACK = "127.0.0.0/8 ::1/128";
 
-/** @returns the warnings about an RPC server without a token. */
+/**
+ * Returns a warning if the RPC server has no token, and either listens on a non-loopback address or
+ * would expose the encryption keys to local users.
+ */
 export function rpcWarnings(exposure: Exposure): readonly string[] {
   const { rpcHost, rpcAddress, hasToken, isEncrypted } = exposure;
   if (hasToken) return [];

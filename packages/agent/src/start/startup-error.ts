@@ -26,13 +26,17 @@ const BLAMED_FIELDS: Readonly<Record<string, keyof AgentConfig>> = {
   userEventSizeLimit: "userEventSizeLimit",
 };
 
-/** @param error - the error from `startSerf`. */
+/**
+ * Converts an error from `startSerf` to HashiCorp Serf's message, and identifies the setting that
+ * caused it.
+ */
 export function describeStartupError(
   error: unknown,
   context: { readonly bind: ResolvedAddress; readonly snapshotPath: string },
 ): StartupFailure {
   const { code, path, syscall, message } = error as NodeJS.ErrnoException;
-  // Tags and keys were read before, so the only remaining file is the snapshot.
+  // An error with a path must be about the snapshot, because the tags and keyring files have
+  // already been read.
   if (path !== undefined && context.snapshotPath !== "") {
     const reason = `open ${context.snapshotPath}: ${errnoText(error)}`;
     const text = `Failed to setup snapshot: failed to open snapshot: ${reason}`;
@@ -40,7 +44,8 @@ export function describeStartupError(
   }
   if (syscall === "bind" || syscall === "listen" || code === "EADDRINUSE") {
     const { address, port } = context.bind;
-    // Node uses `bind` for UDP sockets and `listen` for TCP sockets.
+    // Node reports the failed system call as `bind` for UDP sockets and as `listen` for TCP
+    // sockets.
     const protocol = syscall === "bind" ? "UDP" : "TCP";
     const text =
       `${MEMBERLIST}Could not set up network transport: failed to obtain an address: ` +

@@ -12,10 +12,13 @@ const CALLS = {
 } as const;
 type LaterField = keyof typeof CALLS;
 
-/** Only the gateway serves these addresses. */
+/** Settings that an `Agent` never applies, because only the gateway listens on these addresses. */
 const NEVER_USED: readonly Field[] = ["httpAddress", "dnsAddress", "consulAddress"];
 
-/** `startRpc` takes its tokens as arguments. */
+/**
+ * Maps each token argument of `startRpc` to the settings that hold that token. `startRpc` does not
+ * read these settings, so they have no effect unless the application passes the token itself.
+ */
 const TOKENS = {
   authKey: ["rpcAuth", "rpcAuthFile"],
   servicesToken: ["servicesToken", "servicesTokenFile"],
@@ -24,7 +27,9 @@ const TOKENS = {
 /** How long the application has to make the calls in `CALLS` before a warning is emitted. */
 const CALL_WAIT_MS = 1_000;
 
-/** The unused settings of one agent. */
+/**
+ * Tracks which of an agent's settings have not taken effect, and emits process warnings about them.
+ */
 export class UnusedSettings {
   readonly #waiting = new Set<LaterField>();
   #isSet: (field: Field) => boolean = () => false;
@@ -48,8 +53,10 @@ export class UnusedSettings {
   }
 
   /**
-   * @param work - pauses the warning timer, since the application may await it before its next
-   * call.
+   * Records that the application has called the method that applies `field`.
+   *
+   * @param work - the result of that call. The warning timer is stopped until it settles, because
+   *   the application may await it before making its next call.
    */
   noteUsed(field: LaterField, work?: Promise<unknown>): void {
     this.#waiting.delete(field);

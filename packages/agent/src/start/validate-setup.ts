@@ -25,21 +25,24 @@ const quiet = (): void => {};
 const CHECKS: readonly (readonly [keyof AgentConfig, Check])[] = [
   [
     "nodeName",
-    (config) => member({ name: config.nodeName, validateNames: config.validateNodeNames }),
+    (config) =>
+      checkMemberOptions({ name: config.nodeName, validateNames: config.validateNodeNames }),
   ],
-  ["protocol", ({ protocol }) => member({ protocolVersion: protocol })],
-  // Configuration validation already reports a negative limit.
+  ["protocol", ({ protocol }) => checkMemberOptions({ protocolVersion: protocol })],
+  // Clamp a negative limit to 0, because `findConfigErrors` already reports it.
   [
     "userEventSizeLimit",
-    (config) => member({ userEventSizeLimit: Math.max(0, config.userEventSizeLimit) }),
+    (config) => checkMemberOptions({ userEventSizeLimit: Math.max(0, config.userEventSizeLimit) }),
   ],
-  ["label", ({ label }) => member({}, label)],
-  ["tags", ({ tags }) => member({ tags })],
+  ["label", ({ label }) => checkMemberOptions({}, label)],
+  ["tags", ({ tags }) => checkMemberOptions({ tags })],
   // Drain tags are excluded, because startup shortens them if they exceed the size limit.
   [
     "tagsFile",
     async (config) =>
-      member({ tags: tagsWhere(await readTags(config, quiet), (tag) => !isDrainTag(tag)) }),
+      checkMemberOptions({
+        tags: tagsWhere(await readTags(config, quiet), (tag) => !isDrainTag(tag)),
+      }),
   ],
   ["tagsFile", ({ tagsFile }) => checkWritable(tagsFile)],
   ["encryptKey", ({ encryptKey }) => checkKey(encryptKey)],
@@ -57,21 +60,21 @@ const CHECKS: readonly (readonly [keyof AgentConfig, Check])[] = [
  */
 export async function checkSetup(given: AgentConfig): Promise<void> {
   const config = completeConfig(given);
-  const faults: AgentError[] = [];
+  const errors: AgentError[] = [];
   for (const [field, check] of CHECKS) {
     try {
       if (config[field] !== "") await check(config);
     } catch (error) {
-      faults.push(
+      errors.push(
         new AgentError("setup-failed", (error as Error).message, { cause: error, field }),
       );
     }
   }
-  if (faults.length > 0) throw new AggregateError(faults, "the agent would not start");
+  if (errors.length > 0) throw new AggregateError(errors, "the agent would not start");
 }
 
 /** Validates the given member options, using valid placeholders for the other options. */
-function member(options: Partial<Omit<SerfOptionsInput, "swim">>, label = ""): void {
+function checkMemberOptions(options: Partial<Omit<SerfOptionsInput, "swim">>, label = ""): void {
   const advertiseEndpoint = { address: "127.0.0.1", port: 7946 };
   resolveSerfOptions({ name: "valid", ...options, swim: { advertiseEndpoint, label } });
 }
@@ -88,8 +91,8 @@ function checkKey(text: string): void {
 }
 
 async function checkWritable(path: string): Promise<void> {
-  const fault = await writeAccessError(path);
-  if (fault !== undefined) throw new Error(`Cannot write ${path}: ${fault.text}`);
+  const accessError = await writeAccessError(path);
+  if (accessError !== undefined) throw new Error(`Cannot write ${path}: ${accessError.text}`);
 }
 
 async function checkRpcAddress(address: string): Promise<void> {

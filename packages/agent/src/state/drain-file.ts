@@ -1,21 +1,28 @@
 /**
  * The `SNAPSHOT.drain` file, which persists drain tags in the format of a tags file.
  *
- * Drains are also stored in the tags file, but the operator may add or remove that file between
- * restarts. An extra key (`copy_of` or `newer_than`) therefore records the last tags file's path
- * and which file takes precedence. Earlier releases ignore the extra key.
+ * If the agent has a tags file, drains are stored there too. The two files can disagree, because
+ * the operator may add or remove the tags file between restarts. The drain file therefore has one
+ * extra key. Its value is the path of the most recent tags file, and its name says which file takes
+ * precedence:
+ *
+ * - `copy_of`: the drain file is only a copy, so the tags file wins.
+ * - `newer_than`: the tags file may be stale, so the drain file wins.
+ *
+ * Earlier releases ignore the extra key.
  */
 import type { Tags } from "@x/serf";
 import { isDrainTag, tagsWhere } from "@x/services/internal";
 import { parseTags, formatTagsFile } from "./tags-file.ts";
 
-/** The content of the file. */
+/** The parsed contents of a drain file. */
 export interface DrainFile {
   readonly drains: Tags;
-  /** The path of the last tags file, if there was one. */
+  /** The path of the tags file that the agent most recently used, if any. */
   readonly tagsPath?: string | undefined;
   /**
-   * Whether the tags file had the same drains. If so, any difference means the tags file is newer.
+   * Whether the tags file held the same drains when this file was written. If so and the files
+   * differ at startup, the tags file is newer and takes precedence.
    */
   readonly isCopy: boolean;
 }
@@ -23,14 +30,21 @@ export interface DrainFile {
 /** The value used when the file does not exist. */
 export const NO_DRAIN_FILE: DrainFile = { drains: {}, isCopy: false };
 
-/** @throws the same errors as `parseTags`. */
+/**
+ * Parses the text of a drain file.
+ *
+ * @throws the same errors as `parseTags`.
+ */
 export function parseDrainFile(text: string): DrainFile {
   const { copy_of: copyOf, newer_than: newerThan, ...tags } = parseTags(text);
   const drains = tagsWhere(tags, isDrainTag);
   return { drains, tagsPath: copyOf ?? newerThan, isCopy: copyOf !== undefined };
 }
 
-/** @returns `undefined` if there should be no file. */
+/**
+ * Returns the text of a drain file, or `undefined` if there is nothing to store and the file should
+ * not exist.
+ */
 export function formatDrainFile({ drains, tagsPath, isCopy }: DrainFile): string | undefined {
   // Write the file even if there are no drains, to override a stale drain in the tags file.
   if (tagsPath !== undefined && !isCopy) return formatTagsFile({ ...drains, newer_than: tagsPath });

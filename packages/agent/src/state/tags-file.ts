@@ -7,7 +7,7 @@ import { errnoText, readJson, readTextFile, refuseSpecialFile } from "@x/serf/no
 import type { DecodedText } from "@x/swim/internal";
 import { jsonText, sortedKeys } from "../formats/json.ts";
 
-/** The file is valid JSON, but does not contain tags. */
+/** Thrown when a tags file is valid JSON, but is not an object with string values. */
 export class TagsFileError extends Error {
   override readonly name = "TagsFileError";
 }
@@ -15,12 +15,14 @@ export class TagsFileError extends Error {
 /** The content of a tags file. */
 export interface TagsFile {
   readonly tags: Readonly<Record<string, string>>;
-  /** The first line with invalid bytes; see `decodeText`. */
+  /** The number of the first line with bytes that could not be decoded as text, if there is one. */
   readonly invalidLine?: number;
 }
 
 /**
- * @returns the content of the file; `undefined` if it does not exist.
+ * Reads and parses a tags file.
+ *
+ * @returns the contents of the file, or `undefined` if it does not exist.
  * @throws {Error} `Failed to read tags file: …`, `Failed to decode tags file: …`.
  */
 export async function readTagsFile(path: string): Promise<TagsFile | undefined> {
