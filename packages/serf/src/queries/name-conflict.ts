@@ -38,6 +38,11 @@ const PING_COUNT = 3;
  * members is 96 probe intervals.
  */
 const SILENT_RIVAL_GRACE_PROBES = 150;
+/**
+ * A conflict is considered over if it has not been reported for this many grace periods. An ongoing
+ * conflict is reported at every push/pull, which happens far more often even in a large cluster.
+ */
+const CONFLICT_EXPIRY_GRACE_PERIODS = 10;
 
 /** An address that claims the name, and the votes it has received. */
 interface Candidate {
@@ -56,7 +61,7 @@ export class NameConflicts {
    * The most recent claimant of this member's name that did not respond to pings, and when it first
    * failed to respond.
    */
-  #silentRival: { readonly address: string; readonly sinceMs: number } | undefined;
+  #silentRival: { readonly address: string; readonly sinceMs: number; lastMs: number } | undefined;
 
   /** @param onLost - called when the local member has lost the vote and must shut down. */
   constructor(context: SerfContext, queries: Queries, onLost: (nowMs: number) => void) {
@@ -94,13 +99,14 @@ export class NameConflicts {
   #hasGraceExpired({ endpoint }: SwimMember): boolean {
     const { nowMs, options } = this.#context;
     const address = endpointText(endpoint);
-    if (this.#silentRival?.address !== address) {
-      this.#silentRival = { address, sinceMs: nowMs };
+    const graceMs = gracePeriodMs(SILENT_RIVAL_GRACE_PROBES, options.swim);
+    const expiryMs = CONFLICT_EXPIRY_GRACE_PERIODS * graceMs;
+    if (this.#silentRival?.address !== address || nowMs - this.#silentRival.lastMs > expiryMs) {
+      this.#silentRival = { address, sinceMs: nowMs, lastMs: nowMs };
       this.#context.report({ kind: "name-rival-silent", other: endpoint });
     }
-    return (
-      nowMs - this.#silentRival.sinceMs > gracePeriodMs(SILENT_RIVAL_GRACE_PROBES, options.swim)
-    );
+    this.#silentRival.lastMs = nowMs;
+    return nowMs - this.#silentRival.sinceMs > graceMs;
   }
 
   #reportAndResolve(existing: SwimMember, other: SwimMember, nowMs: number): void {

@@ -155,6 +155,19 @@ describe("NameConflicts (Serf specification §11.1)", () => {
     expect(vote.parts.queries.outstandingCount).toBe(1);
   });
 
+  it("grants a new grace period when a conflict recurs at the same address an hour later", () => {
+    const vote = new Vote();
+    vote.parts.swim.answersPings = false;
+
+    vote.notice().parts.advance(3_600_000);
+    vote.notice();
+
+    expect(vote.parts.queries.outstandingCount).toBe(0);
+    expect(vote.parts.reported("name-rival-silent")).toHaveLength(2);
+    vote.parts.advance(160_000);
+    expect(vote.notice().parts.queries.outstandingCount).toBe(1);
+  });
+
   it.each([
     [150_000, {}],
     [150_000, { probeIntervalMs: 200 }],
