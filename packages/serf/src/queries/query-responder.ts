@@ -210,12 +210,15 @@ export class QueryResponder {
     const retransmitsLeft = { direct: RETRANSMIT_LIMIT, relayed: RELAYED_RETRANSMIT_LIMIT };
     const cached = target && { target, ack: undefined, answer: undefined, retransmitsLeft };
     if (cached !== undefined) this.#responseCache.add(key, cached, deadlineMs, nowMs);
-    const send = this.#createSender(
-      key,
-      target,
-      message.relayFactor,
-      this.#drawJitter(message, deadlineMs),
-    );
+    const send =
+      target === undefined
+        ? () => this.#reportNoReplyAddress(name)
+        : this.#createSender(
+            key,
+            target,
+            message.relayFactor,
+            this.#drawJitter(message, deadlineMs),
+          );
     const reply = new Reply(this.#context, message, deadlineMs, send);
     if ((message.flags & QueryFlag.ack) !== 0 && requester !== undefined) reply.ack(nowMs);
     const payload = message.payload === undefined ? NO_PAYLOAD : unshareBytes(message.payload);
@@ -234,22 +237,18 @@ export class QueryResponder {
     return { name, address: unshareBytes(requester.address), endpoint: requester.endpoint };
   }
 
+  #reportNoReplyAddress(query: string): void {
+    const message = "the query has no reply address";
+    this.#context.report({ kind: "answer-failed", query, asker: undefined, message });
+  }
+
   #createSender(
     key: string,
-    target: ResponseTarget | undefined,
+    target: ResponseTarget,
     relayFactor: number,
     waitMs: Jitter,
   ): SendReply {
     return (kind, encoded, nowMs) => {
-      if (target === undefined) {
-        const message = "the query has no reply address";
-        return this.#context.report({
-          kind: "answer-failed",
-          query: "",
-          asker: undefined,
-          message,
-        });
-      }
       const cached = this.#responseCache.find(key, nowMs);
       if (cached !== undefined) {
         cached[kind] = encoded;

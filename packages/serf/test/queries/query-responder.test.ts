@@ -147,7 +147,7 @@ describe("QueryResponder, receiving (Serf specification §10.2)", () => {
     delivered(member).respond(new Uint8Array([1]));
 
     expect(member.takeSent()).toEqual([]);
-    expect(member.settle().reported("answer-failed")).toHaveLength(1);
+    expect(member.settle().reported("answer-failed")).toMatchObject([{ query: "load" }]);
   });
 });
 
