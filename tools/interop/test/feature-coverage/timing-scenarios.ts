@@ -49,6 +49,9 @@ const reaping: Scenario = {
   },
 };
 
+const MAX_PAUSES = 10;
+const HELD_WARNING = /WARN.*flapper has failed .* until it has been stable/;
+
 const flapping: Scenario = {
   title: "a flapping member",
   forms: ["file"],
@@ -63,24 +66,31 @@ const flapping: Scenario = {
       disable_flap_damping: true,
     });
     await harness.start({ node_name: "third", start_join });
-    const cut = await harness.start({ node_name: "cut", start_join });
-    const times = (agent: AgentProcess, text: string) => agent.output.split(text).length - 1;
-    await plain.sees("EventMemberJoin: cut");
-    for (const count of [1, 2]) {
-      cut.signal("SIGSTOP");
-      await until("both see the failure", () =>
-        [damping, plain].every((agent) => times(agent, "EventMemberFailed: cut") === count),
+    const flapper = await harness.start({ node_name: "flapper", start_join });
+    const count = (agent: AgentProcess, event: string) =>
+      agent.output.split(`EventMember${event}: flapper`).length - 1;
+    const isHeld = (agent: AgentProcess) => HELD_WARNING.test(agent.output);
+    await plain.sees("EventMemberJoin: flapper");
+    // Two failures usually suffice. However, an agent that misses the gossiped suspicion sees the
+    // failure arrive early, attributes it to a refused connection, and does not count it.
+    let pauses = 0;
+    while (!isHeld(damping) && pauses < MAX_PAUSES) {
+      pauses += 1;
+      flapper.signal("SIGSTOP");
+      await until("both agents see the failure", () =>
+        [damping, plain].every((agent) => count(agent, "Failed") === pauses),
       );
-      cut.signal("SIGCONT");
-      // Both agents must see the first recovery, or they could not observe a second failure.
-      const showing = count === 1 ? [damping, plain] : [plain];
-      await until("it is back", () =>
-        showing.every((agent) => times(agent, "EventMemberJoin: cut") === count + 1),
+      flapper.signal("SIGCONT");
+      await until("both agents see the recovery", () =>
+        [damping, plain].every((agent) => count(agent, "Join") > pauses || isHeld(agent)),
       );
     }
-    await damping.sees(/WARN.*\bcut\b/);
-    const isHeld = times(damping, "EventMemberJoin: cut") < 3;
-    return { "key disable_flap_damping": [isHeld && "held back", "shown each time"] };
+    return {
+      "key disable_flap_damping": [
+        isHeld(damping) && count(damping, "Join") === pauses && "held back",
+        !isHeld(plain) && count(plain, "Join") === pauses + 1 && "shown each time",
+      ],
+    };
   },
 };
 
