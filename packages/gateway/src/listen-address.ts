@@ -5,7 +5,7 @@ import { portNumber, splitAddress } from "@x/swim/address/internal";
 /** A parsed `host:port`. */
 export interface ListenAddress {
   readonly text: string;
-  /** IP address or name. Default: `0.0.0.0`. */
+  /** The IP address or host name. It is `0.0.0.0` if only a port was given. */
   readonly host: string;
   readonly port: number;
   /** Whether the address is reachable only from this machine. */

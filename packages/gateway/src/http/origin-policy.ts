@@ -29,7 +29,7 @@ export class OriginPolicy {
   /**
    * Validates the host. A missing `Host` header is allowed, because load balancers omit it.
    *
-   * @param further - matches additional names that this listener allows.
+   * @param extraNames - matches additional names that this listener allows.
    * @throws {HttpProblem} 403 if the name is not allowed.
    */
   checkHost(host: string, extraNames?: RegExp): void {

@@ -61,7 +61,7 @@ export class StreamLimiter {
   }
 }
 
-/** An open source. */
+/** An open record source that occupies a slot in the `StreamLimiter`. */
 export interface HeldSource<Source extends Closable = RecordSource> {
   readonly source: Source;
   /** Closes the source, and frees its slot. Further calls do nothing. */

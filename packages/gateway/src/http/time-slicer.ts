@@ -9,7 +9,7 @@
 const TIME_SLICE_MS = 10;
 
 export class TimeSlicer {
-  /** When the first request in this round of the event loop began. */
+  /** When the first request in the current event loop iteration began. */
   #sliceStartMs: number | undefined;
 
   /** Resolves immediately if the current slice has time left, and otherwise waits in FIFO order. */

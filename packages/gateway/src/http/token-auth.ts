@@ -19,9 +19,9 @@ export interface Tokens {
    */
   readonly servicesToken?: string | undefined;
   /**
-   * Whether the agent's RPC server is disabled or inaccessible to other local users. If so, access
-   * to encryption keys over HTTP requires a token, so that HTTP does not expose them to those
-   * users.
+   * Whether the agent's RPC server is disabled or inaccessible to other local users. If so, the
+   * HTTP API serves encryption keys only to clients with a token. Otherwise it would expose keys
+   * that those users cannot get over RPC.
    */
   readonly isRpcPrivate?: boolean | undefined;
 }
@@ -53,7 +53,9 @@ export const SET_TOKEN_HINT = "Set rpc_auth_file (-rpc-auth-file) on the agent";
 
 const SEND_TOKEN_HINT = "Send the agent's RPC token (rpc_auth) as 'Authorization: Bearer TOKEN'.";
 
-/** Compares tokens in constant time. */
+/**
+ * Maps bearer tokens to roles and checks their permissions. Tokens are compared in constant time.
+ */
 export class TokenAuth {
   /** The role of every client if no token is needed. */
   readonly anonymousRole: Role | undefined;
@@ -76,10 +78,11 @@ export class TokenAuth {
     if (this.anonymousRole !== undefined) return this.anonymousRole;
     const scheme = "bearer ";
     if (authorization?.slice(0, scheme.length).toLowerCase() !== scheme) return "no-token";
-    // Header values are Latin-1 strings, whatever encoding the client used. `trim` would also cut
-    // the byte 0xA0 from a character such as "à".
+    // Strip only leading spaces. Node decodes headers as Latin-1, so a UTF-8 character such as "à"
+    // ends in the byte 0xA0, which `trim` would remove as a non-breaking space.
     const given = authorization.slice(scheme.length).replace(/^ +/, "");
-    // All digests have the same length, so the time of the comparison says nothing about the token.
+    // Compare hashes, which all have the same length, so that the timing of the comparison does not
+    // reveal the token's length.
     const givenDigest = digest(Buffer.from(given, "latin1"));
     const matches = this.#digests.filter(([, known]) => timingSafeEqual(givenDigest, known));
     return matches[0]?.[0] ?? "wrong-token";
@@ -97,10 +100,12 @@ export class TokenAuth {
   }
 
   /** @throws {HttpProblem} 403 if the role lacks the permission. */
-  checkPermission(role: Role, right: RequiredPermission): void {
-    if (right === "nothing" || permissionsOf[role][right]) return;
+  checkPermission(role: Role, permission: RequiredPermission): void {
+    if (permission === "nothing" || permissionsOf[role][permission]) return;
     const advice = this.#hasFullToken ? SEND_TOKEN_HINT : `${SET_TOKEN_HINT}, and send that token.`;
-    const smaller = permissionsOf.service[right] ? " A services_token is enough for this." : "";
+    const smaller = permissionsOf.service[permission]
+      ? " A services_token is enough for this."
+      : "";
     throw new HttpProblem(403, `${LIMIT_TEXTS[role]}. ${advice}${smaller}`);
   }
 }

@@ -13,15 +13,18 @@ import { metricHelp } from "./metric-help.ts";
 
 export const METRICS_TYPE = "text/plain; version=0.0.4; charset=utf-8";
 
-/** The data for the metrics. */
+/** The inputs from which the metrics page is built. */
 export interface MetricsParts {
   readonly link: Required<ReaderLink>;
-  /** `undefined` if the agent was never reached. */
+  /** The service catalogue, or `undefined` if the agent has never been reached. */
   readonly catalogue: ClusterCatalogue | undefined;
   readonly missingCount: number;
   /** The statistics that `serf info` prints, by section. Empty if the agent is unreachable. */
   readonly stats: Readonly<Record<string, Readonly<Record<string, string>>>>;
-  /** Absent if the agent cannot send its metrics. */
+  /**
+   * The agent's own metrics, or `undefined` for an agent in another process, which cannot send
+   * them.
+   */
   readonly snapshot: MetricsSnapshot | undefined;
 }
 
@@ -97,7 +100,10 @@ export function formatMetrics(parts: MetricsParts): string {
   return page.text;
 }
 
-/** Exports every status even if its count is 0, because alerts cannot compare an absent series. */
+/**
+ * Adds the member counts by status. A count of 0 is exported too, because an alert rule cannot
+ * compare against an absent series.
+ */
 function addMembers(page: MetricsPage, members: readonly RpcMember[]): void {
   const counts = STATUSES.map((status): Sample => {
     const count = members.filter((member) => member.status === status).length;
@@ -155,8 +161,9 @@ function labelValue(text: string): string {
 type Sample = readonly [suffix: string, value: number];
 
 /**
- * Merges metrics whose sanitised names collide, because Prometheus rejects duplicates. Collisions
- * are possible because metric names include event names chosen by other members.
+ * Adds the agent's own metrics. Metrics whose sanitised names collide are merged, because
+ * Prometheus rejects duplicates. Collisions are possible because metric names include event names
+ * chosen by other members.
  */
 function addSnapshot(page: MetricsPage, { gauges, counters, samples }: MetricsSnapshot): void {
   for (const [name, values] of byName(gauges)) {

@@ -13,7 +13,10 @@ import { asServed, type ClusterInstance, lastResortMembers } from "../agent/last
 /** The port of Prometheus' node exporter, which most machines run. */
 export const NODE_EXPORTER_PORT = 9100;
 
-/** One member, with the labels that Prometheus can use for relabelling. */
+/**
+ * One scrape target (a member or an instance), with the labels that Prometheus can use for
+ * relabelling.
+ */
 export interface TargetGroup {
   readonly targets: readonly [string];
   readonly labels: Readonly<Record<string, string>>;
@@ -23,11 +26,11 @@ export interface TargetGroup {
 export interface TargetChoice {
   /** The service to list, or `undefined` to list all live members. */
   readonly service: string | undefined;
-  /** Tag → RE2 expression. */
+  /** Maps tag names to RE2 expressions, all of which a target's member must match. */
   readonly tags: Readonly<Record<string, string>>;
-  /** The port of members without `portTag`. */
+  /** The port to scrape on members that do not have the tag named by `portTag`. */
   readonly port: number | undefined;
-  /** The tag that contains the port; empty = none. */
+  /** The name of the member tag that holds the port to scrape, or an empty string to use no tag. */
   readonly portTag: string;
 }
 
@@ -60,7 +63,8 @@ export function prometheusTargets(
       const lastResort = serving.has(instance) ? service?.lastResort : undefined;
       const labels = {
         __meta_serf_service: service?.name ?? name,
-        // A partitioned agent reports the last announced state instead of `failed`.
+        // If this agent may be partitioned, the failed members are probably still running. Report
+        // their instances' last announced state instead of `failed`.
         ...instanceLabels(catalogue.isAlone ? asServed(instance) : instance),
         ...(lastResort !== undefined && { __meta_serf_service_last_resort: lastResort }),
       };
@@ -68,7 +72,10 @@ export function prometheusTargets(
     });
 }
 
-/** As with Consul, the tag list starts and ends with a comma, so a regex can match `,TAG,`. */
+/**
+ * Returns the Prometheus labels of an instance. As with Consul, the tag list starts and ends with a
+ * comma, so that a regular expression can match `,TAG,`.
+ */
 function instanceLabels(instance: ClusterInstance): Readonly<Record<string, string>> {
   const { state, id, weight, serviceTags, meta } = instance;
   return {
@@ -91,13 +98,16 @@ function instanceLabels(instance: ClusterInstance): Readonly<Record<string, stri
   };
 }
 
-/** If `portTag` is set, a member without that tag uses `port`, or is omitted if `port` is unset. */
+/**
+ * Returns the port to scrape on a member, or `undefined` to omit the member. If `portTag` is set,
+ * the port comes from that tag, and members without the tag use `port`.
+ */
 function portOf(
   { tags }: ClusterMember,
   { port, portTag }: TargetChoice,
-  usualPort: number | undefined,
+  defaultPort: number | undefined,
 ): number | undefined {
-  if (portTag === "") return port ?? usualPort;
+  if (portTag === "") return port ?? defaultPort;
   return Object.hasOwn(tags, portTag) ? readPort(tags[portTag] ?? "") : port;
 }
 

@@ -1,5 +1,6 @@
 /**
- * Opens the parts of a full node in order, joins, and closes them in the opposite order.
+ * The lifecycle of a full node, which is an agent with its servers. The components are started in
+ * order, the node joins its cluster, and the components are closed in reverse order.
  *
  * `startNode` and `serf agent` both use this. The CLI prints its banner between `open` and `join`.
  *
@@ -21,15 +22,18 @@ import { readAuthKey, readServicesToken } from "./tokens.ts";
 
 /** The application that embeds a node. */
 export interface NodeHost {
-  /** The host is responsible for closing the log. */
+  /** The node's log, which the embedding application must close itself. */
   readonly log: AgentLog;
   /** Receives startup progress messages. */
   readonly say?: (text: string) => void;
-  /** Called when the settings are read, before the first port or file is opened. */
+  /** Called after the settings have been read, just before the agent starts and binds its ports. */
   readonly onAgentStart?: () => void;
-  /** Called when the host should close the node. Default: the node closes itself. */
+  /**
+   * Called when the node needs to stop, so that the application can close it. Default: the node
+   * closes itself.
+   */
   readonly onEnd?: (end: NodeEnd) => void;
-  /** Default: a client that asks for a reload gets an error. */
+  /** Handles a client's request to reload the configuration. Default: the client gets an error. */
   readonly onReloadRequest?: () => Promise<ReloadOutcome>;
 }
 
@@ -44,10 +48,13 @@ export interface NodeParts {
   readonly servicesToken: string;
 }
 
-/** An agent with its servers. `running-node.ts` documents the calls. */
+/** An agent with its servers. Its public methods are documented on `RunningNode`. */
 export class FullNode implements RunningNode {
   readonly closed: RunningNode["closed"];
-  /** Private, so that a printed node shows no token. */
+  /**
+   * The components, which include tokens. The field is private so that logging a node does not
+   * print them.
+   */
   readonly #parts: NodeParts;
   readonly #host: NodeHost;
   #markClosed: (reason: NodeEnd | "requested") => void = () => undefined;
@@ -124,10 +131,11 @@ export class FullNode implements RunningNode {
   }
 
   /**
-   * Joins `start_join`, and then begins with `retry_join`.
+   * Joins the `start_join` addresses, and then starts trying the `retry_join` addresses in the
+   * background.
    *
-   * @returns how many addresses of `start_join` have answered.
-   * @throws {AgentError} `join-failed` if it has addresses, and none has answered.
+   * @returns how many `start_join` addresses responded.
+   * @throws {AgentError} `join-failed` if `start_join` has addresses and none of them responded.
    */
   async join(): Promise<number> {
     const { agent } = this;

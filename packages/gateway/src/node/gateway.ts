@@ -86,8 +86,9 @@ export const gatewayChecks: Readonly<
 
 async function checkAccess(config: CompleteAgentConfig, field: GatewayField): Promise<void> {
   const listen = gatewayAddress(config, field);
-  // Use a token file's path as a placeholder when the token is unavailable. `httpFiles` reports an
-  // unreadable read token file, and the RPC token file is read only at startup.
+  // This check only needs to know which tokens are set and whether they differ, so a token file's
+  // path can stand in for its token. That covers an unreadable read token file, which the
+  // `httpFiles` check reports, and the RPC token file, which is read only at startup.
   const { readToken } = await readHttpSecrets({
     ...config,
     httpCertFile: "",

@@ -1,7 +1,7 @@
 /**
  * Embeds a full node, equivalent to `serf agent`, in your application.
  *
- * Read `start-node.ts`, then `full-node.ts` (the parts and their order).
+ * Read `start-node.ts`, then `full-node.ts` (the components and their startup order).
  *
  * @packageDocumentation
  */

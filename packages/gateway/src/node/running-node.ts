@@ -18,13 +18,13 @@ export interface RunningNode extends AsyncDisposable {
   /** The underlying member, as returned by `startSerf`. */
   readonly serf: LocalSerf;
   /**
-   * Resolves when the node has finished waiting for its cluster. Rejects if the node is closed
-   * first.
+   * Resolves when the node is ready: it has reached another member, has waited for `ready_timeout`,
+   * or has no seeds to wait for. Rejects if the node is closed first.
    */
   readonly ready: Promise<void>;
   /**
-   * The RPC address, or `undefined` if the server is disabled. Like the three addresses below, it
-   * has the actual bound port.
+   * The RPC address, or `undefined` if the server is disabled. It contains the port that was
+   * actually bound, as do `httpUrl`, `consulUrl` and `dnsAddress`.
    */
   readonly rpcAddress: string | undefined;
   /** The base URL of the HTTP API, such as `http://127.0.0.1:8373/`. */
@@ -36,8 +36,8 @@ export interface RunningNode extends AsyncDisposable {
   /** Leaves the cluster gracefully. The node's servers keep responding until `close`. */
   leave(): Promise<void>;
   /**
-   * Closes all ports and files. Unless `leave` was called first, peers report a failure.
-   * Idempotent.
+   * Closes all ports and files. Unless `leave` was called first, the other members see this member
+   * as failed. Idempotent.
    */
   close(): Promise<void>;
 }

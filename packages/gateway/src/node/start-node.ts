@@ -10,7 +10,8 @@ export interface StartNodeOptions {
   /** The settings of an agent. Fields that are missing get their defaults. */
   readonly config?: Partial<AgentConfig>;
   /**
-   * A logger such as `console`, or an `AgentLog`, which the caller closes. Default: standard error.
+   * Where to write the log: a logger such as `console`, or an `AgentLog`. The caller remains
+   * responsible for closing an `AgentLog`. Default: standard error.
    */
   readonly log?: AgentLog | Logger;
 }
@@ -19,7 +20,8 @@ const KINDS = { config: argumentKinds.record, log: logKind };
 
 /**
  * Starts an agent with all its configured servers, joins the `startJoin` seeds, and then tries the
- * `retryJoin` seeds in the background. It handles no signals, and never ends the process.
+ * `retryJoin` seeds in the background. The node installs no signal handlers, and never exits the
+ * process.
  *
  * @throws {AgentError} with a user-facing message, after releasing all resources.
  * @throws {TypeError} if an option has the wrong type, or a setting is placed outside `config`.

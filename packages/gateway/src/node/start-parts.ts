@@ -1,7 +1,7 @@
 /**
  * The startup steps that set up syslog, metrics, addresses and the gateway.
  *
- * Source: agent specification §2 (texts).
+ * Source: agent specification §2 (error messages).
  */
 import { hostname } from "node:os";
 import {

@@ -12,10 +12,10 @@ export function readAuthKey(config: CompleteAgentConfig): string {
 /** @throws {SettingError} if the token is unreadable, invalid or would not restrict access. */
 export function readServicesToken(config: CompleteAgentConfig): string {
   const token = config.servicesToken || readTokenFile(config, "servicesTokenFile");
-  const fault = token === "" ? undefined : servicesTokenError(token, config);
-  if (fault === undefined) return token;
+  const problem = token === "" ? undefined : servicesTokenError(token, config);
+  if (problem === undefined) return token;
   const field = config.servicesToken === "" ? "servicesTokenFile" : "servicesToken";
-  throw new SettingError(`The services token ${fault}`, field);
+  throw new SettingError(`The services token ${problem}`, field);
 }
 
 /** Returns the names of the settings whose token files differ from the tokens in use. */
@@ -70,7 +70,7 @@ function readTokenFile(config: CompleteAgentConfig, field: TokenFile): string {
     throw new SettingError(text, field);
   }
   const token = file.text.trim();
-  // With an empty token, every client could connect.
+  // Reject an empty file, because an empty token would disable authentication.
   if (token === "")
     throw new SettingError(`Error reading '${path}': the file contains no token`, field);
   return token;

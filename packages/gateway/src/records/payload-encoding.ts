@@ -2,7 +2,10 @@
 
 const strictDecoder = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
 
-/** Has one of the two fields: text if the bytes are UTF-8, otherwise base64. */
+/**
+ * Returns the JSON field for a payload: `payload` with the text if the bytes are valid UTF-8, and
+ * `payloadBase64` otherwise.
+ */
 export function payloadFields(
   payload: Uint8Array,
 ): { readonly payload: string } | { readonly payloadBase64: string } {

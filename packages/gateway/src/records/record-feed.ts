@@ -9,9 +9,15 @@ import { BoundedQueue } from "@x/swim/queue/internal";
 
 /** How many records a feed keeps. */
 export const FEED_RECORD_LIMIT = 1024;
-/** How many characters a feed keeps. The oldest records are dropped first. */
+/**
+ * The maximum total length of a feed's records, in characters of JSON. The oldest records are
+ * dropped first.
+ */
 export const FEED_TEXT_LIMIT: number = 8 * 1024 * 1024;
-/** How many characters a reader takes at once, unless a single record is longer. */
+/**
+ * The maximum length of one batch of records, in characters of JSON. A single longer record forms a
+ * batch of its own.
+ */
 export const BATCH_TEXT_LIMIT: number = 64 * 1024;
 
 /** The content of a record, without its id. */
@@ -24,7 +30,7 @@ export interface RecordBody {
   readonly fields: Readonly<Record<string, unknown>>;
 }
 
-/** A record that can be sent. */
+/** A record that has been assigned an ID and serialised. */
 export interface FeedRecord {
   /** Greater than the ids of all earlier records. */
   readonly id: number;
@@ -36,7 +42,10 @@ export interface FeedRecord {
 
 /** The source of a stream's records. */
 export interface RecordSource {
-  /** The ID to resume from. It is `undefined` if records are pending or resuming is unsupported. */
+  /**
+   * The ID from which a client that has received everything so far would resume. It is `undefined`
+   * if records are pending or resuming is unsupported.
+   */
   readonly caughtUpId?: number | undefined;
   /** Returns the next batch, an empty array on timeout, or `undefined` at the end of the stream. */
   next(waitMs: number): Promise<readonly FeedRecord[] | undefined>;
@@ -49,7 +58,11 @@ export type RecordFilter = (record: Pick<FeedRecord, "event" | "name">) => boole
 /** Why records are missing. */
 export type GapReason = "slow-reader" | "too-old" | "agent-connection-lost" | "gateway-restarted";
 
-/** @param lost - how many records are missing; `null` = unknown. */
+/**
+ * Creates a record that tells a reader that it has missed records.
+ *
+ * @param lost - how many records are missing, or `null` if the number is unknown.
+ */
 export function gapRecord(id: number, lost: number | null, reason: GapReason): FeedRecord {
   return toRecord(id, { event: "gap", name: "", fields: { lost, reason } });
 }
@@ -59,9 +72,15 @@ export function toRecord(id: number, { event, name, fields }: RecordBody): FeedR
   return { id, event, name, json: unicodeJson({ id, event, ...fields }) };
 }
 
-/** The records of one source. */
+/**
+ * A bounded replay buffer for the records of one stream, such as the agent's events or its log. All
+ * readers share it.
+ */
 export class RecordFeed {
-  /** Called for each record that a connected reader misses; `isFirst` at the beginning of a gap. */
+  /**
+   * Called for each record that is evicted before a connected reader has read it. `isFirst` is true
+   * for the first record of a gap.
+   */
   onDrop: ((drop: { readonly isFirst: boolean }) => void) | undefined;
   readonly #records: BoundedQueue<FeedRecord>;
   readonly #readers = new Set<FeedReader>();
@@ -70,8 +89,9 @@ export class RecordFeed {
   #isWaking = false;
 
   /**
-   * @param firstId - must be greater than all ids of an earlier process, so that readers who come
-   *   back after a restart get a gap. The time in microseconds is suitable.
+   * @param firstId - the ID of the first record. It must be greater than all IDs of an earlier
+   *   process, so that a client that reconnects after a restart gets a gap record. The current time
+   *   in microseconds is suitable.
    */
   constructor(
     firstId: number,
@@ -116,8 +136,9 @@ export class RecordFeed {
   /**
    * Creates a reader.
    *
-   * @param start - `new`: only new records; `kept`: all stored records as well; a number: all
-   *   records after this id, with a gap for those that were dropped; 0: from the very first record.
+   * @param start - where the reader starts. `new` skips the stored records, and `kept` includes
+   *   them. A number resumes after the record with that ID, or at the feed's first record if it is
+   *   0. A resuming reader gets a gap record if records have been dropped since then.
    */
   read(filter: RecordFilter, start: "new" | "kept" | number): FeedReader {
     const reader = new FeedReader(this, filter, this.#nextId);
@@ -131,12 +152,12 @@ export class RecordFeed {
     for (const reader of this.#readers) reader.close();
   }
 
-  /** Called by readers: the records from this id on. */
+  /** Returns the stored records, starting at this ID. Called by `FeedReader`. */
   from(id: number): readonly FeedRecord[] {
     return this.#records.peek(Math.max(0, id - this.#oldestId));
   }
 
-  /** Called by readers when they are closed. */
+  /** Unregisters a reader. Called by `FeedReader` when it is closed. */
   forget(reader: FeedReader): void {
     this.#readers.delete(reader);
   }
@@ -160,7 +181,7 @@ interface Gap {
   readonly reason: GapReason;
 }
 
-/** A reader, with its position in the feed. */
+/** One client's cursor into a `RecordFeed`. */
 export class FeedReader implements RecordSource {
   readonly #feed: RecordFeed;
   readonly #filter: RecordFilter;
@@ -183,8 +204,8 @@ export class FeedReader implements RecordSource {
   /**
    * Waits for records that match the filter.
    *
-   * @param waitMs - the longest wait.
-   * @returns an empty list after this time; `undefined` if the reader or the feed was closed.
+   * @param waitMs - the timeout.
+   * @returns an empty array on timeout, or `undefined` if the reader or the feed was closed.
    */
   async next(waitMs: number): Promise<readonly FeedRecord[] | undefined> {
     const deadlineMs = performance.now() + waitMs;

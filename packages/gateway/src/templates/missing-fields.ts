@@ -5,7 +5,10 @@
 
 /** Fields that Liquid provides on every value. */
 const BUILT_IN = /^(?:size|first|last|-?\d+)$/;
-/** Bounds the findings, because members can control field names, as in `m[m.tags.field]`. */
+/**
+ * The maximum number of missing fields recorded per template. A limit is needed because members can
+ * control field names, as in `m[m.tags.field]`.
+ */
 const FIELD_LIMIT = 16;
 
 /** A nonexistent field that a template tried to read. */

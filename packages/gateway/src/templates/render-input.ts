@@ -1,4 +1,7 @@
-/** Builds the input of a render from the catalogue, and derives variants for trial renders. */
+/**
+ * Builds a template's input from the catalogue. Also derives modified inputs for trial renders,
+ * which show how a member affects the output.
+ */
 import type { LastResort } from "@x/serf/services";
 import { isDrainTag } from "@x/services/internal";
 import type { ClusterCatalogue, ClusterMember } from "../agent/cluster-agent.ts";
@@ -11,7 +14,10 @@ export interface RenderMember {
   readonly instances: readonly ClusterInstance[];
   /** The instances that receive traffic, each with its last-resort reason if it is a fallback. */
   readonly serving: readonly (readonly [ClusterInstance, LastResort | undefined])[];
-  /** Whether this failed member may be shown as alive if the output would list no members. */
+  /**
+   * Whether this is a failed member that may be shown as alive, as a fallback for output that would
+   * otherwise list no members.
+   */
   readonly isLastResort: boolean;
 }
 
@@ -84,7 +90,7 @@ export function asAlive(shown: RenderMember): RenderMember {
   return { ...shown, member, instances: shown.instances.map(asServed) };
 }
 
-/** An alive member as it would be without its drains. */
+/** Returns a live member as it would be if neither the member nor its instances were drained. */
 export function asUndrained(shown: RenderMember): RenderMember {
   const tags = Object.entries(shown.member.tags).filter(([tag]) => !isDrainTag(tag));
   const member = { ...shown.member, tags: Object.fromEntries(tags) };

@@ -1,6 +1,6 @@
 /**
- * Limits the time and memory of one rendering. Members choose the values that a template loops over
- * or repeats, as in `(1..m.tags.weight)`.
+ * Limits the time and memory of one rendering. Limits are needed because any member can set a value
+ * that controls how long a template loops, as in `(1..m.tags.weight)`.
  */
 import { Context, type Liquid } from "liquidjs";
 
@@ -20,7 +20,10 @@ export const templateLimits = {
 
 type Limiters = NonNullable<ConstructorParameters<typeof Context>[3]>;
 
-/** A context for one rendering, which throws at a limit. */
+/**
+ * Creates the Liquid context for one render. The render throws if it exceeds the time limit or the
+ * memory limits.
+ */
 export function limitedContext(engine: Liquid, scope: object, withinMs: number): Context {
   const endMs = performance.now() + withinMs;
   let total = 0;

@@ -1,4 +1,4 @@
-/** Runs the commands and checks of templates. */
+/** Runs the shell commands that validate and reload rendered files. */
 import { Socket } from "node:net";
 import { runShell, startShell } from "@x/agent/shell/internal";
 
@@ -7,13 +7,16 @@ export const COMMAND_TIMEOUT_MS = 30_000;
 const GRACE_MS = 2_000;
 /** How many characters of the output are kept. */
 const OUTPUT_LIMIT = 4_000;
-/** Each UTF-16 code unit needs at most three bytes in UTF-8. */
+/**
+ * How many bytes of output are read in order to get `OUTPUT_LIMIT` characters. Each UTF-16 code
+ * unit needs at most three bytes in UTF-8.
+ */
 const OUTPUT_LIMIT_BYTES = 3 * OUTPUT_LIMIT;
 /** Output that arrives more than this long after the command exits goes to `onLaterOutput`. */
 const LAST_OUTPUT_MS = 100;
 
 export interface CommandOptions {
-  /** Kills the command and its child processes. */
+  /** Aborting this signal kills the command and its child processes. */
   readonly signal?: AbortSignal | undefined;
   /** Receives the output of background processes that outlive the command. */
   readonly onLaterOutput: (text: string) => void;
@@ -25,7 +28,7 @@ export interface CommandOutcome {
   readonly output: string;
 }
 
-/** Never rejects: errors are in the result. */
+/** Runs a shell command with a timeout. Never rejects: errors are reported in the result. */
 export async function runCommand(
   command: string,
   options: CommandOptions,
@@ -54,8 +57,9 @@ export async function runCommand(
 }
 
 /**
- * Drains a background server's output through a relay process, so that the server does not die of
- * SIGPIPE after we exit. The relay forwards the output while we run, and then discards it.
+ * Keeps reading the output of a background process that the command started, such as a server. The
+ * output passes through a relay process that outlives ours, so that the server does not die of
+ * SIGPIPE after we exit. The relay forwards the output while we run, and discards it afterwards.
  */
 function keepReading(output: Socket, onOutput: (text: string) => void): void {
   const follow = (stream: Socket): void => {

@@ -1,4 +1,7 @@
-/** Propagates taint through Liquid filters. Only quoting filters clear it (`tainted-string.ts`). */
+/**
+ * Propagates taint through Liquid filters. A tainted string comes from a member and is unsafe to
+ * output without quoting (see `tainted-string.ts`). Only quoting filters clear the taint.
+ */
 import { joinHostPort } from "@x/agent/formats";
 import { decodeName, encodeName } from "@x/swim/wire/internal";
 import type { FilterImplOptions, Liquid } from "liquidjs";
@@ -13,9 +16,15 @@ import { MemberServices } from "./template-variables.ts";
 
 /** Filters whose result is always a single word or a quoted text. */
 const QUOTING_FILTERS = new Set(["json", "jsonify", "inspect", "shell", "word"]);
-/** These filters are safe only in HTML and XML: they keep whitespace and braces, and add `;`. */
+/**
+ * Escaping filters that clear the taint only in HTML and XML output. They are unsafe in other
+ * formats, because they keep whitespace and braces, and add `;`.
+ */
 const MARKUP_FILTERS = new Set(["escape", "escape_once", "xml_escape"]);
-/** Filters that can turn safe input into any character, with the index of that input argument. */
+/**
+ * Filters that can produce unsafe characters from safe input, for example by decoding `%0A`. Each
+ * is mapped to the index of the argument that it decodes.
+ */
 const DECODING_FILTERS = new Map([
   ["url_decode", 0],
   ["base64_decode", 0],
@@ -23,7 +32,10 @@ const DECODING_FILTERS = new Map([
 ]);
 
 export interface FilterSetting {
-  /** The template source. Strings decoded from its literals are not tainted. */
+  /**
+   * The template source. A string that is decoded from a literal in this source is not tainted,
+   * because the template's author wrote it.
+   */
   readonly source: string;
   /** Whether the result is HTML or XML. */
   readonly isMarkup: boolean;
@@ -36,7 +48,8 @@ export function registerTaintFilters(engine: Liquid, setting: FilterSetting): vo
   engine.registerFilter("shell", shellQuoted);
   engine.registerFilter("word", uniqueWord);
   engine.registerFilter("host_port", (host, port) => joinHostPort(String(host), Number(port)));
-  // The engine's own `raw` would skip the check of the output.
+  // Replace Liquid's built-in `raw` filter, which would bypass the check for tainted strings in the
+  // output.
   engine.registerFilter("raw", (value: unknown) => value);
   for (const [name, implementation] of Object.entries(engine.filters)) {
     engine.registerFilter(name, propagateTaint(name, implementation, setting));
@@ -97,7 +110,10 @@ function isQuotedIn(source: string, value: unknown): boolean {
   return typeof value === "string" && [`"`, `'`].some((q) => source.includes(q + value + q));
 }
 
-/** A named argument is a pair of name and value. */
+/**
+ * Unwraps a filter argument. Liquid passes a named argument as a `[name, value]` pair, in which
+ * case the value is unwrapped.
+ */
 function untaintArgument(value: unknown): unknown {
   if (value instanceof MemberServices) return [...value];
   const isPair = Array.isArray(value) && value.length === 2 && value[1] instanceof TaintedString;

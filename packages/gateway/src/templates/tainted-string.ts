@@ -1,11 +1,12 @@
 /**
  * Taint tracking, which prevents members from injecting syntax into rendered files.
  *
- * Member names and tags are untrusted. A template may compare, split and quote a tainted string. If
- * the string would reach the output unquoted, its instance or member is omitted.
+ * Member names and tags are untrusted, so a value that contains unsafe characters is marked as
+ * tainted. A template may compare, split and quote a tainted string. If the string would reach the
+ * output unquoted, its instance or member is omitted.
  */
 
-/** A member, or one of its instances. */
+/** The member or instance that supplied a tainted string. */
 export interface TaintOwner {
   readonly member: string;
   /** The instance ID, which is absent if the member itself is the owner. */
@@ -14,12 +15,15 @@ export interface TaintOwner {
 
 /** The owner and field that a tainted string came from. */
 export interface TaintOrigin extends TaintOwner {
-  /** `name` or `tag KEY`. */
+  /** The field that the string came from, for use in warnings, such as `name` or `tag KEY`. */
   readonly place: string;
   readonly text: string;
 }
 
-/** The sources of a tainted string. `undefined` marks decoded output whose owner is unknown. */
+/**
+ * The sources of a tainted string. An entry is `undefined` if a decoding filter produced the string
+ * from untainted input, so that its owner is unknown.
+ */
 export type Origins = readonly (TaintOrigin | undefined)[];
 
 /**
@@ -34,7 +38,10 @@ export function hasUnsafeCharacter(text: string): boolean {
   return UNSAFE_CHARACTER.test(text);
 }
 
-/** A string wrapper that records its origins. Fields are private so templates cannot read them. */
+/**
+ * An untrusted string that is unsafe to output without quoting, with a record of where it came
+ * from. The fields are private so that templates cannot read them.
+ */
 export class TaintedString {
   readonly #text: string;
   readonly #origins: Origins;
@@ -69,7 +76,7 @@ export class TaintedString {
     yield this;
   }
 
-  /** Used by the operator `contains`. */
+  /** Implements Liquid's `contains` operator. */
   indexOf(part: unknown): number {
     return this.#text.indexOf(String(part));
   }

@@ -1,4 +1,7 @@
-/** File access for templates: the source, candidate outputs and the pending-command marker. */
+/**
+ * File access for templates: reading the source, writing temporary files for validation, and the
+ * marker file that records a failed command.
+ */
 import { randomUUID } from "node:crypto";
 import type { Stats } from "node:fs";
 import { rm, stat, writeFile } from "node:fs/promises";

@@ -17,7 +17,7 @@ export class TemplateHeartbeat {
   #reportedRejection = "";
   #isClosed = false;
 
-  /** @param id - the ID of a local instance. */
+  /** @param id - the ID of the local instance whose TTL check receives the heartbeats. */
   constructor(agent: ClusterAgent, id: string, report: (text: string) => void) {
     this.#agent = agent;
     this.#id = id;
@@ -34,10 +34,10 @@ export class TemplateHeartbeat {
     this.#error = fault;
     this.#sending = this.#sending.then(async () => {
       clearTimeout(this.#timer);
-      const isTaken = await this.#sendOnce(this.#error);
+      const isAccepted = await this.#sendOnce(this.#error);
       const repeat = (): void => void this.send(this.#error);
       if (!this.#isClosed) this.#timer = setTimeout(repeat, HEARTBEAT_INTERVAL_MS).unref();
-      return isTaken;
+      return isAccepted;
     });
     return this.#sending;
   }
@@ -49,19 +49,20 @@ export class TemplateHeartbeat {
 
   async #sendOnce(fault: string): Promise<boolean> {
     const { services, link } = this.#agent;
-    const lack = link.isAnswering ? link.incomplete : undefined;
+    const incomplete = link.isAnswering ? link.incomplete : undefined;
     const notReady = link.isReady ? "" : `output files are not being updated: ${link.fault}`;
-    const waiting = lack === undefined ? notReady : `the service list is incomplete: ${lack}`;
+    const waiting =
+      incomplete === undefined ? notReady : `the service list is incomplete: ${incomplete}`;
     const state = fault === "" ? (waiting === "" ? "passing" : "warning") : "critical";
-    let refusal = "";
+    let rejection = "";
     try {
       await services.heartbeat({ id: this.#id, state, output: fault || waiting });
     } catch (error) {
-      refusal = `Failed to send a heartbeat to the TTL check of ${JSON.stringify(this.#id)}: ${(error as Error).message}`;
+      rejection = `Failed to send a heartbeat to the TTL check of ${JSON.stringify(this.#id)}: ${(error as Error).message}`;
     }
-    if (refusal !== "" && refusal !== this.#reportedRejection && !this.#isClosed)
-      this.#report(refusal);
-    this.#reportedRejection = refusal;
-    return refusal === "";
+    if (rejection !== "" && rejection !== this.#reportedRejection && !this.#isClosed)
+      this.#report(rejection);
+    this.#reportedRejection = rejection;
+    return rejection === "";
   }
 }

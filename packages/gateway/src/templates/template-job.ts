@@ -11,11 +11,14 @@ import { pendingCommandMarker, readSource, statsOf, withCandidateFile } from "./
 import type { TemplateSpec } from "./template-spec.ts";
 import { type MemberFailure, Template } from "./template.ts";
 
-/** The mode of a new file. */
+/** The permissions of an output file that does not exist yet. */
 const NEW_FILE_MODE = 0o644;
-/** The name of an HTML or XML file, or of a template for one. */
+/** Matches the name of an HTML or XML file, or of a template for such a file. */
 const MARKUP_NAME = /\.(?:x?html?|xml|svg)(?:\.liquid)?$/i;
-/** Limits the drained members checked per update, because each check needs two extra renders. */
+/**
+ * How many newly drained members are checked per update, to warn if the output still lists them.
+ * Each check needs two extra renders.
+ */
 const EXAMINED_DRAIN_LIMIT = 2;
 
 /** The options of a `TemplateJob`. */
@@ -33,14 +36,17 @@ export interface TemplateJobOptions {
   readonly onFault?: (text: string) => void;
 }
 
-/** The result of an update. */
+/** The result of updating a template's output file. */
 export type JobOutcome = "unchanged" | "changed" | "failed";
 
 /** @internal */
 export interface WriteOptions {
-  /** If set, an existing file is not overwritten and this reason is reported. */
+  /**
+   * Why the service list cannot be trusted. If set, an existing file is not overwritten and this
+   * reason is reported.
+   */
   readonly doubt?: string | undefined;
-  /** Kills the validation command. */
+  /** Aborting this signal kills the validation command. */
   readonly signal?: AbortSignal | undefined;
 }
 
@@ -108,7 +114,7 @@ export class TemplateJob {
   /** Renders the template. If a member is omitted from the output, the reason is reported once. */
   render({ catalogue }: Pick<ServiceList, "catalogue">): string {
     const { text, refused, failures } = this.#template.render(catalogue);
-    const warnings = new Set([...refused.map(refusalText), ...failures.map(failureText)]);
+    const warnings = new Set([...refused.map(unsafeValueText), ...failures.map(failureText)]);
     for (const warning of warnings) {
       if (!this.#reported.has(warning)) this.#warn(`${this.spec.target}: ${warning}`);
     }
@@ -124,7 +130,10 @@ export class TemplateJob {
     return (await TemplateJob.runDueCommands([this], undefined)) ? outcome : "failed";
   }
 
-  /** Like `update`, but it leaves the command to `runDueCommands`. @internal */
+  /**
+   * Renders the template and writes the file if it has changed, without running the command. Call
+   * `runDueCommands` afterwards. @internal
+   */
   async write(
     list: Pick<ServiceList, "catalogue">,
     { doubt, signal }: WriteOptions,
@@ -176,10 +185,10 @@ export class TemplateJob {
 
   async #noteCommand(fault: string | undefined): Promise<void> {
     const { target } = this.spec;
-    const mark = pendingCommandMarker(target);
+    const marker = pendingCommandMarker(target);
     this.#isCommandDue = fault !== undefined;
     const marked =
-      fault === undefined ? rm(mark, { force: true }) : writeFile(mark, "", { flag: "wx" });
+      fault === undefined ? rm(marker, { force: true }) : writeFile(marker, "", { flag: "wx" });
     // Ignore errors: the marker may already exist, or the directory may be read-only.
     await marked.catch(() => {});
     this.#commandError =
@@ -239,7 +248,7 @@ async function readTemplate(spec: TemplateSpec): Promise<Template> {
   return new Template(await readSource(spec), spec.source, { isMarkup });
 }
 
-function refusalText({ place, text, ...owner }: TaintOrigin): string {
+function unsafeValueText({ place, text, ...owner }: TaintOrigin): string {
   return (
     `${ownerText(owner)} is omitted: its ${goQuote(place).slice(1, -1)} is ${goQuote(text)}, ` +
     "which is unsafe without quoting. Quote it in the template " +

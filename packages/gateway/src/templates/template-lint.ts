@@ -18,7 +18,7 @@ const GO_ACTION =
 export interface TemplateNames {
   /** The variables that the template reads but does not assign. */
   readonly globals: readonly string[];
-  /** The first two segments of each variable path, such as `m` and `tags`. */
+  /** The first two segments of each variable path, such as `m` and `tags` for `m.tags.role`. */
   readonly fields: readonly (readonly [variable: string, field: string])[];
 }
 
@@ -44,7 +44,8 @@ export function checkNames({ globals }: TemplateNames, name: string): void {
 /**
  * Returns warnings about unknown variables and fields.
  *
- * @param missing - fields found at render time. Static analysis finds only misspellings.
+ * @param missing - the unknown fields that were detected at render time. Static analysis alone
+ *   finds only fields that look like misspellings of known fields.
  */
 export function lintNames(
   { globals, fields }: TemplateNames,

@@ -27,7 +27,10 @@ export interface ChangeWait {
   readonly maxMs: number;
 }
 
-/** The allowed cache age grows by this much per member, so large lists are fetched less often. */
+/**
+ * While polling, the cached service list may be this many milliseconds old for each member in the
+ * cluster, so that large lists are fetched less often.
+ */
 const AGE_PER_MEMBER_MS = 5;
 /** The initial delay of the exponential backoff after a failed update. */
 const FIRST_RETRY_MS = 1_000;
@@ -81,7 +84,7 @@ export class TemplateRunner {
       this.#heartbeat = new TemplateHeartbeat(this.#agent, heartbeatId, onWarning);
   }
 
-  /** Whether the last update had a list. @internal */
+  /** Whether a service list was available for the last update. @internal */
   get hasList(): boolean {
     return this.#last !== undefined;
   }
@@ -89,7 +92,8 @@ export class TemplateRunner {
   /**
    * Updates every file once, and then runs the commands.
    *
-   * @returns whether all succeeded. Without a list, the files do not change.
+   * @returns whether everything succeeded. If no service list is available, the files are left
+   *   unchanged and the result is `false`.
    */
   async updateAll(): Promise<boolean> {
     const { jobs } = this.#options;
@@ -97,7 +101,8 @@ export class TemplateRunner {
     let snapshot = await this.#poll(0);
     let hasSucceeded = await this.#write(snapshot);
     const isHeldUp = snapshot === undefined || (!hasSucceeded && snapshot.state === "unknown");
-    // Only the first update waits for a pending list, because a one-shot run gets no retry.
+    // If a more complete service list is expected soon, the first update waits for it, because a
+    // one-shot run gets no retry. Later updates do not wait.
     if (isHeldUp && this.#updatedMs === -Infinity && (await isPending(this.#agent))) {
       await TemplateJob.runDueCommands(jobs, signal);
       await waitWhilePending(this.#agent, signal);
@@ -109,14 +114,14 @@ export class TemplateRunner {
     this.#failureCount = hasSucceeded ? 0 : this.#failureCount + 1;
     this.#updatedMs = performance.now();
     if (signal.aborted) return false;
-    const faults = jobs.map(({ fault }) => fault).filter((fault) => fault !== "");
-    const isReported = (await this.#heartbeat?.send(faults.join("; "))) ?? true;
+    const errors = jobs.map(({ fault }) => fault).filter((fault) => fault !== "");
+    const isReported = (await this.#heartbeat?.send(errors.join("; "))) ?? true;
     return hasSucceeded && isReported && snapshot !== undefined;
   }
 
   /**
-   * Updates the files after each change, and again after a failure. Resolves when the runner is
-   * closed and no command runs any more.
+   * Updates the files after each change in the cluster, and retries failed updates. Resolves once
+   * the runner has been closed and no command is still running.
    */
   async follow(): Promise<void> {
     while (await this.#waitForTrigger()) {
@@ -158,7 +163,10 @@ export class TemplateRunner {
     return !signal.aborted;
   }
 
-  /** Waits until no more changes follow. */
+  /**
+   * Waits until changes have stopped for `wait.minMs`, or `wait.maxMs` has passed. After a member
+   * fails, it can wait longer for other unresponsive members.
+   */
   async #debounce(first: ListSnapshot): Promise<void> {
     const { wait } = this.#options;
     const startMs = performance.now();
@@ -195,7 +203,8 @@ export class TemplateRunner {
 
   async #poll(maxAgeMs: number): Promise<ListSnapshot | undefined> {
     const list = await listForFiles(this.#agent, maxAgeMs);
-    // Skip this transient state so that a normal agent restart does not trigger a reload.
+    // A remembered list that is about to be completed is transient. Ignore it, so that a normal
+    // agent restart does not rewrite the files and run their commands.
     if (list === undefined || (list.state === "remembered" && list.isPending)) return undefined;
     const { catalogue, state } = list;
     return { catalogue, state, members: catalogue.members(), revision: catalogue.revision };

@@ -1,4 +1,4 @@
-/** Reads the value of `-template`. */
+/** Parses the value of the `-template` flag. */
 
 /** The operator's settings for one template. */
 export interface TemplateSpec {

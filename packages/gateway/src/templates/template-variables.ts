@@ -34,11 +34,14 @@ export interface TemplateInstance {
   readonly id: Text;
   /** The instance's IP address or host name, which defaults to the member's address. */
   readonly ip: string;
-  /** The same as `ip` if that is a host name; otherwise `null`. */
+  /** The value of `ip` if it is a host name, and `null` if it is an IP address. */
   readonly host_name: string | null;
-  /** `null` for an instance without a port. */
+  /** The instance's port, or `null` if it has none. */
   readonly port: number | null;
-  /** `ip:port`, IPv6 in brackets; without a port only the address. */
+  /**
+   * The address as `ip:port`, or only `ip` if the instance has no port. An IPv6 address is always
+   * in brackets.
+   */
   readonly address: string;
   readonly state: string;
   /** The fallback reason if the instance is listed despite being unusable, otherwise `null`. */
@@ -141,7 +144,10 @@ function templateMember(
   });
 }
 
-/** The instances that get the traffic of each service, by its name in lower case. */
+/**
+ * Builds the `services` variable, which maps each lower-case service name to the instances that
+ * receive its traffic.
+ */
 function templateServices(
   members: readonly RenderMember[],
   spellings: readonly string[],
@@ -188,7 +194,7 @@ function templateInstance(
   const owner = ownerOf(instance);
   const isMembers = declared === member.address;
   const isName = !isMembers && !isIpAddress(declared);
-  // nginx refuses some spellings of IPv6, such as `1:2:3:4:5:6:7::`.
+  // Normalise IP addresses, because nginx rejects some valid IPv6 forms, such as `1:2:3:4:5:6:7::`.
   const host = isMembers || isName ? declared : addressText(addressBytes(declared));
   return missing.watch("an instance of a service", {
     name: shown.name,
@@ -196,7 +202,8 @@ function templateInstance(
       service: {},
       id: { id: taint(owner, id, "id") },
       ownAddress: { ip: host, host_name: isName ? host : null },
-      // Always bracket IPv6 addresses, because the template may append a port.
+      // Bracket an IPv6 address even if the instance has no port, because the template may append
+      // one. To do so, format the address with port 0 and then strip that port.
       port: {
         port: port ?? null,
         address: instanceAddress({ host, port: port ?? 0 }).replace(/:0$/, ""),

@@ -44,7 +44,7 @@ export interface TemplateOptions {
   readonly renderMs?: number;
 }
 
-/** A member or an instance for which the template fails. */
+/** A member or an instance whose values make the template fail to render. */
 export interface MemberFailure extends TaintOwner {
   readonly message: string;
 }
@@ -108,14 +108,16 @@ export class Template {
   }
 
   /**
-   * Whether the file lists a drained member, and would be the same without the drain.
+   * Checks whether the template ignores a member's drain: the output includes the member, and would
+   * be the same if the member were not drained.
    *
-   * @param text - what `render` has made of this catalogue.
+   * @param text - the output that `render` produced for this catalogue.
    */
   ignoresDrain(catalogue: ClusterCatalogue, name: string, text: string): boolean {
     const member = catalogue.member(name);
     if (member === undefined) return false;
-    // A file may list one service of a member while another one is drained.
+    // If only some of the member's instances are drained, a template that reads `services` may
+    // correctly list the member for another service.
     const readsServices =
       this.#names.globals.includes("services") ||
       this.#names.fields.some(([, field]) => field === "services");
@@ -134,19 +136,23 @@ export class Template {
     try {
       return { ...this.#renderGuarded(renderInput), failures: [] };
     } catch (error) {
-      const nobody = this.#renderGuarded(only(renderInput, () => false));
+      const withoutMembers = this.#renderGuarded(only(renderInput, () => false));
       const errors = this.#findErrors(renderInput);
       if (errors.length === 0) throw error;
       const rest = this.#renderGuarded(without(renderInput, errors));
       // If every listed member had to be omitted, blame the template instead of the members.
-      const isByText = errors.every((each) => isDecodedText(each.error));
-      if (!isByText && rest.text === nobody.text) throw error;
+      const areAllDecodingErrors = errors.every((each) => isDecodedText(each.error));
+      if (!areAllDecodingErrors && rest.text === withoutMembers.text) throw error;
       const failures = errors.map(({ error: { message }, ...owner }) => ({ ...owner, message }));
       return { ...rest, failures };
     }
   }
 
-  /** Isolates errors by rendering each member, then each instance, alone. Empty on timeout. */
+  /**
+   * Finds the members and instances that cause render errors. It renders each member alone, and
+   * then each instance of a failing member alone. Returns an empty array if time runs out before
+   * every member has been tried.
+   */
   #findErrors({ members, self }: RenderInput): readonly AttributedError[] {
     const endMs = performance.now() + SEARCH_RENDERINGS * this.#renderMs;
     const errorOf = (shown: RenderMember): Error | undefined => {
@@ -179,7 +185,10 @@ export class Template {
     return errors;
   }
 
-  /** Re-renders without the owners of tainted output until the output is clean. */
+  /**
+   * Renders the template. If tainted strings reach the output, renders again without the members or
+   * instances that supplied them, until the output is clean.
+   */
   #renderGuarded(renderInput: RenderInput): Omit<RenderedTemplate, "failures"> {
     const refused: TaintOrigin[] = [];
     for (let left = renderInput; ;) {
@@ -191,8 +200,9 @@ export class Template {
   }
 
   /**
-   * Shows last-resort members as alive only if the output would otherwise list no live member. We
-   * detect that case by comparing the output with a trial render in which every member has left.
+   * Renders the template, with a fallback: if the output would list no live member, recently failed
+   * (last-resort) members are shown as alive. We detect that case by comparing the output with a
+   * trial render in which every member has left.
    */
   #renderList(renderInput: RenderInput): string {
     if (!renderInput.members.some(({ isLastResort }) => isLastResort))
@@ -226,7 +236,10 @@ export class Template {
   }
 }
 
-/** Checks `originalError`, because Liquid wraps render errors. */
+/**
+ * Checks whether a render failed with a `DecodedTextError`. Liquid wraps render errors, and keeps
+ * the cause in `originalError`.
+ */
 function isDecodedText(error: Error): boolean {
   return "originalError" in error && error.originalError instanceof DecodedTextError;
 }

@@ -109,9 +109,9 @@ const serviceRoute = route({
     const details = query.usable ? undefined : await instanceDetails(agent, service.instances);
     await waitForTimeSlice();
     if (!query.usable) return jsonResponse(serviceJson(service, details));
-    // Last-resort instances normally do not count as usable. The exception is an agent that has
-    // lost all other members and may be partitioned: it keeps returning the instances on the failed
-    // members.
+    // Last-resort instances normally do not count as usable. The exception is an agent that may be
+    // partitioned, because every other member is gone or suspected: it keeps returning the
+    // instances on the failed members.
     const { lastResort, serving, instances: all } = service;
     const areUsable = !lastResort || (lastResort === "failed-member" && catalogue.isAlone);
     const instances = areUsable ? serving.map(asServed) : [];

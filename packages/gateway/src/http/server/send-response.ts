@@ -7,7 +7,10 @@ import { type HttpProblem, statusTitle } from "../problem-details.ts";
 import { sendRecords } from "../record-stream.ts";
 import type { RetainedBody } from "./response-memory-budget.ts";
 
-/** Security headers. Responses contain untrusted member data, and sometimes encryption keys. */
+/**
+ * The security headers of every response. They are needed because responses contain untrusted
+ * member data, and sometimes encryption keys.
+ */
 const COMMON_HEADERS: Readonly<Record<string, string>> = {
   "cache-control": "no-store",
   "x-content-type-options": "nosniff",
@@ -24,9 +27,10 @@ export const LINGER_MS = 500;
 const CHUNK_LENGTH = 16_384;
 
 /**
- * Resolves when the response has been flushed or the client has disconnected.
+ * Writes a response, and resolves when it has been flushed or the client has disconnected.
  *
- * This function is not `async`, because it would then retain a private copy of a shared body.
+ * This function is deliberately not `async`. Clients with identical large bodies share one copy,
+ * but a suspended async function would keep its own `body` argument in memory too.
  */
 export function sendResponse(
   { status, headers, body = "" }: HttpResponse,
@@ -51,14 +55,17 @@ export function sendResponse(
   return end();
 }
 
-/** Disconnects a client that has not read the whole body within `limitMs`. */
+/**
+ * Writes a large body in chunks, with backpressure. Disconnects the client if it has not read the
+ * whole body within `limitMs`.
+ */
 async function sendChunks(
   { body, noteRead, release }: RetainedBody,
   response: ServerResponse,
   connection: Connection,
   limitMs: number,
 ): Promise<void> {
-  const keepOpen = connection.destroyAfter(limitMs);
+  const cancelTimeout = connection.destroyAfter(limitMs);
   try {
     for (let start = 0; start < body.length && !connection.gone.aborted; start += CHUNK_LENGTH) {
       const piece = body.subarray(start, start + CHUNK_LENGTH);
@@ -66,12 +73,14 @@ async function sendChunks(
       noteRead();
     }
   } finally {
-    keepOpen();
+    cancelTimeout();
     release();
   }
 }
 
-/** Ends the response, and disconnects the client unless it is flushed within `limitMs`. */
+/**
+ * Ends the response, and disconnects the client if the response is not flushed within `limitMs`.
+ */
 async function finish(
   response: ServerResponse,
   connection: Connection,
@@ -79,9 +88,9 @@ async function finish(
 ): Promise<void> {
   if (!response.writableEnded) response.end();
   if (!response.writableFinished) {
-    const keepOpen = connection.destroyAfter(limitMs);
+    const cancelTimeout = connection.destroyAfter(limitMs);
     await until("finish", response, connection.gone);
-    keepOpen();
+    cancelTimeout();
   }
   connection.isAnswering = false;
   const { req: request } = response;
@@ -106,7 +115,10 @@ function until(
   });
 }
 
-/** An error as raw bytes, for a connection without a valid request. */
+/**
+ * Formats a complete HTTP error response to write directly to the socket, for a connection that has
+ * not sent a valid request.
+ */
 export function rawProblem(problem: HttpProblem): string {
   const { status, headers, body } = problemResponse(problem);
   const length = Buffer.byteLength(body);

@@ -1,4 +1,4 @@
-/** The files of the dashboard, which the bundled program contains. */
+/** Serves the dashboard's static files, which are embedded in the application bundle. */
 import { extname } from "node:path";
 import { bundledUi } from "./bundled-ui.ts";
 import type { HttpResponse } from "../request-response.ts";
@@ -17,7 +17,10 @@ const TYPES: Readonly<Record<string, string>> = {
   ".woff2": "font/woff2",
 };
 
-/** The page may run only its own scripts, and connect only to this gateway. */
+/**
+ * The dashboard's Content Security Policy. The page may run only its own scripts, and connect only
+ * to this gateway.
+ */
 export const uiPolicy: string = [
   "default-src 'none'",
   "script-src 'self'",
@@ -42,12 +45,12 @@ export function bundledUiFiles(
 ): ReadonlyMap<string, HttpResponse> | undefined {
   if (texts["index.html"] === undefined) return undefined;
   const files = new Map(
-    Object.entries(texts).map(([path, text]) => [path, fileAnswer(path, text)]),
+    Object.entries(texts).map(([path, text]) => [path, fileResponse(path, text)]),
   );
-  return files.set("", fileAnswer("index.html", texts["index.html"]));
+  return files.set("", fileResponse("index.html", texts["index.html"]));
 }
 
-function fileAnswer(path: string, text: string): HttpResponse {
+function fileResponse(path: string, text: string): HttpResponse {
   const headers = {
     "content-type": TYPES[extname(path)] ?? "application/octet-stream",
     "content-security-policy": uiPolicy,
