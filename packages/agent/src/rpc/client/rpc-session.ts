@@ -169,7 +169,10 @@ export class RpcSession {
             reason === undefined ? subscription.end() : subscription.fail(reason),
         });
       },
-      onLost: () => subscription.fail(new RpcError("stream-closed", "Stream closed")),
+      onLost: (error) =>
+        subscription.fail(
+          error.code === "too-many-calls" ? error : new RpcError("stream-closed", "Stream closed"),
+        ),
     });
     return subscription;
   }
@@ -192,7 +195,8 @@ export class RpcSession {
       call.onLost(new RpcError("client-closed", "client closed"));
       return;
     }
-    if (this.#dispatcher.pendingCallCount >= CALL_LIMIT) {
+    // `stop` is exempt from the limit, or the agent would keep sending a stream that nobody reads.
+    if (command !== "stop" && this.#dispatcher.pendingCallCount >= CALL_LIMIT) {
       const text = `${CALL_LIMIT} calls are already pending: the agent is not keeping up`;
       call.onLost(new RpcError("too-many-calls", text));
       return;

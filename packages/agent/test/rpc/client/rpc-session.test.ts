@@ -49,6 +49,28 @@ describe("RpcSession", () => {
     expect((await pending).at(-1)).toMatchObject({ reason: { code: "client-closed" } });
   });
 
+  it("rejects a new stream at the limit of pending calls, but still stops an open one", async () => {
+    const socket = new CountingSocket();
+    const session = new RpcSession(socket, { writeTimeoutMs: 60_000 });
+    const subscribe = () => session.subscribe("stream", { Type: "*" }, 1, {}, () => {});
+    const open = subscribe();
+    const pending = Promise.allSettled(
+      Array.from({ length: CALL_LIMIT - 1 }, () => session.call("stats", null, {})),
+    );
+    await turn();
+    const writeCount = socket.writeCount;
+
+    await expect(subscribe()[Symbol.asyncIterator]().next()).rejects.toMatchObject({
+      code: "too-many-calls",
+    });
+    await open.close();
+    await turn();
+
+    expect(socket.writeCount).toBe(writeCount + 1);
+    await session.close();
+    await pending;
+  });
+
   it("times out and disconnects if a write never completes", async () => {
     class StalledSocket extends Socket {
       override _write(): void {}
