@@ -20,6 +20,11 @@ import { type Announcer, announcedHost, answersToQuery, serviceName } from "./md
 const MULTICAST_PORT = 5353;
 /** The maximum number of discovered hosts to remember, as protection against floods. */
 export const DISCOVERED_HOST_LIMIT = 1024;
+/**
+ * A host is forgotten after it has ignored this many consecutive queries (an hour by default), so
+ * that the addresses of terminated machines do not use up `DISCOVERED_HOST_LIMIT`.
+ */
+const HOST_EXPIRY_QUERIES = 60;
 
 /**
  * Options for mDNS discovery: the local member's details, and a callback that joins discovered
@@ -53,7 +58,9 @@ export class MdnsDiscovery {
   readonly #listeners: readonly MulticastDNS[];
   readonly #queriers: readonly Querier[];
   readonly #networks = new AttachedNetworks();
-  readonly #knownHosts = new Set<string>();
+  /** Maps each discovered host to the value of `#queryCount` when the host last responded. */
+  readonly #knownHosts = new Map<string, number>();
+  #queryCount = 0;
   readonly #newHosts = new Set<string>();
   readonly #pollTimer: NodeJS.Timeout;
   #joinDebounceTimer: NodeJS.Timeout | undefined;
@@ -66,7 +73,11 @@ export class MdnsDiscovery {
     this.#options = options;
     this.#listeners = listeners;
     this.#queriers = queriers;
-    this.#knownHosts.add(joinHostPort(options.advertised.address, options.advertised.port));
+    // The local host never expires, so the agent never tries to join itself.
+    this.#knownHosts.set(
+      joinHostPort(options.advertised.address, options.advertised.port),
+      Infinity,
+    );
     for (const listener of listeners) {
       listener.on("query", (packet, source) => this.#handleQuery(listener, packet, source));
     }
@@ -132,6 +143,10 @@ export class MdnsDiscovery {
   }
 
   #sendQuery(): void {
+    this.#queryCount += 1;
+    for (const [host, lastSeen] of this.#knownHosts) {
+      if (this.#queryCount - lastSeen > HOST_EXPIRY_QUERIES) this.#knownHosts.delete(host);
+    }
     const question = { name: serviceName(this.#options.cluster), type: "PTR" } as const;
     const port = this.#options.port ?? MULTICAST_PORT;
     for (const { socket, group } of this.#queriers) {
@@ -143,15 +158,11 @@ export class MdnsDiscovery {
 
   #handleResponse(packet: ResponsePacket, source: { readonly address: string }): void {
     const host = announcedHost(packet, this.#options.cluster);
-    if (
-      host === undefined ||
-      this.#knownHosts.has(host) ||
-      this.#knownHosts.size >= DISCOVERED_HOST_LIMIT
-    ) {
-      return;
-    }
-    if (!this.#isLocal(source.address)) return;
-    this.#knownHosts.add(host);
+    if (host === undefined || !this.#isLocal(source.address)) return;
+    const lastSeen = this.#knownHosts.get(host);
+    if (lastSeen === undefined && this.#knownHosts.size >= DISCOVERED_HOST_LIMIT) return;
+    this.#knownHosts.set(host, Math.max(lastSeen ?? 0, this.#queryCount));
+    if (lastSeen !== undefined) return;
     this.#newHosts.add(host);
     clearTimeout(this.#joinDebounceTimer);
     this.#joinDebounceTimer = setTimeout(() => void this.#join(), this.#options.quietMs ?? 100);

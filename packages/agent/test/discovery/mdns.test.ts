@@ -180,6 +180,29 @@ describe("MdnsDiscovery", () => {
     }
   });
 
+  it("keeps discovering hosts in a fleet whose addresses keep changing", async () => {
+    const port = await freePort();
+    const joined = new Set<string>();
+    const responder = await startResponder(port, 60_000);
+    try {
+      await start({
+        port,
+        pollIntervalMs: 20,
+        quietMs: 1,
+        join: (addresses) => {
+          for (const address of addresses) joined.add(address);
+          return Promise.resolve(addresses.length);
+        },
+      });
+
+      await until("more hosts than fit at once", () => joined.size > DISCOVERED_HOST_LIMIT);
+
+      expect(joined.size).toBeGreaterThan(DISCOVERED_HOST_LIMIT);
+    } finally {
+      responder.close();
+    }
+  });
+
   it("answers each name once, even if a packet asks for it several times", async () => {
     const port = await freePort();
     await start({ port });
