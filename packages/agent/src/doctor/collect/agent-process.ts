@@ -4,7 +4,7 @@
  *
  * Source: proc(5).
  */
-import { readdirSync, readFileSync, readlinkSync, type Stats } from "node:fs";
+import { existsSync, readdirSync, readFileSync, readlinkSync, type Stats } from "node:fs";
 import { lookupHost } from "@x/swim/internal";
 import { addressBytes } from "@x/swim/wire/internal";
 import { isLoopback } from "@x/swim/address/internal";
@@ -46,8 +46,9 @@ export async function findAgentProcess(rpcAddress: string): Promise<AgentProcess
 function listeningSockets(addresses: readonly string[], port: number): ReadonlySet<string> {
   const wanted = addresses.map(procAddress);
   const inodes = new Set<string>();
-  for (const table of ["tcp", "tcp6"]) {
-    for (const line of readFileSync(`/proc/self/net/${table}`, "utf8").split("\n").slice(1)) {
+  // `tcp6` does not exist on a system without IPv6.
+  for (const table of ["/proc/self/net/tcp", "/proc/self/net/tcp6"].filter(existsSync)) {
+    for (const line of readFileSync(table, "utf8").split("\n").slice(1)) {
       const [, local = "", , state, , , , , , inode] = line.trim().split(/\s+/);
       const [address = "", hexPort = ""] = local.split(":");
       const isMatch = /^0+$/.test(address) || wanted.includes(address);
