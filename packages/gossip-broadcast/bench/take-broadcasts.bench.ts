@@ -5,7 +5,10 @@ import { TransmitLimitedQueue } from "@x/gossip-broadcast";
 const PACKET_BYTES = 1400;
 const OVERHEAD_BYTES = 2;
 
-/** Creates a queue of `count` broadcasts (60 to 260 bytes) that refills itself as they finish. */
+/**
+ * Creates a queue of `count` broadcasts of 60 to 260 bytes. A broadcast that reaches its retransmit
+ * limit is queued again, so the queue keeps its size during the benchmark.
+ */
 function filled(count: number): TransmitLimitedQueue {
   const queue = new TransmitLimitedQueue({ retransmitMultiplier: 4, memberCount: () => count });
   const enqueue = (index: number): void =>

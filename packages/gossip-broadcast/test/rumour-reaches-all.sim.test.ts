@@ -13,7 +13,8 @@ describe("gossip in a simulated cluster", () => {
 
     const heard = cluster.heardBy(rumour);
     expect(heard).toBeGreaterThanOrEqual(199);
-    // Each member that received the broadcast transmits it exactly 12 times.
+    // Each member that received the broadcast transmits it 12 times, which is the retransmit limit
+    // for 200 members with a multiplier of 4.
     expect(cluster.packetCount).toBe(12 * heard);
     expect(rounds).toBeGreaterThanOrEqual(6);
   });
@@ -39,7 +40,8 @@ describe("gossip in a simulated cluster", () => {
         missed += 200 - cluster.heardBy(rumour);
       }
 
-      // Allow 1.5 times the expected misses, plus 3 for sampling noise.
+      // Allow 1.5 times the misses expected in 100 runs with 200 members, plus 3 for sampling
+      // noise.
       expect(missed).toBeLessThanOrEqual(3 + 1.5 * missRatio * 100 * 200);
     },
   );

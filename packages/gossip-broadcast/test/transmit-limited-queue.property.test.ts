@@ -47,7 +47,7 @@ const step: fc.Arbitrary<Step> = fc.oneof(
         "unique" as const,
       ),
       mark: fc.nat(6),
-      // The lengths range from empty to above `maxPayloadBytes`.
+      // The range includes empty payloads and payloads above the test's `maxPayloadBytes` of 32.
       lengthBytes: fc.nat(34),
     }),
   },
@@ -239,8 +239,9 @@ describe("TransmitLimitedQueue", () => {
 });
 
 /**
- * Removes the queue sizes seen by `finished` from a trace. They differ by design, because the model
- * calls `finished` before it inserts the new broadcast.
+ * Removes from a trace the queue sizes that the `finished` callbacks recorded. These sizes differ
+ * between the real queue and the model by design, because the model calls `finished` before it
+ * inserts the new broadcast.
  */
 function comparable(seen: readonly unknown[]): unknown[] {
   return seen.map((entry) =>

@@ -1,4 +1,4 @@
-/** Measures encoding and merging the push/pull state of 10,000 already known members. */
+/** Measures encoding and merging a push/pull state of 10,000 members that the receiver knows. */
 import { bench, describe } from "vitest";
 import { SerfParts } from "../test/support/serf-parts.ts";
 

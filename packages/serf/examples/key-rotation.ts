@@ -1,4 +1,7 @@
-/** Changes the key of a running cluster, in three steps that each member confirms. */
+/**
+ * Rotates the encryption key of a running cluster: installs a new key, makes it the primary key and
+ * removes the old key. Every member confirms each step.
+ */
 import { randomBytes } from "node:crypto";
 import { startSerf, type KeyOutcome } from "@x/serf/node";
 
@@ -18,9 +21,9 @@ function check(step: string, outcome: KeyOutcome): void {
   console.log(`${step}: ${outcome.responseCount} of ${outcome.memberCount} members`);
 }
 
-check("install", await second.keys.install(newKey)); // everybody can read it
-check("use", await second.keys.use(newKey)); // everybody writes with it
-check("remove", await second.keys.remove(oldKey)); // nobody reads the old one any more
+check("install", await second.keys.install(newKey)); // all members accept the new key
+check("use", await second.keys.use(newKey)); // all members encrypt with the new key
+check("remove", await second.keys.remove(oldKey)); // all members reject the old key
 // #endregion
 
 const { keys } = await first.keys.list();

@@ -30,7 +30,10 @@ function queuesOf(
   return { queues, reports, members };
 }
 
-/** Creates a 400-byte intent, query or event. Three such messages fill a packet. */
+/**
+ * Creates 400 bytes that stand in for an intent (`i`), query (`q`) or event (`e`). Three such
+ * messages fill a packet.
+ */
 function message(kind: "i" | "q" | "e", number: number): Uint8Array {
   const bytes = new Uint8Array(400).fill(kind.charCodeAt(0));
   bytes[1] = number & 0xff;
@@ -52,7 +55,7 @@ describe("BroadcastQueues, sharing packets", () => {
     expect(kindsOf(queues.take(3, 1_395))).toBe("iqe");
   });
 
-  it("gives each queue its turn under load, so that many joins do not delay events", () => {
+  it("serves the queues round-robin under load, so that many joins do not delay events", () => {
     const { queues } = queuesOf();
     for (let index = 0; index < 200; index += 1) {
       queues.queueIntent({ node: `m${index}` }, message("i", index));
@@ -65,7 +68,7 @@ describe("BroadcastQueues, sharing packets", () => {
     expect(packets).toEqual(["iii", "qqq", "eee", "iii", "qqq", "eee"]);
   });
 
-  it("fills the space that the leading queue leaves with the next queue", () => {
+  it("fills the space left by the first queue with messages from the next queue", () => {
     const { queues } = queuesOf();
     queues.queueIntent({ node: "a" }, message("i", 1));
     for (let index = 0; index < 10; index += 1)
@@ -91,7 +94,10 @@ describe("BroadcastQueues, sharing packets", () => {
 });
 
 describe("BroadcastQueues, duplicate suppression", () => {
-  /** Counts packets until the queues are empty. With ten members, a broadcast is sent 8 times. */
+  /**
+   * Takes packets until the queues are empty, and returns how many it took. With ten members, the
+   * retransmit limit is 8, so one new broadcast yields 8 packets.
+   */
   function packetsUntilSilent(queues: BroadcastQueues): number {
     let count = 0;
     while (queues.take(3, 1_395).length > 0) count += 1;
@@ -135,7 +141,7 @@ describe("BroadcastQueues, duplicate suppression", () => {
 });
 
 describe("BroadcastQueues, limits", () => {
-  it("limits a queue when something is added, and reports what it drops", () => {
+  it("enforces the depth limit on enqueue, and reports the dropped broadcasts", () => {
     const { queues, reports } = queuesOf({ depthLimit: 20 });
 
     for (let index = 0; index < 50; index += 1) {
@@ -177,7 +183,7 @@ describe("BroadcastQueues, limits", () => {
     expect(reports).toEqual([{ kind: "broadcast-too-large", queue: "event", bytes: 400 }]);
   });
 
-  it("queues nothing without other members, and informs waiting callers at once", () => {
+  it("queues nothing without other members, and notifies waiting callers immediately", () => {
     const { queues } = queuesOf({ memberCount: 1 });
     let isFinished = false;
 
@@ -202,7 +208,7 @@ describe("BroadcastQueues, limits", () => {
     expect(isFinished).toBe(true);
   });
 
-  it("asks for an early gossip round for a leave, but not for a join", () => {
+  it("requests an early gossip round for a leave, but not for a join", () => {
     const { queues } = queuesOf();
     queues.queueJoin({ node: "a" }, message("i", 1));
 

@@ -21,7 +21,10 @@ const vectors: readonly Uint8Array[] = (
   ) as readonly Vector[]
 ).flatMap(({ bytes }) => (bytes === null ? [] : [Uint8Array.from(Buffer.from(bytes, "hex"))]));
 
-/** Generates a recorded message with some bytes changed, truncated or appended. */
+/**
+ * Generates mutations of the recorded messages by changing bytes, truncating the message or
+ * appending bytes.
+ */
 const mutated = fc
   .tuple(
     fc.nat(vectors.length - 1),
@@ -61,7 +64,8 @@ describe("hostile input", () => {
 
   it.each([
     ["_serf_conflict", [0x62, 0x61, 0x72], 0],
-    // A key list still gets a response, because it has a separate size limit.
+    // This query gets a response despite the tiny `queryResponseSizeLimit`, because key lists have
+    // their own size limit.
     ["_serf_list-keys", [7, 0x81, 0xa3, 0x4b, 0x65, 0x79, 0xa0], 1],
     ["_serf_install-key", [], 0],
   ])(

@@ -1,13 +1,18 @@
 import type { Broadcast, FinishReason } from "../../src/index.ts";
 
-/** Creates a payload whose first byte, if it has one, is the identifying `mark`. */
+/**
+ * Creates a payload of the given length. Its first byte is `mark`, which identifies it in tests.
+ */
 export function payloadOf(lengthBytes: number, mark = 0): Uint8Array {
   const payload = new Uint8Array(lengthBytes);
   if (lengthBytes > 0) payload[0] = mark & 0xff;
   return payload;
 }
 
-/** Creates labelled broadcasts, and records the order and reasons of their `finished` calls. */
+/**
+ * Creates broadcasts that have a label. Each call to a broadcast's `finished` callback appends the
+ * label and the reason to `ends`.
+ */
 export class BroadcastFactory {
   readonly ends: string[] = [];
   readonly #labels = new Map<Uint8Array, string>();
@@ -28,7 +33,7 @@ export class BroadcastFactory {
     };
   }
 
-  /** Maps payloads back to their labels. */
+  /** Returns the label of the broadcast that each payload belongs to. */
   labels(payloads: readonly Uint8Array[]): string[] {
     return payloads.map((payload) => this.#labels.get(payload) ?? "unknown");
   }

@@ -45,7 +45,7 @@ export class GossipCluster {
     return this.#members.filter(({ heard }) => heard.has(rumour)).length;
   }
 
-  /** Runs until all queues are empty, and returns the number of rounds. */
+  /** Runs gossip rounds until every member's queue is empty, and returns the number of rounds. */
   runUntilQuiet(maxRounds: number): number {
     let rounds = 0;
     while (this.#members.some(({ queue }) => queue.size > 0)) {
@@ -72,7 +72,7 @@ export class GossipCluster {
     }
   }
 
-  /** Picks `fanOut` distinct random peers. */
+  /** Picks `fanOut` distinct random peers for the member at `index` to gossip to. */
   #targetsOf(index: number): ReadonlySet<number> {
     const targets = new Set<number>();
     while (targets.size < this.#fanOut) {

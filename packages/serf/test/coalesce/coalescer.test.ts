@@ -8,7 +8,10 @@ import { SerfParts } from "../support/serf-parts.ts";
 
 const periods = { coalescePeriodMs: 3000, quiescentPeriodMs: 1000 };
 
-/** A policy that keeps every user event in order, so that only the timing is under test. */
+/**
+ * Creates a coalescing policy that keeps every user event in order, so that the tests exercise only
+ * the coalescer's timing.
+ */
 function keepAllPolicy(limit = Infinity): CoalescePolicy {
   let gathered: SerfEvent[] = [];
   return {
@@ -133,7 +136,7 @@ describe("Coalescer, with arbitrary arrival times", () => {
 describe("UserEventCoalescer", () => {
   it("is full at 8 MiB, not counting superseded events", () => {
     const coalescer = new UserEventCoalescer();
-    // Sized so that an event takes 4 MiB including its name and overhead.
+    // Each event counts as exactly 4 MiB, because its name and the fixed overhead add 193 bytes.
     const payload = new Uint8Array(4 * 1_048_576 - 193);
 
     coalescer.add(userEvent("a", 1n, { payload }));
@@ -179,7 +182,7 @@ describe("UserEventCoalescer", () => {
     expect(coalescer.isFull).toBe(true);
   });
 
-  it("is full at its limit, counting only what it keeps", () => {
+  it("is full at its event limit, not counting superseded events", () => {
     const coalescer = new UserEventCoalescer(2);
     coalescer.add(userEvent("a", 1n));
     coalescer.add(userEvent("a", 2n));

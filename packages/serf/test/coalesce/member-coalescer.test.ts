@@ -224,7 +224,7 @@ describe("MemberCoalescer", () => {
     ).toEqual(["member-reap a"]);
   });
 
-  it("is full at its limit of members, not of events", () => {
+  it("counts members rather than events towards its limit", () => {
     const coalescer = new MemberCoalescer(2);
     coalescer.add(memberEvent("member-join", a));
     coalescer.add(memberEvent("member-update", a));
@@ -340,7 +340,8 @@ describe("MemberCoalescer, with arbitrary events", () => {
               .filter(({ kind }) => wanted.includes(kind))
               .flatMap(({ members }) => members.map(({ name }) => name));
 
-          // A departure is the only change that may accompany a reap.
+          // A member appears at most once in each of these lists. Of the status changes, only a
+          // leave or a failure may therefore share a window with the member's reap.
           for (const names of [
             namesOf("member-join", "member-leave", "member-failed"),
             namesOf("member-join", "member-reap"),
@@ -355,28 +356,36 @@ describe("MemberCoalescer, with arbitrary events", () => {
   });
 });
 
-describe.each([{ address: "127.0.0.2" }, { port: 7947 }])("a member that moves: %j", (place) => {
-  const moved = member("a", place);
-  const afterJoin = (...events: readonly MemberEvent[]): string[] => {
-    const coalescer = new MemberCoalescer();
-    coalesce(coalescer, memberEvent("member-join", a));
-    return coalesce(coalescer, ...events);
-  };
+describe.each([{ address: "127.0.0.2" }, { port: 7947 }])(
+  "a member whose endpoint changes: %j",
+  (place) => {
+    const moved = member("a", place);
+    const afterJoin = (...events: readonly MemberEvent[]): string[] => {
+      const coalescer = new MemberCoalescer();
+      coalesce(coalescer, memberEvent("member-join", a));
+      return coalesce(coalescer, ...events);
+    };
 
-  it.each(["member-failed", "member-leave"] as const)("gets its %s and its join", (kind) => {
-    expect(afterJoin(memberEvent(kind, a), memberEvent("member-join", moved))).toEqual([
-      `${kind} a`,
-      "member-join a",
-    ]);
-  });
+    it.each(["member-failed", "member-leave"] as const)(
+      "is reported with a %s followed by a join",
+      (kind) => {
+        expect(afterJoin(memberEvent(kind, a), memberEvent("member-join", moved))).toEqual([
+          `${kind} a`,
+          "member-join a",
+        ]);
+      },
+    );
 
-  it("gets an update if it has not departed", () => {
-    expect(afterJoin(memberEvent("member-join", moved))).toEqual(["member-update a"]);
-  });
+    it("is reported with an update if it has not departed", () => {
+      expect(afterJoin(memberEvent("member-join", moved))).toEqual(["member-update a"]);
+    });
 
-  it("fails once if it fails at both addresses", () => {
-    const events = [memberEvent("member-failed", a), memberEvent("member-join", moved)];
+    it("is reported as failed once if it fails at both endpoints", () => {
+      const events = [memberEvent("member-failed", a), memberEvent("member-join", moved)];
 
-    expect(afterJoin(...events, memberEvent("member-failed", moved))).toEqual(["member-failed a"]);
-  });
-});
+      expect(afterJoin(...events, memberEvent("member-failed", moved))).toEqual([
+        "member-failed a",
+      ]);
+    });
+  },
+);

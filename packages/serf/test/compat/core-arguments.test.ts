@@ -20,7 +20,7 @@ class FirstPort implements SnapshotPort {
   }
 }
 
-it("a member with a snapshot port of the first release joins, gets events and queries, and leaves", () => {
+it("a member can join, receive events and queries, and leave with a first-release SnapshotPort", () => {
   const snapshot = new FirstPort();
   const environmentOf = (name: string) => (name === "m1" ? { snapshot } : {});
   const cluster = new Cluster({ seed: 1, memberCount: 2, environmentOf }).form();

@@ -21,7 +21,7 @@ describe("LamportClock", () => {
     expect(clock.time).toBe(42n);
   });
 
-  it("moves when it witnesses its own time (§4)", () => {
+  it("advances when it witnesses its own time (§4)", () => {
     const clock = new LamportClock();
     clock.restore(41n);
 

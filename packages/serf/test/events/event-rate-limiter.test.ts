@@ -8,13 +8,19 @@ import {
 } from "../../src/events/event-rate-limiter.ts";
 import { SerfParts } from "../support/serf-parts.ts";
 
-/** Creates an event that is charged as `bytes` bytes. By default it is too large for a packet. */
+/**
+ * Creates an event that counts as `bytes` bytes towards the rate limit. The default `encodedBytes`
+ * makes it too large for a gossip packet.
+ */
 function sized(bytes: number, encodedBytes = 9_000): OutgoingEvent {
   const payload = new Uint8Array(bytes - eventBytes({}));
   return { name: "", payload, coalesce: false, encodedBytes };
 }
 
-/** At this event size, the limit is 96 events per second with a burst of 24. */
+/**
+ * The default event size in these tests. At this size, the rate limit of 1.5 MiB per second allows
+ * 96 events per second, with a burst of 24.
+ */
 const BYTES = 16_384;
 
 class RateLimitedMember extends SerfParts {
@@ -66,7 +72,8 @@ describe("EventRateLimiter", () => {
 
     member.send(100, sized(BYTES + 1));
 
-    // The fair share allows one event every 83 ms, which polling rounds up to 90 ms.
+    // With 8 members, this member's share is 12 events per second, or one every 83 ms. The
+    // limiter's polling interval rounds this up to 90 ms.
     expect(member.advance(900).sent.length).toBe(11);
     expect(member.advance(4_000).sent.length).toBe(55);
     expect(member.advance(700).sent.length).toBeGreaterThan(75);

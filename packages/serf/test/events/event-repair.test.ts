@@ -5,7 +5,10 @@ import { RESPONSE_BYTES, decodeRepairMessage } from "../../src/wire/repair-codec
 import { SESSION_LIMIT } from "../../src/wire/session-codec.ts";
 import { SerfParts } from "../support/serf-parts.ts";
 
-/** Creates two members of one cluster that do not gossip with each other. */
+/**
+ * Creates two members that belong to the same cluster. No gossip passes between them, so they
+ * receive each other's events only through anti-entropy.
+ */
 function pair(): readonly [SerfParts, SerfParts] {
   const member = (name: string, other: string): SerfParts =>
     new SerfParts({ options: { name, userEventSizeLimit: 9_216 } }).joined(name).joined(other);
@@ -21,7 +24,7 @@ function sent(from: SerfParts): Uint8Array[] {
   return from.swim.sent.splice(0).map(({ payload }) => payload);
 }
 
-/** Delivers unicast messages in both directions for one second, and returns the messages. */
+/** Passes unicast messages between `a` and `b` for one simulated second, and returns them all. */
 function exchangeMessages(a: SerfParts, b: SerfParts): readonly Uint8Array[] {
   const all: Uint8Array[] = [];
   for (let step = 0; step < 20; step += 1) {
@@ -34,7 +37,10 @@ function exchangeMessages(a: SerfParts, b: SerfParts): readonly Uint8Array[] {
   return all;
 }
 
-/** Simulates `a` pinging `b`. Returns the digest from `b`, followed by the resulting messages. */
+/**
+ * Simulates `a` pinging `b`. Returns the digest that `b` piggybacks on its ack, followed by the
+ * anti-entropy messages that the digest triggers.
+ */
 function ping(a: SerfParts, b: SerfParts): readonly Uint8Array[] {
   const digest = b.userEvents.repair.digestForAck(b.nowMs) as Uint8Array;
   a.dispatcher.handle(digest, a.nowMs);

@@ -71,7 +71,8 @@ describe("events with IDs", () => {
     const parts = member(event(A, 1), ...series(3, 1_002), event(A, 2));
 
     expect(parts.events.length).toBeLessThan(500);
-    // The next slice, the event log and anti-entropy each have a timer.
+    // Three timers are pending: one delivers the next slice of events, one belongs to the event
+    // log, and one to anti-entropy.
     expect(parts.context.timers.size).toBe(3);
     expect(parts.advance(200).events).toHaveLength(1_002);
   });
@@ -118,7 +119,7 @@ describe("events with IDs", () => {
     expect([parts.packet(), parts.userEvents.log.events.length]).toEqual([[], 3]);
   });
 
-  it("are measured by name, and leave no timer for a gap that is closed", () => {
+  it("are counted in metrics by name, and leave no timer behind once a gap is filled", () => {
     const measured: unknown[] = [];
     const parts = new Listener({ environment: { measure: (...all) => void measured.push(all) } });
 
@@ -156,23 +157,26 @@ it.each([
   { sender: "an unknown cluster", got: "" },
   { sender: "before its arrival", got: "" },
   { sender: "anywhere, while it is alone", got: "" },
-])("a first event from $sender is delivered at once as $got", ({ got, sender }) => {
-  const parts = sender.endsWith("alone") ? new SerfParts() : new Listener();
-  const { joinTimes } = parts.userEvents;
-  const meet = (cluster: number) =>
-    joinTimes.mergePeerLineage(
-      { cluster, isNew: false, clusters: [{ cluster, ageMs: Infinity }] },
-      { name: "bar", sinceMs: parts.nowMs, listsSessions: true },
-      parts.nowMs,
-    );
-  for (const cluster of [5, 6]) meet(cluster);
-  joinTimes.recordJoin(sender.startsWith("before") ? 9n : 1n);
-  const originCluster = sender.endsWith("met") ? 6 : sender.includes("unknown") ? 7 : 5;
+])(
+  "a session's first event from $sender results in the immediate deliveries $got",
+  ({ got, sender }) => {
+    const parts = sender.endsWith("alone") ? new SerfParts() : new Listener();
+    const { joinTimes } = parts.userEvents;
+    const meet = (cluster: number) =>
+      joinTimes.mergePeerLineage(
+        { cluster, isNew: false, clusters: [{ cluster, ageMs: Infinity }] },
+        { name: "bar", sinceMs: parts.nowMs, listsSessions: true },
+        parts.nowMs,
+      );
+    for (const cluster of [5, 6]) meet(cluster);
+    joinTimes.recordJoin(sender.startsWith("before") ? 9n : 1n);
+    const originCluster = sender.endsWith("met") ? 6 : sender.includes("unknown") ? 7 : 5;
 
-  parts.receive({ ...event(A, 1), serial: { run: A, number: 1, originCluster } });
+    parts.receive({ ...event(A, 1), serial: { run: A, number: 1, originCluster } });
 
-  expect(parts.story().join().replace("user ", "")).toBe(got);
-});
+    expect(parts.story().join().replace("user ", "")).toBe(got);
+  },
+);
 
 describe("a session whose first event was not received", () => {
   it.each([
@@ -359,7 +363,7 @@ describe("a faulty member", () => {
   it.each([
     { count: MAX_PLAUSIBLE_GAP, losses: `missed ${MAX_PLAUSIBLE_GAP}`, jumps: [] },
     { count: 2 ** 32 - 3, losses: "missed 1+", jumps: [{ from: 2, to: 2 ** 32 - 1 }] },
-  ])("cannot report billions of lost events: %j", ({ count, jumps, losses }) => {
+  ])("cannot cause a report of billions of lost events: %j", ({ count, jumps, losses }) => {
     const parts = member(event(A, 1)).learn({ end: 2 + count, goneBelow: 2 + count });
 
     expect(parts.advance(0).losses).toBe(losses);

@@ -175,7 +175,8 @@ describe("a round of large events", () => {
     send(sender, "a");
     const [first, second] = sender.advance(200).swim.states.splice(0);
     send(sender, "b");
-    // This response, the event and the fixed overhead use just over one second of the rate limit.
+    // The 4 MiB response, the event and the fixed cost per push/pull use just over one second of
+    // the rate limit. The first round started 200 ms ago, so the next round waits just over 800 ms.
     first?.settled({ replyBytes: 2 ** 22 });
 
     expect([802, 2].map((ms) => sender.advance(ms).swim.states.length)).toEqual([0, 2]);

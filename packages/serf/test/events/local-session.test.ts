@@ -83,7 +83,7 @@ describe("a local event", () => {
     expect(small.advance(100).delivered).toBe("a,b,c,d,e,f");
   });
 
-  it("does not overtake a large one, and both are reported if the member stops first", () => {
+  it("does not overtake a large event, and both are reported as unsent if the member stops first", () => {
     const sender = new Sender();
     sender.send("large", 5_000);
     sender.send("small");

@@ -3,7 +3,7 @@ import { EVENT_RETENTION_MS } from "../../src/core/event-retention.ts";
 import { SESSION_LIMIT } from "../../src/wire/session-codec.ts";
 import { A, event, Listener } from "../support/sequenced-events.ts";
 
-// This test would take minutes if gap handling were quadratic.
+// This test would take minutes if processing time grew quadratically with the number of gaps.
 it.each(["rising", "falling"])(
   "a faulty peer cannot stall a member by creating 30,000 sequence gaps in %s order",
   (order) => {

@@ -26,7 +26,7 @@ import { SerfParts, type SerfPartsSetup } from "../support/serf-parts.ts";
 const NOTHING = { arrivalAgeMs: 0, buckets: 0, known: [], wanted: [], unknown: [], stamp: 0 };
 const STRANGER = { name: "bar", sinceMs: Infinity, listsSessions: true };
 
-/** Creates a member that joined a minute ago and has `bar` as an anti-entropy partner. */
+/** A member that joined a minute ago and has the peer `bar` as its anti-entropy partner. */
 class Member extends Listener {
   readonly repair = this.userEvents.repair;
   readonly lineage: LineageReport;
@@ -48,7 +48,7 @@ class Member extends Listener {
     return this.handle({ kind: "answer", from, lineage: this.lineage, stamp, runs, events: [] });
   }
 
-  /** Returns the messages sent since the previous call. */
+  /** Returns the anti-entropy messages that the member has sent since the previous call. */
   said(): (RepairMessage | undefined)[] {
     return this.swim.sent.splice(0).map(({ payload }) => decodeRepairMessage(payload));
   }
@@ -58,7 +58,7 @@ class Member extends Listener {
     return this.said().find((message) => message?.kind === "answer");
   }
 
-  /** Creates events of session A with the given age. */
+  /** Receives the given events of session A as if anti-entropy had fetched them at age `ageMs`. */
   fetched(ageMs: number, ...numbers: readonly number[]): this {
     for (const number of numbers) {
       this.userEvents.admit(event(A, number), { way: "fetched", ageMs }, this.nowMs);
@@ -147,7 +147,7 @@ describe("a member with a gap", () => {
     expect(member.delivered).toBe(delivered);
   });
 
-  it("asks for the first ranges if there are too many", () => {
+  it("requests only the first ranges if there are too many gaps", () => {
     const member = new Member();
     for (const run of [A, B]) {
       for (let index = 0; index < 200; index += 1) member.hear(event(run, 2 * index + 1));
@@ -485,7 +485,10 @@ describe("a response", () => {
 });
 
 describe("a start offset that skips an event because of its age", () => {
-  /** The session belongs to a cluster that the member met 10 s ago. */
+  /**
+   * Creates a member that met another cluster 10 s ago. A peer then reports a session from that
+   * cluster, with a start offset that skips an event that is `skippedAgeMs` old.
+   */
   function told(skippedAgeMs: number): Member {
     const member = new Member();
     meetAt(member, 10_000);
@@ -525,7 +528,7 @@ describe("a member with many unknown start offsets", () => {
       const serial = { run: index + 1, number: 3, ...(name !== "" && { sender: nameHash(name) }) };
       member.hear({ ...event(index + 1, 3), serial });
     }
-    // The first round covers only the first session.
+    // Discard the requests of the first anti-entropy round, which covers only the first session.
     member.advance(ROUND_MS).said();
 
     const said = member.advance(ROUND_MS).said() as RepairRequest[];

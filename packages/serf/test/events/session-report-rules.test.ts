@@ -1,7 +1,9 @@
 import { expect, it } from "vitest";
 import { shouldAdoptLastEvent, shouldAdoptOrigin } from "../../src/events/session-report-rules.ts";
 
-// The arrays list the reported ends for which the last event and the origin are adopted.
+// A peer reports that the session ends at 4, 5 or 6. In each row, the first array lists the
+// reported ends for which the member adopts the peer's details of the last event. The second array
+// lists those for which it adopts the session's origin.
 it.each([
   ["active", true, [6], []],
   ["active", false, [5, 6], [4, 5, 6]],

@@ -8,8 +8,8 @@ import { SESSION_LIMIT, sessionReports } from "../../src/wire/session-codec.ts";
 import { A, event } from "../support/sequenced-events.ts";
 
 /**
- * Creates a session that started at 100 ms, in which event n arrived at n × 100 ms. Events that are
- * in order have been delivered.
+ * Creates a sender session that started at 100 ms and has received the events in `numbers`, event n
+ * at n × 100 ms. The events before the first gap have been delivered.
  */
 function runWith(numbers: readonly number[], id = A): SenderSession {
   const run = new SenderSession(id, 100);
@@ -42,7 +42,7 @@ describe("a session", () => {
     { sinceMs: 300, begin: 4, hasUncountedLoss: false },
     { sinceMs: 600, begin: 5, hasUncountedLoss: false },
     { sinceMs: 601, begin: 7, hasUncountedLoss: false },
-  ])("proposes a start offset, and says whether it is certain: %j", ({ sinceMs, ...told }) => {
+  ])("proposes a start offset, and reports whether it is certain: %j", ({ sinceMs, ...told }) => {
     const run = runWith([1, 2, 3, 4, 6]);
     for (const number of [1, 2]) run.evict(number, { isGone: false });
 

@@ -162,7 +162,9 @@ describe("UserEvents, receiving (Serf specification §9)", () => {
       }
     }
 
-    // At this cluster size, a broadcast is normally transmitted four times.
+    // The retransmit limit is 4 at this cluster size, and "one of 5" and "other of 5" were sent
+    // once before counting began. Only "one of 5" had duplicates by gossip, which saves one more
+    // transmission.
     expect(Object.fromEntries(counts)).toEqual({ "one of 5": 2, "other of 5": 3, "one of 6": 4 });
   });
 

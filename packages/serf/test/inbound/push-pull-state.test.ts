@@ -170,7 +170,7 @@ describe("PushPullState (Serf specification §8.4, §8.5)", () => {
     expect(parts.reported("message-rejected")).toMatchObject([{ code: "clock-jump" }]);
   });
 
-  it("does not raise the times of members that have left", () => {
+  it("does not advance the status times of members that have left", () => {
     const parts = new SerfParts().joined("gone").leaveIntent("gone", 4n).departed("gone");
     const remoteState = { statusTimes: new Map([["gone", 4n]]), leftMembers: ["gone"] };
 
@@ -254,15 +254,19 @@ describe("PushPullState (Serf specification §8.4, §8.5)", () => {
   });
 });
 
-/** Encodes a state that lists the given members, and lists `gone` as left. */
+/**
+ * Encodes a push/pull state that contains the given members, with `gone` in its list of left
+ * members.
+ */
 function listing(...names: readonly string[]): Uint8Array {
   return state({ statusTimes: new Map(names.map((name) => [name, 1n])), leftMembers: ["gone"] });
 }
 
 describe("a cluster merge", () => {
   /**
-   * Merges a state into a member, and returns its `clusters-merged` reports. The member has known
-   * `own` since it started, and learns of a and b 30 s later.
+   * Creates a member, merges `remoteState` into it and returns its `clusters-merged` reports. The
+   * member knows the peers in `own` from the start, and learns of `a` and `b` after 30 s. The merge
+   * happens `afterMs` after that.
    */
   function mergers(
     own: readonly string[],

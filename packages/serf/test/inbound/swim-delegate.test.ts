@@ -10,7 +10,10 @@ interface Vetoes {
   readonly vetoAlive?: (member: SwimMember) => string | undefined;
 }
 
-/** Creates a delegate without Serf's components, which the veto hooks do not need. */
+/**
+ * Creates a SWIM delegate for testing its veto hooks. Serf's other components are omitted, because
+ * the hooks do not use them.
+ */
 function hooks(overrides: Partial<SerfOptionsInput> = {}): Vetoes {
   const options = resolveSerfOptions({
     name: "self",
@@ -41,7 +44,7 @@ describe("createSwimDelegate, member validation (Serf specification §8.7)", () 
     ]);
   });
 
-  it("passes the application's reason on", () => {
+  it("returns the application's reason for a veto", () => {
     const { vetoAlive } = hooks({ vetoMembers: () => "not here" });
     expect(vetoAlive?.(swimMember("a"))).toBe("not here");
   });

@@ -13,7 +13,10 @@ function at(port: number, text = `seed:${port}`): JoinTarget {
   return { endpoint: { address: "10.0.0.9", port }, text };
 }
 
-/** Advances the clock by `length` seconds, and returns the seconds in which a join started. */
+/**
+ * Advances the clock by `length` seconds, and lists the seconds (counted from 1) during which a
+ * join started.
+ */
 function secondsOfJoins(parts: SerfParts, length: number): number[] {
   const seconds = Array.from({ length }, (_, index) => index + 1);
   return seconds.filter(() => parts.advance(1_000).swim.joins.splice(0).length > 0);
@@ -36,7 +39,10 @@ it.each([
 describe("an unreachable seed", () => {
   const silent = at(1);
 
-  /** Starts the reconnect loop, and records a join that failed to reach `silent` at 500 ms. */
+  /**
+   * Creates a member with a running reconnect loop, and records the outcome of a join at 500 ms.
+   * The join reached the given seeds, but not the seed `silent`.
+   */
   function afterJoin(answered: readonly JoinTarget[]): SerfParts {
     const parts = new SerfParts({ options: { seedRetryMs: 1_000 } }).joined("bar");
     const seeds = new UnreachableSeeds(parts.context, parts.membership);

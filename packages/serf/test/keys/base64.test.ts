@@ -26,7 +26,8 @@ describe("decodeBase64", () => {
     expect(Buffer.from(decodeBase64(text)).toString("hex")).toBe(hex);
   });
 
-  // The expected offsets match those that Go's encoding/base64 reports.
+  // Each row has invalid input and the offset of the offending byte, as Go's encoding/base64
+  // reports it.
   it.each([
     ["A", 0],
     ["AA", 0],

@@ -275,7 +275,7 @@ describe("KeyResponder (Serf specification §11.2)", () => {
 
     const refused = harness.parts.takeSent();
 
-    // Of the 100 requests, one is being saved and 64 are queued.
+    // Of the 100 requests, one is being saved and 64 are queued. The other 35 are rejected.
     expect(refused).toHaveLength(35);
     const message = "too many key operations are pending";
     expect(refused[0]?.message).toMatchObject({ payload: keyAnswer({ result: false, message }) });
@@ -323,7 +323,7 @@ describe("KeyResponder (Serf specification §11.2)", () => {
 });
 
 describe("InternalQueries (Serf specification §11)", () => {
-  it("does not show pings and unknown internal queries to the user", () => {
+  it("does not deliver pings and unknown internal queries to the application", () => {
     const parts = new SerfParts().joined("bar");
     parts.events.length = 0;
 

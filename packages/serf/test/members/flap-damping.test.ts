@@ -5,7 +5,10 @@ import { failedMemberSource } from "../../src/joining/reconnect-failed-members.t
 import { Reaper } from "../../src/members/reaper.ts";
 import { SerfParts, type SerfPartsSetup } from "../support/serf-parts.ts";
 
-/** Extra peers, needed because flap damping holds at most a third of a member's peers. */
+/**
+ * Extra peers that make the cluster large enough for flap damping, which keeps at most a third of a
+ * member's peers in the `held` state.
+ */
 const CROWD = ["a", "b", "c", "d", "e", "f"];
 
 /** Creates a member whose peers are `CROWD` and `bar`. */
@@ -18,7 +21,7 @@ function crowd(options: NonNullable<SerfPartsSetup["options"]> = {}): SerfParts 
   return parts;
 }
 
-/** Makes a member fail and return ten seconds later, `times` times. */
+/** Makes the peer `name` fail and return ten seconds later. Repeats this `times` times. */
 function flap(parts: SerfParts, name: string = "bar", times: number = 1): SerfParts {
   for (let time = 0; time < times; time += 1) parts.departed(name).advance(10_000).joined(name);
   return parts;
@@ -138,7 +141,7 @@ describe("a flapping member", () => {
     expect(parts.status("bar")).toBe(status);
   });
 
-  it("is held after its first failure when it had survived two suspicions before", () => {
+  it("is held after its first failure if it has already refuted two suspicions", () => {
     const parts = crowd();
     for (let suspicion = 0; suspicion < 2; suspicion += 1) {
       refuted(suspected(parts.advance(20_000)).advance(2_000));
@@ -343,7 +346,7 @@ describe("a held member", () => {
     expect(parts.advance(540_000).status("bar")).toBe("alive");
   });
 
-  it("is reaped a whole timeout after its last death", () => {
+  it("is reaped a full reconnect timeout after its last failure", () => {
     const parts = crowd({ reconnectTimeoutMs: 60_000 });
     flap(parts, "bar", 6).departed("bar");
     const reaper = new Reaper(parts.context, parts.membership, parts.intents);
@@ -488,7 +491,8 @@ describe("the flap history", () => {
     flap(parts, "bar", 2);
     parts.departed("a").joined("a").departed("b").joined("b").departed("a").joined("a");
 
-    // a is not held, because b evicted the record of a's first failure.
+    // The history has room for two members, so the failure of `b` evicted the first failure of `a`.
+    // Having only one recorded failure, `a` is not held.
     expect(parts.status("a")).toBe("alive");
     expect(parts.status("bar")).toBe("failed");
     expect(parts.advance(30_000).status("bar")).toBe("alive");
@@ -588,7 +592,7 @@ describe("an outage, in which three members are suspected at once", () => {
   it.each([
     [15_000, "alive"],
     [21_000, "failed"],
-  ])("lasts 20 s with a short probe interval too: after %i ms, %s", (afterMs, status) => {
+  ])("lasts 20 s even with a short probe interval: after %i ms, %s", (afterMs, status) => {
     const advertiseEndpoint = { address: "10.0.0.1", port: 7_946 };
     const parts = crowd({ swim: { advertiseEndpoint, probeIntervalMs: 200 } });
     for (const name of ["a", "b", "c"]) suspected(parts, name);

@@ -23,10 +23,13 @@ describe("MemberRegistry, transitions (Serf specification §5.1)", () => {
     ["leaving", "left"],
     ["failed", "ignored"],
     ["left", "ignored"],
-  ] as const)("%s, and SWIM sees it dead: %s", (status, transition) => {
-    const { registry } = registryWith(status);
-    expect(registry.departed(swimMember("bar"), false, 5)).toBe(transition);
-  });
+  ] as const)(
+    "when SWIM declares a member with status %s dead, the transition is %s",
+    (status, transition) => {
+      const { registry } = registryWith(status);
+      expect(registry.departed(swimMember("bar"), false, 5)).toBe(transition);
+    },
+  );
 
   it("accepts a departure that the member announced, even if its intent was lost", () => {
     const { registry, entry } = registryWith("alive");
@@ -42,31 +45,37 @@ describe("MemberRegistry, transitions (Serf specification §5.1)", () => {
     ["leaving", "time-only", "leaving"],
     ["failed", "left", "left"],
     ["left", "time-only", "left"],
-  ] as const)("%s, and a newer leave intent: %s", (status, transition, after) => {
-    const { registry, entry } = registryWith(status);
+  ] as const)(
+    "when a member with status %s gets a newer leave intent, the transition is %s",
+    (status, transition, after) => {
+      const { registry, entry } = registryWith(status);
 
-    expect(registry.acceptLeave(entry, 9n, 5)).toBe(transition);
+      expect(registry.acceptLeave(entry, 9n, 5)).toBe(transition);
 
-    expect(entry.status).toBe(after);
-    expect(entry.statusTime).toBe(9n);
-  });
+      expect(entry.status).toBe(after);
+      expect(entry.statusTime).toBe(9n);
+    },
+  );
 
   it.each([
     ["alive", "time-only", "alive"],
     ["leaving", "recovered", "alive"],
     ["failed", "time-only", "failed"],
     ["left", "time-only", "left"],
-  ] as const)("%s, and a newer join intent: %s", (status, transition, after) => {
-    const { registry, entry } = registryWith(status);
+  ] as const)(
+    "when a member with status %s gets a newer join intent, the transition is %s",
+    (status, transition, after) => {
+      const { registry, entry } = registryWith(status);
 
-    expect(registry.acceptJoin(entry, 9n, 5)).toBe(transition);
+      expect(registry.acceptJoin(entry, 9n, 5)).toBe(transition);
 
-    expect(entry.status).toBe(after);
-    expect(entry.statusTime).toBe(9n);
-  });
+      expect(entry.status).toBe(after);
+      expect(entry.statusTime).toBe(9n);
+    },
+  );
 
   it.each(["alive", "leaving", "failed", "left"] as const)(
-    "%s, and SWIM sees it alive: alive, with the status time untouched",
+    "when SWIM declares a member with status %s alive, it becomes alive and keeps its status time",
     (status) => {
       const { registry, entry } = registryWith(status);
       const timeBefore = entry.statusTime;
@@ -231,7 +240,10 @@ describe("MemberRegistry, table", () => {
 });
 
 describe("MemberRegistry, watchers", () => {
-  /** Adds a watcher, and returns a function that drains the notifications it has received. */
+  /**
+   * Adds a watcher to the registry. The returned function returns the notifications that the
+   * watcher has received since the previous call.
+   */
   function watched(registry: MemberRegistry): () => string[] {
     const notifications: string[] = [];
     registry.watch((name, member, isSuspected) =>

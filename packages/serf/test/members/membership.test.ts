@@ -29,7 +29,7 @@ describe("Membership, intents about known members (Serf specification §5.2)", (
     expect(parts.packet()).toEqual([]);
   });
 
-  it("returns a leaving member to alive by a newer join, and raises an update", () => {
+  it("restores a leaving member to alive on a newer join intent, and emits an update", () => {
     const parts = new SerfParts().joined("bar").leaveIntent("bar", 3n);
     parts.events.length = 0;
 
@@ -89,7 +89,7 @@ describe("Membership, intents about known members (Serf specification §5.2)", (
   });
 });
 
-describe("Membership, intents that come early (Serf specification §5.3)", () => {
+describe("Membership, intents that arrive before the member is known (Serf specification §5.3)", () => {
   it("rebroadcasts an early intent exactly once", () => {
     const parts = new SerfParts().joined("baz");
 
@@ -101,14 +101,14 @@ describe("Membership, intents that come early (Serf specification §5.3)", () =>
     expect(parts.packet()).toEqual([]);
   });
 
-  it("gives a member that appears the buffered join time, and counts it alive", () => {
+  it("applies the buffered join time to a new member, and marks it as alive", () => {
     const parts = new SerfParts().joinIntent("new", 5n).joined("new");
 
     expect(parts.status("new")).toBe("alive");
     expect(parts.statusTime("new")).toBe(5n);
   });
 
-  it("counts a member that appears as alive even after a buffered leave, and ignores copies of that leave", () => {
+  it("marks a new member as alive even after a buffered leave, and ignores copies of that leave", () => {
     const parts = new SerfParts().joinIntent("new", 5n).leaveIntent("new", 6n).joined("new");
 
     parts.leaveIntent("new", 6n);
@@ -380,7 +380,7 @@ describe("Membership, members stuck in leaving", () => {
     expect(parts.reports.at(-1)).toMatchObject({ change: "update", isForced: false });
   });
 
-  it("times the wait from the leave intent, also restores suspects, and is disabled by 0", () => {
+  it("measures the timeout from the leave intent, also restores suspects, and is disabled by 0", () => {
     const statusAfter = (stuckLeavingMs: number, waitMs: number): string | undefined => {
       const parts = new SerfParts({ options: { stuckLeavingMs } }).joined("bar").advance(50_000);
       parts.leaveIntent("bar", 2n).advance(waitMs);
@@ -394,7 +394,7 @@ describe("Membership, members stuck in leaving", () => {
     expect(statusAfter(0, 1e9)).toBe("leaving");
   });
 
-  it("does not change itself, or members that SWIM does not see", () => {
+  it("does not restore the local member, or members that SWIM does not know", () => {
     const parts = new SerfParts({ options: { stuckLeavingMs: 1_000 } }).joined("bar");
     parts.context.state = "leaving";
     parts.leaveIntent("self", 2n).leaveIntent("bar", 3n);

@@ -13,7 +13,7 @@ function fail(member: SerfParts, ...names: readonly string[]): void {
   for (const name of names) member.departed(name).advance(500);
 }
 
-/** Formats the partition reports, such as `detected m0,m1 (9 present)`. */
+/** Returns the member's partition reports as strings, such as `detected m0,m1 (9 present)`. */
 function partitionReports(member: SerfParts): string[] {
   const format = (report: SerfReport): string[] => {
     if (report.kind !== "partition-detected" && report.kind !== "partition-healed") return [];
@@ -133,7 +133,7 @@ describe("PartitionDetector", () => {
     ]);
   });
 
-  it("reports nothing if it is switched off", () => {
+  it("reports nothing if it is disabled", () => {
     const member = parts({ options: { partitionShare: 0 } });
 
     fail(member, "m0", "m1", "m2", "m3", "m4");

@@ -6,7 +6,10 @@ import { pushPullStateLimits } from "../../src/wire/push-pull-codec.ts";
 import { swimMember } from "../support/scripted-swim.ts";
 import { SerfParts } from "../support/serf-parts.ts";
 
-/** Creates a peer that has seen `web` fail and then be force-left at Lamport time 5. */
+/**
+ * Creates a peer that has seen the member `web` fail, and has then received a force-leave for `web`
+ * with Lamport time 5.
+ */
 function peerAfterForceLeave(prune: boolean): SerfParts {
   const parts = new SerfParts({ options: { name: "teller" } });
   return parts.joined("web").departed("web").leaveIntent("web", 5n, prune);
@@ -56,7 +59,7 @@ describe.each([false, true])("a leave in another member's state (prune %s)", (pr
     expect([statusAfter(5n), statusAfter(6n)]).toEqual([prune ? undefined : "left", "failed"]);
   });
 
-  it("makes the death of a suspect a leave, unless the suspect refutes", () => {
+  it("turns a suspect's failure into a leave, unless the suspect refutes", () => {
     const suspecting = (): SerfParts =>
       mergeState(setSuspected(new SerfParts().joined("web"), true), peerAfterForceLeave(prune));
 

@@ -123,7 +123,8 @@ describe("an untyped direct query", () => {
     },
   );
 
-  // The wire format of a handler error in release a1f1912c, whose `askMember` depends on it.
+  // A handler error, encoded as in release a1f1912c. The format must not change, because
+  // `askMember` in that release has to decode it.
   const json = '{"name":"Error","message":"disk full","code":"","isTooLarge":false}';
   const failure = Uint8Array.of(0xc7, json.length, 0x45, ...Buffer.from(json));
 

@@ -3,7 +3,10 @@ import { describe, expect, it } from "vitest";
 import type { StartedSerf, StartSerfOptions } from "@x/serf/node";
 import { createTestNetwork, type SerfTestNetwork } from "@x/serf/testing";
 
-/** Starts a member. `got` collects user event names, and each overflow as `reason count`. */
+/**
+ * Starts a member and records its events in `got`: the name of each user event, and the reason and
+ * dropped count of each overflow event.
+ */
 async function start(
   network: SerfTestNetwork,
   name: string,

@@ -19,7 +19,10 @@ const starts = [
   { title: "startSerfThread", start: startSerfThread },
 ];
 
-/** Collects user event names and overflow counts until the member is closed. */
+/**
+ * Reads events until the member is closed. Returns the name of each user event and the dropped
+ * count of each overflow event.
+ */
 async function read(serf: RunningSerf): Promise<readonly (string | number)[]> {
   const got: (string | number)[] = [];
   for await (const event of serf.events()) {
@@ -71,15 +74,17 @@ describe("a member with a snapshot", () => {
       const snapshotPath = join(directory, "snapshot");
       const serf = await start({ name: "late", bind, snapshotPath });
       await serf.join(`127.0.0.1:${seed.localMember.endpoint.port}`);
-      // These two calls subscribe internally, and must not count as the application's first consumer.
+      // `announceService` and `answer` subscribe to events internally. They must not count as the
+      // application's first consumer, for which the member buffers user events.
       await announceService(serf, { name: "web", id: "blue", port: 80 });
       const done = defineQuery<null, null>("done");
       void done.answer(serf, () => null);
 
       for (const name of "ab") seed.userEvent(name);
       await until(() => serf.stats()["event_time"] === seed.stats()["event_time"]);
-      // Events and queries pass the write-ahead gate in order, so a response proves that both events
-      // have passed.
+      // The write-ahead gate delays events and queries until the snapshot has recorded them, and
+      // releases them in order. A response to this query therefore proves that both events have
+      // been released.
       await done.askMember(seed, "late", null);
       const got = read(serf);
       await serf.close();

@@ -75,7 +75,7 @@ describe("readJson", () => {
     );
   });
 
-  it("reads one value and white space", () => {
+  it("accepts a single value with surrounding white space", () => {
     expect(readJson('\ufeff["a"]\r\n\n')).toEqual(["a"]);
   });
 

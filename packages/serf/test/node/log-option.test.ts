@@ -1,4 +1,4 @@
-/** These tests need a build, because worker threads run the built code. */
+/** Tests the `log` option. These tests need a build, because worker threads run the built code. */
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";

@@ -28,7 +28,8 @@ async function start(name: string, options: StartSerfOptions = {}): Promise<Runn
     bind: "127.0.0.1:0",
     profile: "local",
     leavePropagateDelayMs: 100,
-    // A generous 10 s timeout for slow machines. Queries still end once all members have responded.
+    // This gives queries a timeout of 10 s, which is enough for slow machines. It does not slow the
+    // tests down, because a query ends as soon as all members have responded.
     queryTimeoutMultiplier: 500,
     ...options,
     swim: { gossipIntervalMs: 20, probeIntervalMs: 200, probeTimeoutMs: 100, ...options.swim },
@@ -183,7 +184,8 @@ describe("startSerf on loopback", () => {
         snapshotPath,
         transport: new UnclosableTransport(),
       });
-      // Advance the member clock. The new time is not written to the snapshot until `close`.
+      // A force-leave advances the Lamport clock for membership. The new time is not written to the
+      // snapshot until `close`.
       await serf.forceLeave("nobody");
 
       await expect(serf.close()).rejects.toThrow("cannot close");
@@ -211,7 +213,7 @@ describe("startSerf on loopback", () => {
     });
   });
 
-  it("forces a failed member out", async () => {
+  it("force-leaves a failed member", async () => {
     const [a, , c] = (await cluster(3)) as [RunningSerf, RunningSerf, RunningSerf];
     await c.close();
     await until(() => a.members.some(({ status }) => status === "failed"), 40_000);
@@ -221,7 +223,7 @@ describe("startSerf on loopback", () => {
     expect(a.members.map(({ name }) => name).toSorted()).toEqual(["n0", "n1"]);
   });
 
-  it("finds its cluster again from a snapshot", async () => {
+  it("rejoins its cluster from a snapshot", async () => {
     await inTemporaryFolder(async (folder) => {
       const snapshotPath = joinPath(folder, "snapshot");
       const [a, b] = (await cluster(2)) as [RunningSerf, RunningSerf];
@@ -241,7 +243,8 @@ describe("startSerf on loopback", () => {
         onReport: ({ kind }) => reports.push(kind as SerfReport["kind"]),
         onEvent: (event) => heard.push(event),
       });
-      // Also wait for the report, because gossip may deliver the members before the join completes.
+      // Wait for the `rejoined` report as well as the member count, because gossip may fill the
+      // member list before the join completes.
       await until(() => reports.includes("rejoined") && aliveCount(second) === 3, 40_000);
 
       expect(second.members.map(({ name }) => name).toSorted()).toEqual(["late", "n0", "n1"]);

@@ -45,15 +45,18 @@ describe("a path probe", () => {
   it.each<[string, StartSerfOptions]>([
     ["plain", {}],
     ["with a key and a label", { encryptKey: "YWFhYWFhYWFhYWFhYWFhYQ==", swim: { label: "prod" } }],
-  ])("sends a datagram of exactly the wanted size in either direction, %s", async (_, options) => {
-    const { asker, other, probe } = await pair(options);
+  ])(
+    "sends a datagram of exactly the requested size in either direction, %s",
+    async (_, options) => {
+      const { asker, other, probe } = await pair(options);
 
-    expect(await probe({ path: "outward", packetBytes: 1_400 })).toEqual(["ack"]);
-    expect(await probe({ path: "inward", packetBytes: 1_395 })).toEqual(["ack"]);
+      expect(await probe({ path: "outward", packetBytes: 1_400 })).toEqual(["ack"]);
+      expect(await probe({ path: "inward", packetBytes: 1_395 })).toEqual(["ack"]);
 
-    expect(Math.max(...other.sizes)).toBe(1_400);
-    expect(Math.max(...asker.sizes)).toBe(1_395);
-  });
+      expect(Math.max(...other.sizes)).toBe(1_400);
+      expect(Math.max(...asker.sizes)).toBe(1_395);
+    },
+  );
 
   it("uses TCP on request, and for a reply that does not fit in a datagram", async () => {
     const { asker, other, probe } = await pair();

@@ -3,7 +3,10 @@ import { execFile } from "node:child_process";
 import { promisify } from "node:util";
 import { expect, it } from "vitest";
 
-/** A script that retains every `respond` callback, as the RPC server and worker threads do. */
+/**
+ * A script that sends 600 large queries, and prints their count and the memory growth in MiB. It
+ * keeps every `respond` callback, as the RPC server and worker threads do.
+ */
 const PROGRAM = `
 import { createTestNetwork } from "@x/serf/testing";
 const network = createTestNetwork();

@@ -9,7 +9,10 @@ import { encodeMessage } from "@x/swim/wire";
 const MINUTE_MS = 60_000;
 const MONTH_MS = 30 * 86_400_000;
 const reconnectTimeoutMs = 5 * MINUTE_MS;
-/** The long probe and gossip intervals only reduce the CPU time of the simulation. */
+/**
+ * The default member options. The probe and gossip intervals are long only to reduce the CPU time
+ * of the simulation.
+ */
 const options = { reconnectTimeoutMs, swim: { probeIntervalMs: 2_000, gossipIntervalMs: 1_000 } };
 
 let network: SerfTestNetwork;
@@ -37,7 +40,10 @@ function startWithSnapshot(name: string, more: StartSerfOptions = {}): Promise<L
   return start(name, { ...more, snapshotPath: join(folder, name) });
 }
 
-/** Starts an unrelated member at the host's address, and returns whether it gets contacted. */
+/**
+ * Starts an unrelated member at the address of `host`, and returns whether another member contacts
+ * it within four minutes.
+ */
 async function isContacted(host: string): Promise<boolean> {
   const transport = network.transport(host);
   await using stranger = await startSerf({ ...options, name: "stranger", transport });
@@ -59,8 +65,8 @@ async function restartAlone(): Promise<LocalSerf> {
 }
 
 /**
- * The sources of reconnect addresses. Each setup returns a member `a` that remembers the address of
- * the host `gone`, where no process is running.
+ * One setup for each way in which a member can learn an address to reconnect to. Each setup returns
+ * a member `a` that remembers the address of the host `gone`, where no process is running.
  */
 const SOURCES: Record<string, () => Promise<LocalSerf>> = {
   async "a failed member"() {
@@ -231,7 +237,7 @@ it("a partition heals quickly among hundreds of failed members", async () => {
 describe("a DNS name with many addresses", () => {
   const hosts = Array.from({ length: 24 }, (_, index) => `pod-${index}`);
 
-  /** Starts a member for which `pods` resolves to all hosts. */
+  /** Starts a member whose DNS resolver maps the name `pods` to the addresses of all `hosts`. */
   function startPod(name: string, more: StartSerfOptions): Promise<LocalSerf> {
     const transport = network.transport(name);
     const { simulation } = transport;
@@ -262,7 +268,7 @@ describe("a DNS name with many addresses", () => {
     expect(await network.until(second.join("pods"))).toBe(hosts.length);
   });
 
-  it("is sampled in the later rounds of a lone member too", async () => {
+  it("is also sampled when a member that has lost its peers retries the join", async () => {
     await network.startCluster(hosts, options);
     await start("seed");
     let [seeds, count] = [["seed"], 0];

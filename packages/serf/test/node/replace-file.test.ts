@@ -79,8 +79,9 @@ describe("replaceFile", () => {
   });
 
   it("writes in place if a temporary file cannot be created", async () => {
-    // The long name leaves no room for the temporary suffix. A read-only directory or a file
-    // mounted into a container triggers the same fallback.
+    // With the temporary file's suffix, this name exceeds the file name limit, so `replaceFile`
+    // falls back to writing in place. A read-only directory or a file mounted into a container
+    // triggers the same fallback.
     const path = join(directory, "n".repeat(230));
     await writeFile(path, "a longer old content");
     const before = await inodeOf(path);
@@ -92,8 +93,8 @@ describe("replaceFile", () => {
     for (const code of ["EACCES", "EBUSY", "EPERM", "EROFS", "EXDEV"]) {
       expect(isRenameRefused(Object.assign(new Error(), { code }))).toBe(true);
     }
-    // A full disk must not trigger the fallback, because writing in place would lose the old
-    // content.
+    // A full disk must not trigger the fallback to writing in place, because a failed in-place
+    // write would destroy the old content.
     expect(isRenameRefused(Object.assign(new Error(), { code: "ENOSPC" }))).toBe(false);
   });
 

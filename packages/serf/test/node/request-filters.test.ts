@@ -21,7 +21,7 @@ describe("RequestFilters", () => {
     expect(() => filters.compile("")).toThrow("more than 256 expressions");
   });
 
-  it("looks for fifty host names among 5,000 members", () => {
+  it("matches an alternation of fifty host names against 5,000 members", () => {
     const name = (index: number): string => `ip-10-0-${index}.eu-west-1.compute.internal`;
     const wanted = Array.from({ length: 50 }, (_, index) => name(index * 100)).join("|");
     const matches = new RequestFilters(createCpuBudget()).compile(`^(${wanted})$`, {

@@ -4,7 +4,10 @@ import type { RecoveredState, RunPosition } from "../../../src/serf-context.ts";
 import type { PushPullStateMessage } from "../../../src/wire/message.ts";
 import { A, event, Listener } from "../../support/sequenced-events.ts";
 
-/** A member that starts either fresh, or from a snapshot whose last event has Lamport time 5. */
+/**
+ * A member under test. If `snapshotHas` is given, the member starts from a snapshot with those
+ * fields, whose last event has Lamport time 5 by default. Otherwise it starts fresh.
+ */
 class Member extends Listener {
   readonly arrival = this.userEvents.joinTimes;
   /** The records that the member has written to its snapshot. */
@@ -36,7 +39,10 @@ class Member extends Listener {
     if (recovered) this.userEvents.restore(recovered, this.nowMs);
   }
 
-  /** Merges the lineage of a peer, given the ages of that peer's cluster merges. */
+  /**
+   * Simulates meeting a peer from the cluster with ID `cluster`. `agesMs` lists how long ago the
+   * peer's cluster merged with other clusters.
+   */
   meet(
     cluster: number,
     { agesMs = [] as number[], name = "bar", listsSessions = true } = {},
@@ -48,7 +54,10 @@ class Member extends Listener {
     return this;
   }
 
-  /** Recognises the cluster by member names, as needed for a snapshot without a cluster ID. */
+  /**
+   * Receives a state that lists `bar`, a peer from the snapshot. If the snapshot has no cluster ID,
+   * such a familiar name is how the member recognises its former cluster.
+   */
   comeBack(): this {
     this.arrival.recogniseSnapshotCluster(state(["bar"]));
     return this;
