@@ -1,5 +1,6 @@
 /**
- * Measures the cost of a datagram round trip through the driver and kernel, without any protocol.
+ * Measures the cost of a UDP round trip through `NodeDriver` and the kernel. The cores are stubs,
+ * so no protocol code runs.
  */
 import { bench, describe } from "vitest";
 import { NodeDriver } from "../src/node/driver/node-driver.ts";
@@ -14,9 +15,9 @@ async function drive(core: StubCore): Promise<NodeDriver<string, string>> {
   return new NodeDriver(core, transport);
 }
 
-const [asking, answering] = [new StubCore(), new StubCore()];
-const asker = await drive(asking);
-const answerer = await drive(answering);
+const [clientCore, serverCore] = [new StubCore(), new StubCore()];
+const client = await drive(clientCore);
+const server = await drive(serverCore);
 
 describe("1,000 datagram round trips of 300 bytes on loopback, one process", () => {
   for (const windowSize of [1, 32]) {
@@ -26,22 +27,22 @@ describe("1,000 datagram round trips of 300 bytes on loopback, one process", () 
   function roundTrips(windowSize: number): Promise<void> {
     const send = (core: StubCore, { localEndpoint: target }: NodeDriver<string, string>): void =>
       core.want({ kind: "send-datagram", target, bytes: payload });
-    answering.onInput = () => {
-      answering.datagrams.length = 0;
-      send(answering, asker);
+    serverCore.onInput = () => {
+      serverCore.datagrams.length = 0;
+      send(serverCore, client);
     };
     return new Promise((resolve) => {
-      let [sentCount, heardCount] = [windowSize, 0];
-      asking.onInput = () => {
-        asking.datagrams.length = 0;
-        heardCount += 1;
-        if (heardCount === ROUND_TRIPS) resolve();
+      let [sentCount, receivedCount] = [windowSize, 0];
+      clientCore.onInput = () => {
+        clientCore.datagrams.length = 0;
+        receivedCount += 1;
+        if (receivedCount === ROUND_TRIPS) resolve();
         if (sentCount === ROUND_TRIPS) return;
         sentCount += 1;
-        send(asking, answerer);
+        send(clientCore, server);
       };
-      asker.call(() => {
-        for (let count = 0; count < windowSize; count += 1) send(asking, answerer);
+      client.call(() => {
+        for (let count = 0; count < windowSize; count += 1) send(clientCore, server);
       });
     });
   }

@@ -4,24 +4,26 @@
  * On a two-core VM with the same member data, memberlist takes 720 µs to compress and 384 µs to
  * decompress. This implementation takes 557 µs and 150 µs.
  *
- * These optimisations sped up compression, although random data now takes a sixth longer:
+ * These optimisations speed up compression, at the cost of taking a sixth longer on random data:
  *
- * - Each prefix's first follower is stored in an array, ahead of the hash table (25% gain).
- * - A hash slot packs its key and entry into one integer.
+ * - The first dictionary entry that extends each prefix is stored in an array, which is checked
+ *   before the hash table (25% gain).
+ * - Each hash table slot packs its key and its LZW code into one integer.
  * - The hash is multiplicative, which is three times as fast on random data as shift-and-xor.
  * - Output bytes are written without looping over the pending bits.
  *
- * These optimisations sped up decompression:
+ * These optimisations speed up decompression:
  *
- * - Strings are copied eight bytes at a time with overshoot, which avoids mispredicted loop exits
- *   (50% gain).
+ * - Dictionary strings are copied eight bytes at a time, even if that writes past their end. This
+ *   avoids mispredicted loop exits (50% gain).
  * - Each code is read with a single 32-bit load.
- * - The table stores output offsets instead of prefix chains.
+ * - The dictionary stores each string's offset in the output instead of a chain of prefixes.
  * - The scratch buffer is retained after it grows.
  *
- * Both directions work in short blocks of equal-width codes. With a single loop, three processes in
- * ten took 50% longer, because V8's on-stack replacement produced code that deoptimised at the end
- * of every call (visible with `--trace-opt --trace-deopt`).
+ * Compression and decompression both process the codes in short blocks, within which the code width
+ * is constant. With a single loop over all the input, three benchmark runs in ten took 50% longer,
+ * because V8's on-stack replacement produced code that deoptimised at the end of every call
+ * (visible with `--trace-opt --trace-deopt`).
  */
 import { bench, describe } from "vitest";
 import { compressLzw, decompressLzw } from "../src/wire/lzw.ts";

@@ -4,8 +4,9 @@
  * For comparison, on a two-core VM, memberlist's Go codec encodes an alive message in 2.3 µs
  * (435,000 per second) and decodes it in 2.8 µs (357,000 per second).
  *
- * The optimisations that helped were writing directly into a slab, comparing keys as bytes,
- * predicting the next key from the sort order, and caching recent names.
+ * Four optimisations make the codec faster: writing directly into a preallocated buffer, comparing
+ * map keys as bytes, predicting the next map key from the sort order, and caching recently decoded
+ * names.
  */
 import { bench, describe } from "vitest";
 import { decodeMessage, encodeMessage } from "../src/wire/message-codec.ts";

@@ -36,7 +36,7 @@ function entry(number: number): PushPullNode {
   };
 }
 
-/** `receiveState` delivers each push/pull on a new inbound stream, which needs a new even ID. */
+/** The ID of the last inbound stream that `receiveState` opened. Inbound streams have even IDs. */
 let lastStreamId = 0;
 function receiveState(swim: Swim, bytes: Uint8Array, nowMs: number): void {
   const streamId = (lastStreamId += 2);
@@ -78,7 +78,7 @@ describe("one idle second with 10,000 known members", () => {
   });
 });
 
-describe("decoding, validating, answering and merging a push/pull of 10,000 known members", () => {
+describe("decoding, validating, responding to and merging a push/pull of 10,000 known members", () => {
   const swim = start();
   const bytes = stateOf(MEMBER_COUNT);
   receiveState(swim, bytes, 0);

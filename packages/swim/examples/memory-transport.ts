@@ -12,7 +12,10 @@ export class MemoryTransport implements Transport {
     StreamId,
     { readonly other: MemoryTransport; readonly otherId: StreamId }
   >();
-  /** Inbound streams must have even IDs, because the member uses odd IDs for outbound streams. */
+  /**
+   * The ID for the next inbound stream. It is always even, so that it cannot collide with the odd
+   * IDs that the member assigns to outbound streams.
+   */
   #nextAcceptedId = 2;
   #handler: TransportHandler | undefined;
 
@@ -78,8 +81,8 @@ export class MemoryTransport implements Transport {
   }
 
   /**
-   * @internal Delivers an event asynchronously if its stream is still open. Failures are always
-   *   delivered, because a failed dial has no registered stream.
+   * @internal Delivers a stream event asynchronously, if the stream is still open. A `failed` event
+   *   is always delivered, because a stream that fails to connect is never added to `#streams`.
    */
   tell(event: StreamEvent): void {
     setImmediate(() => {

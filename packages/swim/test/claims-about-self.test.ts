@@ -2,8 +2,8 @@
 import { describe, expect, it } from "vitest";
 import { aliveOf, endpoint, CoreHarness } from "./support/core-harness.ts";
 
-/** A core that has left. */
-function leaving(): CoreHarness {
+/** Creates a core that knows one peer and has left the cluster. */
+function coreThatLeft(): CoreHarness {
   const core = new CoreHarness();
   core.receive(aliveOf("a", 2));
   core.call(() => core.swim.leave({ timeoutMs: 0 }, core.nowMs, () => {}));
@@ -11,7 +11,7 @@ function leaving(): CoreHarness {
 }
 
 describe("a claim about the local member (behaviour specification §3.1, §3.4)", () => {
-  it("that repeats our announcement is neither refuted nor a conflict", () => {
+  it("that echoes its own alive message is neither refuted nor reported as a conflict", () => {
     const core = new CoreHarness();
 
     core.receive(aliveOf("self", 1));
@@ -66,7 +66,7 @@ describe("a claim about the local member (behaviour specification §3.1, §3.4)"
 
 describe("a member that leaves (behaviour specification §3.6)", () => {
   it("is not revived by stale claims from other members", () => {
-    const core = leaving();
+    const core = coreThatLeft();
 
     core.receive(aliveOf("self", 1, { incarnation: 7 }));
     core.receive({ kind: "suspect", incarnation: 7, node: "self", from: "a" });
@@ -77,7 +77,7 @@ describe("a member that leaves (behaviour specification §3.6)", () => {
   });
 
   it("still applies updates about other members", () => {
-    const core = leaving();
+    const core = coreThatLeft();
 
     core.receive([aliveOf("a", 2, { incarnation: 2 }), aliveOf("b", 3)]);
 
@@ -102,7 +102,7 @@ describe("a member that leaves (behaviour specification §3.6)", () => {
   });
 
   it("stores new metadata for its next join without waiting for a broadcast", () => {
-    const core = leaving();
+    const core = coreThatLeft();
     const outcomes: unknown[] = [];
     const meta = Uint8Array.of(5);
 
@@ -118,7 +118,7 @@ describe("a member that leaves (behaviour specification §3.6)", () => {
   });
 
   it("becomes alive with a higher incarnation when it rejoins", () => {
-    const core = leaving();
+    const core = coreThatLeft();
 
     core.call(() => core.swim.join([], core.nowMs, () => {}));
 
@@ -128,8 +128,8 @@ describe("a member that leaves (behaviour specification §3.6)", () => {
   });
 });
 
-describe("an accusation that we have refuted already", () => {
-  it.each(["suspect", "dead"] as const)("(%s) is refuted again to its sender alone", (kind) => {
+describe("an accusation that the local member has already refuted", () => {
+  it.each(["suspect", "dead"] as const)("(%s) is refuted again, but only to its sender", (kind) => {
     const core = new CoreHarness();
     core.receive([aliveOf("b", 2), { kind, incarnation: 1, node: "self", from: "x" }]);
 

@@ -38,7 +38,7 @@ function responseStream(core: CoreHarness): StreamId {
 
 describe("push/pull state", () => {
   it("is uncompressed if 128 bytes per member plus the user state fit in one TCP segment", () => {
-    const answers = [
+    const responses = [
       [1, 1_072],
       [1, 1_073],
       [9, 48],
@@ -48,16 +48,16 @@ describe("push/pull state", () => {
       return isCompressed(core, responseStream(core));
     });
 
-    expect(answers).toEqual([false, true, false, true]);
+    expect(responses).toEqual([false, true, false, true]);
   });
 
   it("is compressed in a large cluster too", () => {
-    const answers = [2_000, 2_001].map((memberCount) => {
+    const responses = [2_000, 2_001].map((memberCount) => {
       const core = coreWith(memberCount, 0);
       return isCompressed(core, responseStream(core));
     });
 
-    expect(answers).toEqual([true, true]);
+    expect(responses).toEqual([true, true]);
   });
 
   it("has the same compression threshold in a join request", () => {

@@ -22,7 +22,10 @@ function probing(settings: CoreHarnessSettings = {}) {
   return { core, name, refuse, ack };
 }
 
-/** Returns how long the probed member stays suspect if two peers confirm after `delayMs`. */
+/**
+ * Returns how long the probed member stays suspect before it is declared dead. Two peers confirm
+ * the suspicion `delayMs` after it starts.
+ */
 function suspicionMs({ core, name }: ReturnType<typeof probing>, delayMs = 0): number {
   while (core.swim.member(name)?.state === "alive") core.advance(1);
   const startMs = core.nowMs;
@@ -61,15 +64,18 @@ describe("a refused connection", () => {
     [1_400, 2_000],
     [1_900, 2_400],
     [5_000, 5_500],
-  ])("leaves half an interval to refute after confirmations at %i ms", (delayMs, expectedMs) => {
-    const refused = probing();
+  ])(
+    "leaves the suspect half a probe interval to refute after confirmations at %i ms",
+    (delayMs, expectedMs) => {
+      const refused = probing();
 
-    refused.refuse();
+      refused.refuse();
 
-    expect(suspicionMs(refused, delayMs)).toBe(expectedMs);
-  });
+      expect(suspicionMs(refused, delayMs)).toBe(expectedMs);
+    },
+  );
 
-  it("still worsens the health score if no relay responds, as when the local firewall rejects", () => {
+  it("still worsens the health score if no relay responds, since a local firewall may be the cause", () => {
     const { core, refuse } = probing();
 
     refuse();

@@ -60,7 +60,10 @@ function suspect(core: CoreHarness, node: string): void {
 }
 
 describe("the probe after another member's suspicion", () => {
-  /** With this random number, the round robin starts in the middle of the list. */
+  /**
+   * A constant random value of 0.5 makes round-robin probing start in the middle of the member
+   * list.
+   */
   const environment = { random: () => 0.5 };
 
   function nextTarget(core: CoreHarness): string | undefined {

@@ -14,7 +14,7 @@ function claimOf(number: number, more: Partial<AliveMessage> = {}): AliveMessage
   return aliveOf(`m${number}`, number, { incarnation: 3, ...more });
 }
 
-/** A core that knows `m5` and `m6` at incarnation 3. */
+/** Creates a core that knows the members `m5` and `m6` at incarnation 3. */
 function coreWithPeers(settings: CoreHarnessSettings = {}): CoreHarness {
   const core = new CoreHarness({ compress: false, ...settings });
   for (const number of [5, 6]) core.receive(claimOf(number));

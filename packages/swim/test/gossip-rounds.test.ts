@@ -27,7 +27,7 @@ describe("periodic gossip rounds", () => {
       { takeBroadcasts: take, hasBroadcasts: () => false },
       false,
     ],
-  ])("%s", (_what, delegate, goesOn) => {
+  ])("%s", (_what, delegate, isScheduled) => {
     const core = idleCore(5, { ...ROUNDS, delegate });
 
     core.receive(aliveOf("m2", 2, { incarnation: 2 }));
@@ -35,7 +35,7 @@ describe("periodic gossip rounds", () => {
     drainBroadcasts(core);
     core.advance(1_000);
 
-    expect(isRoundScheduled(core)).toBe(goesOn);
+    expect(isRoundScheduled(core)).toBe(isScheduled);
   });
 
   it.each([false, true])("are disabled by a fanout of 0 (eager: %s)", (eagerGossip) => {
@@ -52,7 +52,7 @@ describe("periodic gossip rounds", () => {
   it.each([
     ["resume when a new user message arrives", [0, 1], true],
     ["stay paused when only duplicates arrive", [0, 0], false],
-  ])("%s", (_what, bytes, begin) => {
+  ])("%s", (_what, bytes, isResumed) => {
     const delegate: SwimDelegate = {
       judgeUserMessage: ([byte]) =>
         byte === 1 ? { kind: "new", countAsSent: () => {} } : { kind: "duplicate" },
@@ -63,7 +63,7 @@ describe("periodic gossip rounds", () => {
     core.receive(bytes.map((byte) => ({ kind: "user", payload: Uint8Array.of(byte) }) as const));
     core.advance(0);
 
-    expect(isRoundScheduled(core)).toBe(begin);
+    expect(isRoundScheduled(core)).toBe(isResumed);
   });
 
   it("keep their rate if the delegate asks for gossip during a round", () => {
@@ -83,7 +83,7 @@ describe("periodic gossip rounds", () => {
 
     core.advance(1_050);
 
-    // Rounds run at 100 ms, at 200 ms, and then once per interval.
+    // The six rounds run at 100, 200, 400, 600, 800 and 1,000 ms.
     expect(roundCount).toBe(6);
   });
 
@@ -99,7 +99,8 @@ describe("periodic gossip rounds", () => {
 
 describe("dead members in a gossip round", () => {
   /**
-   * Declares one of two peers dead and returns the packet counts sent to the dead and live peer.
+   * Declares one of the core's two peers dead, and returns how many packets the core then sends to
+   * each, as `[to the dead peer, to the live peer]`.
    */
   function packetCountsAfterDeath(seed: number, retransmitMultiplier: number): readonly number[] {
     const random = seededRandom(seed);
@@ -115,10 +116,11 @@ describe("dead members in a gossip round", () => {
 
   it("receive broadcasts without using up the transmissions for live members", () => {
     for (let seed = 1; seed <= 20; seed += 1) {
-      // With a retransmit limit of 1, the live peer gets the broadcast whichever peer is chosen
-      // first.
+      // With a retransmit limit of 1, the live peer still gets the broadcast, even if the dead peer
+      // is chosen first.
       expect(packetCountsAfterDeath(seed, 1)).toEqual([1, 1]);
-      // With a limit of 2, the live peer gets both transmissions and the dead peer gets copies.
+      // With a limit of 2, the live peer gets both transmissions. The dead peer gets two copies
+      // that do not count towards the limit.
       expect(packetCountsAfterDeath(seed, 2)).toEqual([2, 2]);
     }
   });

@@ -64,12 +64,13 @@ describe("a core", () => {
       fc.property(steps, (sequence) => {
         const core = new CoreHarness({ probeIntervalMs: 1_000, gossipIntervalMs: 200 });
         const incarnations = new Map<string, number>();
-        for (const [it, pauseMs] of sequence) {
-          core.receive(it, endpoint(9));
+        for (const [received, pauseMs] of sequence) {
+          core.receive(received, endpoint(9));
           core.advance(pauseMs);
           expect(core.swim.localMember.state).toBe("alive");
           for (const { incarnation, name, state } of core.swim.allMembers()) {
-            // Incarnations may restart after an address change or reaping, so skip those cases.
+            // A member's incarnation may legitimately drop after it changes address, or after it is
+            // reaped and added again. Skip the check once either has happened.
             if (state === "alive" && core.reportsOf("address-changed").length > 0) continue;
             if (core.reportsOf("member-reaped").length > 0) continue;
             expect(incarnation).toBeGreaterThanOrEqual(incarnations.get(name) ?? 0);
@@ -81,7 +82,7 @@ describe("a core", () => {
     );
   });
 
-  it("keeps the claim with the newest incarnation, in any order of the claims", () => {
+  it("keeps the claim with the newest incarnation, in whatever order the claims arrive", () => {
     const claims = fc.uniqueArray(
       fc.record({ incarnation: fc.integer({ min: 2, max: 9 }), isAlive: fc.boolean() }),
       { selector: ({ incarnation }) => incarnation, minLength: 2, maxLength: 6 },
@@ -103,8 +104,9 @@ describe("a core", () => {
           }
           return core.swim.member("a")?.state;
         });
-        // A newer suspect claim only confirms a running suspicion and does not raise the stored
-        // incarnation. Order independence is therefore checked only if the newest claim is alive.
+        // If the member is already suspect, a newer suspect claim only confirms the suspicion and
+        // does not raise the stored incarnation. The final state can then depend on the order, so
+        // only check lists whose newest claim is an alive claim.
         const greatest = list.toSorted((a, b) => b.incarnation - a.incarnation)[0];
         fc.pre(greatest?.isAlive === true);
         expect(views).toEqual(["alive", "alive"]);

@@ -7,8 +7,8 @@ import {
 } from "./support/core-harness.ts";
 
 /**
- * Creates a non-probing core with peers a to d, where b suspects a. The suspicion timeout is 24 s
- * with no confirmation, 11.381 s with one and 4 s with two.
+ * Creates a core with probing disabled and peers `a` to `d`, in which `b` has accused `a`. The
+ * suspicion timeout is 24 s with no confirmation, 11.381 s with one confirmation and 4 s with two.
  */
 function coreWithSuspect(settings: CoreHarnessSettings = {}): CoreHarness {
   const core = new CoreHarness({ probeIntervalMs: 0, ...settings });
@@ -22,7 +22,10 @@ function accuse(core: CoreHarness, from: string): void {
   core.receive({ kind: "suspect", incarnation: 1, node: "a", from });
 }
 
-/** Returns the suspect's state 1 ms before `durationMs` elapses and when it elapses. */
+/**
+ * Advances the clock by `durationMs`, and returns the state of the suspect `a` at two moments: 1 ms
+ * before the end, and at the end.
+ */
 function statesAround(core: CoreHarness, durationMs: number): readonly (string | undefined)[] {
   core.advance(durationMs - 1);
   const before = core.swim.member("a")?.state;

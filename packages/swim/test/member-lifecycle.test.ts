@@ -200,7 +200,7 @@ describe("waiting for a leave to be sent", () => {
     return outcomes;
   }
 
-  it("ends at once for a single member, and only once", () => {
+  it("completes immediately in a single-member cluster, and only once", () => {
     const core = new CoreHarness();
     const outcomes = leaving(core, 500);
     expect(outcomes).toEqual([false]);
@@ -270,7 +270,7 @@ describe("reaping (behaviour specification §5.2, §19.20)", () => {
     expect(sizes).toEqual([3, 2, 2, 1]);
   });
 
-  it("never reaps this member itself", () => {
+  it("never reaps the local member", () => {
     const core = new CoreHarness({ gossipToTheDeadMs: 1_000 });
     core.call(() => core.swim.leave({ timeoutMs: 0 }, core.nowMs, () => {}));
 
@@ -303,7 +303,7 @@ describe("reaping (behaviour specification §5.2, §19.20)", () => {
   });
 });
 
-describe("a lost member (behaviour specification §19.3)", () => {
+describe("a member that has been reaped (behaviour specification §19.3)", () => {
   /** Creates a core that has reaped two members: `a` (10.0.0.2) failed and `b` (10.0.0.3) left. */
   function lost(settings: CoreHarnessSettings = {}): CoreHarness {
     const core = new CoreHarness({
@@ -324,7 +324,7 @@ describe("a lost member (behaviour specification §19.3)", () => {
     return core.reportsOf("lost-member-tried").map(({ name }) => name);
   }
 
-  it("is contacted after a while, unless it had left or the option is off", () => {
+  it("is contacted after the retry interval, unless it left or retries are disabled", () => {
     const core = lost();
     core.advance(5_000);
     expect(tried(core)).toEqual([]);
@@ -356,7 +356,7 @@ describe("a lost member (behaviour specification §19.3)", () => {
     expect(tried(core)).toEqual(["a"]);
   });
 
-  it("is not contacted any more when it is back", () => {
+  it("is not contacted again once it has rejoined", () => {
     const core = lost();
     core.receive(aliveOf("a", 2, { incarnation: 2 }));
 
@@ -420,7 +420,7 @@ describe("the inbound queue (behaviour specification §14)", () => {
     ]);
   });
 
-  it("is handled in slices, so that many messages cannot delay an answer", () => {
+  it("is handled in slices, so that many messages cannot delay a response", () => {
     const core = new CoreHarness();
     const burst = Array.from({ length: 600 }, () => ({
       kind: "user" as const,

@@ -6,7 +6,8 @@ const META = Uint8Array.of(1, 2, 3);
 
 /** Returns the core's queued broadcasts as `kind node incarnation` strings. */
 function queuedBroadcasts(core: CoreHarness): readonly string[] {
-  // Queued broadcasts are piggybacked on the ack, which is the first message in the packet.
+  // Ping the core, so that it piggybacks its queued broadcasts on the ack. The ack itself is the
+  // first message in the packet, and is skipped.
   core.takeSent();
   core.receive({ kind: "ping", sequenceNumber: 1, node: "self" });
   return core
@@ -66,7 +67,7 @@ describe("an alive claim (behaviour specification §3.1, §18)", () => {
     expect(event?.kind === "member-updated" && event.previous.meta).toEqual(new Uint8Array(0));
   });
 
-  it("about the local member is refuted, and our metadata stays", () => {
+  it("about the local member is refuted, and leaves the local metadata unchanged", () => {
     const core = new CoreHarness({ meta: META });
     queuedBroadcasts(core);
 
@@ -133,7 +134,7 @@ describe("an alive claim (behaviour specification §3.1, §18)", () => {
     expect(core.swim.member("a")?.state).toBe("alive");
   });
 
-  it("in the IPv4-mapped form of the same address is no conflict", () => {
+  it("in the IPv4-mapped form of the same address is not a conflict", () => {
     const core = new CoreHarness();
     core.receive(aliveOf("a", 2));
     const mapped = addressBytes("::ffff:10.0.0.2");
@@ -294,8 +295,8 @@ describe("a suspect claim (behaviour specification §3.2, §18)", () => {
       0,
     ],
   ])("%s", (_title, options, deadMs, accusationCount, pushPullCount) => {
-    // With four peers, two confirmations are expected. Without any, the default suspicion timeout
-    // is six times the 4 s minimum.
+    // With four peers, a suspicion expects two confirmations. If none arrives, the suspicion lasts
+    // for the maximum timeout, which by default is six times the 4 s minimum.
     const core = new CoreHarness({ probeIntervalMs: 1_000, disableStreamPings: true, ...options });
     core.receive([aliveOf("a", 2), aliveOf("b", 3), aliveOf("c", 4), aliveOf("d", 5)]);
     core.receive({ kind: "suspect", incarnation: 1, node: "a", from: "b" });
@@ -364,10 +365,11 @@ describe("a suspect claim (behaviour specification §3.2, §18)", () => {
       core.receive({ kind: "suspect", incarnation: index + 1, node: "self", from });
     }
 
-    const answers = core.takeSent();
-    // Dead accusers get the refutation too, because they may only be behind a slow network.
-    expect(answers.map(({ target }) => target)).toEqual([endpoint(2), endpoint(3)]);
-    expect(answers.flatMap(({ messages }) => messages)).toMatchObject([
+    const refutations = core.takeSent();
+    // Only "b" (alive) and "c" (dead) get a direct refutation. An accuser that is considered dead
+    // may in fact be running behind a slow network.
+    expect(refutations.map(({ target }) => target)).toEqual([endpoint(2), endpoint(3)]);
+    expect(refutations.flatMap(({ messages }) => messages)).toMatchObject([
       { kind: "alive", node: "self", incarnation: 2 },
       { kind: "alive", node: "self", incarnation: 3 },
     ]);
@@ -456,7 +458,7 @@ describe("a dead claim (behaviour specification §3.3, §18)", () => {
     expect(core.swim.healthScore).toBe(1);
   });
 
-  it("has no effect if the member refutes in the same packet: alive claims go first", () => {
+  it("has no effect if the member refutes in the same packet, because alive claims are applied first", () => {
     const core = new CoreHarness();
     core.receive(aliveOf("a", 2));
 

@@ -10,7 +10,10 @@ import {
   type SuspectVerdict,
 } from "../../src/claims/override-rules.ts";
 
-/** The known incarnation. Each rule is tested with claims at 4 (older), 5 (equal) and 6 (newer). */
+/**
+ * The incarnation that is on record for the member before a claim arrives. Each rule is tested with
+ * claims at incarnations 4 (older), 5 (equal) and 6 (newer).
+ */
 const KNOWN = 5;
 type ByIncarnation<Verdict> = readonly [older: Verdict, equal: Verdict, newer: Verdict];
 

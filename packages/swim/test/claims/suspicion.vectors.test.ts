@@ -25,7 +25,10 @@ function rowsOf(vector: Vector): number[][] {
   return rows;
 }
 
-/** Compares to within 1 ns, because memberlist uses integer nanoseconds. */
+/**
+ * Asserts that our duration `ms` equals memberlist's duration `ns`. The tolerance is 1 ns, because
+ * memberlist computes in whole nanoseconds.
+ */
 function expectNs(ms: number, ns: number): void {
   expect(Math.abs(ms * NS_PER_MS - ns)).toBeLessThan(1);
 }

@@ -18,7 +18,7 @@ function measured(settings: CoreHarnessSettings = {}): {
   return { core, valuesOf };
 }
 
-function answerPings(core: CoreHarness): void {
+function ackPings(core: CoreHarness): void {
   for (const { messages, target } of core.takeSent()) {
     const [ping] = messages;
     if (ping?.kind !== "ping") continue;
@@ -46,25 +46,28 @@ describe("core metrics", () => {
   it.each([
     [[], [1]],
     [["c", "d"], []],
-  ])("count a death as unconfirmed if too few confirm: %j", (accusers, expected) => {
-    const { core, valuesOf } = measured();
+  ])(
+    "count a death as unconfirmed if too few peers confirm the suspicion: %j",
+    (accusers, expected) => {
+      const { core, valuesOf } = measured();
 
-    core.receive([suspicion, ...accusers.map((from) => ({ ...suspicion, from }))]);
-    core.advance(120_000);
+      core.receive([suspicion, ...accusers.map((from) => ({ ...suspicion, from }))]);
+      core.advance(120_000);
 
-    expect(core.eventNames()).toContain("member-left a");
-    expect(valuesOf("unconfirmed-death")).toEqual(expected);
-  });
+      expect(core.eventNames()).toContain("member-left a");
+      expect(valuesOf("unconfirmed-death")).toEqual(expected);
+    },
+  );
 
   it("record probe durations and count probes that start with degraded local health", () => {
     const { core, valuesOf } = measured(PROBING);
     core.advance(20);
-    answerPings(core);
+    ackPings(core);
     expect(valuesOf("unhealthy-probe")).toEqual([]);
 
     core.receive({ ...suspicion, node: "self" });
     core.advance(1_010);
-    answerPings(core);
+    ackPings(core);
 
     expect(valuesOf("probe-ms")).toEqual([20, 30]);
     expect(valuesOf("unhealthy-probe")).toEqual([1]);

@@ -10,7 +10,7 @@ describe("RateMeter", () => {
     expect([100, 600, 1_100].map((nowMs) => meter.amount(nowMs))).toEqual([20, 10, 5]);
   });
 
-  it("converges to the event count of 1.44 half-lives at a steady rate", () => {
+  it("at a steady rate, converges to the number of events that occur in 1.44 half-lives", () => {
     const meter = new RateMeter(500);
     for (let nowMs = 0; nowMs <= 100_000; nowMs += 10) meter.note(nowMs);
 

@@ -96,7 +96,7 @@ describe("TimerTable", () => {
     expect([timer.isWaiting, timers.size, timers.nextDueMs]).toEqual([false, 0, Infinity]);
   });
 
-  it("agrees with a sorted list under any sets, moves, cancels and runs", () => {
+  it("agrees with a sorted list for any sequence of set, move, cancel and run operations", () => {
     const step = fc.oneof(
       fc.record({ kind: fc.constant("set" as const), dueMs: fc.nat(100) }),
       fc.record({ kind: fc.constant("move" as const), index: fc.nat(50), dueMs: fc.nat(100) }),

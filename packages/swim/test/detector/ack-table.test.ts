@@ -24,7 +24,7 @@ function table(settings: Partial<SwimOptionsInput> = {}, random = 0.5, pingMark 
   return { acks: new AckTable(context, pingMark), context, reasons };
 }
 
-/** Records every callback, and expects responses from `10.0.0.2` only. */
+/** An `AckWaiter` that records every callback and expects responses from `10.0.0.2` only. */
 class Listener implements AckWaiter {
   readonly calls: string[] = [];
 
@@ -45,7 +45,7 @@ class Listener implements AckWaiter {
   }
 }
 
-/** Implements only the required callbacks. */
+/** An `AckWaiter` without the optional `handleNack` and `handleAbandoned` callbacks. */
 const minimalWaiter: AckWaiter = {
   expectsFrom: () => true,
   handleAck: () => undefined,
@@ -56,7 +56,7 @@ const ack = (sequenceNumber: number) =>
   ({ kind: "ack", sequenceNumber, payload: new Uint8Array(0) }) as const;
 
 describe("AckTable (behaviour specification §5.4)", () => {
-  it("accepts an answer once, from an expected address, without a report", () => {
+  it("accepts a response once, from an expected address, without a report", () => {
     const { acks, reasons } = table();
     const listener = new Listener();
     const number = acks.expect(listener, 100);

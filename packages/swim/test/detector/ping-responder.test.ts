@@ -178,7 +178,7 @@ describe("a ping (behaviour specification §5.4)", () => {
     expect(core.takeSent().map(({ target }) => target)).toEqual([endpoint(2), endpoint(9)]);
   });
 
-  it("is answered to its sender if its address cannot be reached (a member bound to ::)", () => {
+  it("is acked to the datagram's origin if its source address is unreachable (a member bound to ::)", () => {
     const core = new CoreHarness();
 
     for (const address of [new Uint8Array(16), Uint8Array.of(224, 0, 0, 1), new Uint8Array(3)]) {
@@ -188,7 +188,7 @@ describe("a ping (behaviour specification §5.4)", () => {
     expect(core.takeSent().map(({ target }) => target)).toEqual(Array(3).fill(endpoint(9)));
   });
 
-  it("is answered before other messages of the packet are handled", () => {
+  it("is acked before the other messages in its packet are handled", () => {
     const core = new CoreHarness();
 
     core.receive([aliveOf("a", 2), ping()]);
@@ -197,7 +197,7 @@ describe("a ping (behaviour specification §5.4)", () => {
     expect(kinds.indexOf("send-datagram")).toBeLessThan(kinds.lastIndexOf("emit"));
   });
 
-  it("without a name is not answered when names are required", () => {
+  it("without a name is not acked when names are required", () => {
     const core = new CoreHarness({ requireNames: true });
 
     core.receive(ping());
@@ -267,7 +267,7 @@ describe("an indirect ping request (behaviour specification §5.4)", () => {
     expect(core.takeSent()).toEqual([]);
   });
 
-  it("without a port goes to our own bind port", () => {
+  it("without a port defaults to the relay's own bind port", () => {
     const core = new CoreHarness({ bindPort: 9_100 });
 
     core.receive(indirectPing({ ...FROM_B, port: 0 }));
@@ -327,7 +327,7 @@ describe("an indirect ping request (behaviour specification §5.4)", () => {
   });
 });
 
-describe("answers to unknown addresses (behaviour specification §19.14)", () => {
+describe("responses to unknown addresses (behaviour specification §19.14)", () => {
   it("are rate-limited", () => {
     const core = new CoreHarness({ strangerAnswersPerSecond: 10 });
 

@@ -44,7 +44,7 @@ function indirectPings(
 }
 
 describe("a probe (behaviour specification §5.3)", () => {
-  it("pings with our address and name in it, once per interval", () => {
+  it("sends one ping per interval, with the local address and name", () => {
     const core = probing();
     core.receive(aliveOf("a", 2));
 
@@ -248,7 +248,7 @@ describe("a probe (behaviour specification §5.3)", () => {
     expect(core.reportsOf("answer-unexpected")).toEqual([]);
   });
 
-  it("ignores a late answer to an earlier round", () => {
+  it("ignores a late response to an earlier round", () => {
     const core = probing({ disableStreamPings: true });
     core.receive(aliveOf("a", 2));
     const { sequenceNumber } = nextPing(core);
@@ -305,7 +305,7 @@ describe("a probe (behaviour specification §5.3)", () => {
 });
 
 describe("the TCP ping (behaviour specification §5.5)", () => {
-  it("saves a member whose UDP is blocked, with a warning", () => {
+  it("keeps a member alive if its UDP is blocked, and reports a warning", () => {
     const core = probing();
     core.receive(aliveOf("a", 2));
     const { sequenceNumber } = nextPing(core);
@@ -380,7 +380,7 @@ describe("the TCP ping (behaviour specification §5.5)", () => {
     expect(core.dialled()).toEqual([]);
   });
 
-  it("waits until the direct ping is overdue, and is tried with members of protocol 3", () => {
+  it("waits until the direct ping is overdue, and is used for members that speak protocol 3", () => {
     const core = probing();
     core.receive(aliveOf("a", 2, { versions: Uint8Array.of(1, 3, 2, 0, 0, 0) }));
     nextPing(core);
@@ -467,7 +467,7 @@ describe("the health score (behaviour specification §6)", () => {
     );
   });
 
-  it("counts a repeated nack of one relay once (behaviour specification §19.21)", () => {
+  it("counts duplicate nacks from one relay only once (behaviour specification §19.21)", () => {
     const core = probing({ indirectPingCount: 2, disableStreamPings: true });
     core.receive(OTHERS);
     const { sequenceNumber } = nextPing(core);

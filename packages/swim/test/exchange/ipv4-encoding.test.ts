@@ -1,6 +1,7 @@
 /**
- * An IPv4 address can be encoded as 4 bytes or as a 16-byte IPv4-mapped address. memberlist treats
- * the two encodings as different addresses, so a member adopts the encoding that the cluster knows.
+ * Tests how a member chooses between the two encodings of its own IPv4 address: 4 bytes, or a
+ * 16-byte IPv4-mapped address. memberlist treats the two encodings as different addresses, so a
+ * member adopts the encoding that the cluster already has on record for it.
  */
 import { WireState, addressBytes } from "@x/swim/wire";
 import { describe, expect, it } from "vitest";
@@ -64,7 +65,7 @@ describe("the encoding of the local IPv4 address", () => {
     });
   });
 
-  it("stays when the member announces new metadata", () => {
+  it("does not change when the member announces new metadata", () => {
     const core = new CoreHarness();
     answerJoin(core, [other, entryOf("self", 1, { address: MAPPED })]);
 

@@ -4,7 +4,10 @@ import { CoreHarness } from "../support/core-harness.ts";
 import { drainBroadcasts } from "../support/gossip-helpers.ts";
 
 const HOUR_MS = 3_600_000;
-/** The high slice limit makes even a large state merge in a single step. */
+/**
+ * Settings that enable eager gossip. `mergeSliceLimit` is so high that even a large push/pull state
+ * is merged in a single step.
+ */
 const WITH_GOSSIP = {
   gossipIntervalMs: 60_000,
   eagerGossip: true,
@@ -14,22 +17,29 @@ const WITH_GOSSIP = {
 it.each([
   { eagerGossip: true, depth: 257 },
   { eagerGossip: false, depth: 601 },
-])("a new member rebroadcasts the newest records with eager gossip, otherwise all: %j", (row) => {
-  const core = joined(600, { ...WITH_GOSSIP, eagerGossip: row.eagerGossip });
+])(
+  "a new member rebroadcasts only the newest records with eager gossip, and all records without it: %j",
+  (row) => {
+    const core = joined(600, { ...WITH_GOSSIP, eagerGossip: row.eagerGossip });
 
-  expect(core.swim.broadcastQueueDepth).toBe(row.depth);
-});
+    expect(core.swim.broadcastQueueDepth).toBe(row.depth);
+  },
+);
 
 describe("queued push/pull states", () => {
   const SLICED = { ...WITH_GOSSIP, pushPullIntervalMs: HOUR_MS, mergeSliceLimit: 10 } as const;
 
-  /** Delivers a catch-up response while the core is still merging an inbound push/pull. */
-  function mergesTwo(core: CoreHarness, catchUpRecordCount: number): void {
+  /**
+   * Puts two push/pull states in the merge queue: an inbound request with 300 records, followed by
+   * the response to the catch-up push/pull that the core starts shortly after joining.
+   */
+  function queueTwoStates(core: CoreHarness, catchUpRecordCount: number): void {
     core.advance(2_000);
     const { streamId } = asked(core);
     const { id } = core.dialWith(state(entries(300, 1_000)));
     stepUntilAnswered(core, id);
-    // The state spans several slices, so both states are in the merge queue at the same time.
+    // The inbound state is merged ten records at a time, so it is still queued when this response
+    // arrives.
     core.answer(streamId, state(entries(catchUpRecordCount, 2_000)));
     core.advance(0);
   }
@@ -39,7 +49,7 @@ describe("queued push/pull states", () => {
     core.advance(1_000);
     drainBroadcasts(core);
 
-    mergesTwo(core, 60);
+    queueTwoStates(core, 60);
 
     expect(core.swim.broadcastQueueDepth).toBe(300 + 60);
   });

@@ -58,7 +58,7 @@ describe("an inbound push/pull (behaviour specification §8)", () => {
     expect(merged).toEqual([[7]]);
   });
 
-  it("turns received deaths into our own suspicions, but accepts that a member left (§3.5)", () => {
+  it("turns dead records into local suspicions, but accepts that a member left (§3.5)", () => {
     const core = new CoreHarness();
     core.receive([aliveOf("a", 2), aliveOf("b", 3), aliveOf("c", 4), aliveOf("d", 5)]);
 
@@ -80,7 +80,7 @@ describe("an inbound push/pull (behaviour specification §8)", () => {
     expect(accusers).toEqual(["self", "self"]);
   });
 
-  it("adds a new member with exactly one event, and refutes claims about us", () => {
+  it("adds a new member with exactly one event, and refutes claims about the local member", () => {
     const core = new CoreHarness();
 
     core.dialWith(state([entryOf("a", 2), entryOf("self", 1, { state: 2, incarnation: 4 })]));
@@ -115,18 +115,18 @@ describe("an inbound push/pull (behaviour specification §8)", () => {
     const { id, reply } = core.dialWith(state([]));
     const { streamId } = startJoin(core);
     core.opened(streamId);
-    const askedAtOnce = core.written(streamId, "acceptor");
+    const immediateRequest = core.written(streamId, "acceptor");
     const isClosedEarly = core.hasClosed(id);
     core.advance(0);
 
-    expect([reply, askedAtOnce, isClosedEarly]).toEqual([undefined, undefined, false]);
+    expect([reply, immediateRequest, isClosedEarly]).toEqual([undefined, undefined, false]);
     expect(core.written(id, "dialler")).toMatchObject({ kind: "push-pull" });
     expect(core.hasClosed(id)).toBe(true);
-    const asked = core.written(streamId, "acceptor");
-    expect(asked?.kind === "push-pull" ? asked.nodes.length : 0).toBe(2_002);
+    const request = core.written(streamId, "acceptor");
+    expect(request?.kind === "push-pull" ? request.nodes.length : 0).toBe(2_002);
   });
 
-  it("is closed unread when too many are being merged", () => {
+  it("is closed without being read if too many push/pulls are being merged", () => {
     const core = new CoreHarness({ mergeSliceLimit: 2, pushPullServeLimit: 1 });
     const nodes = [2, 3, 4, 5, 6].map((number) => entryOf(`m${number}`, number));
     const first = core.dialWith(state(nodes));
@@ -145,7 +145,7 @@ describe("an inbound push/pull (behaviour specification §8)", () => {
 });
 
 describe("an oversized or invalid push/pull", () => {
-  it("is closed unread if the merge queue would exceed the per-message record limit", () => {
+  it("is closed without being read if the merge queue would exceed the per-message record limit", () => {
     const core = new CoreHarness({ mergeSliceLimit: 2, wireLimits: { pushPullNodes: 6 } });
     const nodes = [2, 3, 4, 5, 6].map((number) => entryOf(`m${number}`, number));
     const first = core.dialWith(state(nodes));
@@ -153,9 +153,9 @@ describe("an oversized or invalid push/pull", () => {
       core.call(() => core.swim.handleTimeout(core.nowMs));
     }
 
-    const refused = core.dialWith(state([entryOf("d", 9), entryOf("e", 8)]));
+    const rejected = core.dialWith(state([entryOf("d", 9), entryOf("e", 8)]));
 
-    expect(refused.reply).toBeUndefined();
+    expect(rejected.reply).toBeUndefined();
     expect(core.reportsOf("stream-rejected")).toMatchObject([{ code: "limit-reached" }]);
     core.advance(0);
     expect(core.dialWith(state([entryOf("d", 9), entryOf("e", 8)])).reply).toBeDefined();
@@ -336,7 +336,7 @@ describe("a join (behaviour specification §9)", () => {
     ]);
   });
 
-  it("is followed by a catch-up push/pull for concurrent joins, earlier above 32 members", () => {
+  it("is followed by a catch-up push/pull to find concurrent joins, which starts earlier above 32 members", () => {
     const pushPullCountsAfter = (entryCount: number, ...pausesMs: readonly number[]): number[] => {
       const core = new CoreHarness({ pushPullIntervalMs: 3_600_000, gossipIntervalMs: 60_000 });
       const { streamId } = startJoin(core);
@@ -356,7 +356,7 @@ describe("a join (behaviour specification §9)", () => {
     expect(pushPullCountsAfter(3, 799, 802, 1_600, 60_000)).toEqual([1, 1, 1, 1]);
   });
 
-  it("is followed by push/pulls with only the local record until two find no new member", () => {
+  it("is followed by push/pulls that send only the local record, until two in a row find no new member", () => {
     const core = new CoreHarness({ pushPullIntervalMs: 3_600_000 });
     const entries = (count: number): PushPullNode[] =>
       Array.from({ length: count }, (_, index) => entryOf(`m${index}`, 2, { port: 1 + index }));
@@ -397,7 +397,10 @@ describe("a join (behaviour specification §9)", () => {
     expect(core.swim.waitingNewsCount - before).toBe(1_000);
   });
 
-  /** Joins a cluster of 40, then answers two catch-up push/pulls with `others` added. */
+  /**
+   * Joins a cluster of 40 members, then responds to the two catch-up push/pulls that follow the
+   * join. Both responses contain the same 40 members plus `others`.
+   */
   function caughtUp(core: CoreHarness, others: readonly PushPullNode[] = []): void {
     const entries = Array.from({ length: 40 }, (_, at) => entryOf(`m${at}`, 2, { port: 1 + at }));
     startJoin(core);
@@ -451,7 +454,7 @@ describe("a join (behaviour specification §9)", () => {
     expect(regularCount()).toBe(1);
   });
 
-  it("fails when nobody answers within the stream timeout", () => {
+  it("fails if no peer responds within the stream timeout", () => {
     const core = new CoreHarness({ streamTimeoutMs: 700 });
     const { outcome, streamId } = startJoin(core);
     core.opened(streamId);
@@ -477,7 +480,7 @@ describe("a join (behaviour specification §9)", () => {
     expect(outcome()).toMatchObject({ failures: [{ message: "go away" }] });
   });
 
-  it("fails when the connection is refused, or closed without an answer", () => {
+  it("fails when the connection is refused, or closed without a response", () => {
     const core = new CoreHarness();
     const refused = startJoin(core);
     const failure = { code: "refused", message: "connection refused" } as const;
@@ -651,7 +654,7 @@ describe("sendState", () => {
     expect(core.hasClosed(streamId)).toBe(true);
   });
 
-  it("fails with the reason when nobody answers", () => {
+  it("fails with the reason if the peer does not respond", () => {
     const core = new CoreHarness({ streamTimeoutMs: 300 });
     const outcome = sendUserState(core);
 

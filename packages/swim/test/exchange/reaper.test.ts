@@ -17,7 +17,7 @@ function justReaped(random: number, options = {}): CoreHarness {
   return core;
 }
 
-describe("a lost member", () => {
+describe("a dead member that has been reaped", () => {
   it("is contacted after the retry interval", () => {
     const core = justReaped(0);
 

@@ -3,8 +3,9 @@ import { asked, entries, state } from "../support/push-pull-helpers.ts";
 import { aliveOf, CoreHarness, type CoreHarnessSettings } from "../support/core-harness.ts";
 
 /**
- * With these settings, the first periodic push/pull starts after 30 minutes, and a repair in a
- * small cluster starts after 3 minutes.
+ * Settings that keep periodic push/pulls out of the way: the first one starts after 30 minutes. In
+ * a small cluster, a repair (an extra push/pull to recover a missed update) starts 3 minutes after
+ * it is requested.
  */
 const RARE = {
   eagerGossip: true,
@@ -13,7 +14,10 @@ const RARE = {
   environment: { random: () => 0.5 },
 } as const;
 
-/** Requests a repair ten times per second for a minute, and counts the resulting push/pulls. */
+/**
+ * Calls `requestRepair` ten times per second for a minute, and returns how many push/pulls started
+ * in that time, including the periodic ones.
+ */
 function pushPullCount(settings: CoreHarnessSettings): number {
   const delegate = { mergeRemoteState: () => {} };
   const core = new CoreHarness({

@@ -30,7 +30,7 @@ describe("gossip (behaviour specification §7)", () => {
     const [ack, round] = core.takeSent();
     expect(ack?.messages).toHaveLength(12);
     expect(ack?.bytes[0]).toBe(MessageType.compound);
-    // Skip the five-byte checksum header.
+    // The message type follows the five-byte checksum header.
     expect(round?.bytes[5]).toBe(MessageType.compress);
   });
 
@@ -47,19 +47,19 @@ describe("gossip (behaviour specification §7)", () => {
   });
 
   it("retransmits a broadcast the same number of times even if duplicates arrive", () => {
-    const count = (isHeardAgain: boolean): number => {
+    const count = (hasDuplicates: boolean): number => {
       const core = new CoreHarness(GOSSIP);
       fillTable(core, 100);
       drainBroadcasts(core);
       core.receive(aliveOf("m5", 5, { incarnation: 2 }));
       for (let round = 0; round < 20; round += 1) {
         core.advance(200);
-        if (isHeardAgain) core.receive(aliveOf("m5", 5, { incarnation: 2 }));
+        if (hasDuplicates) core.receive(aliveOf("m5", 5, { incarnation: 2 }));
       }
       return core.takeMessages().filter((message) => message.kind === "alive").length;
     };
 
-    // The retransmit limit is 4 · ⌈log10(102)⌉ = 12.
+    // With 101 members, the retransmit limit is multiplier · ⌈log10(members + 1)⌉ = 4 · 3 = 12.
     expect(count(false)).toBe(12);
     expect(count(true)).toBe(12);
   });
@@ -72,7 +72,7 @@ describe("gossip (behaviour specification §7)", () => {
     expect(core.swim.broadcastQueueDepth).toBe(1);
   });
 
-  it("reaches dead members within the window and not after it, and never those that left", () => {
+  it("reaches dead members only within gossipToTheDeadMs, and never reaches members that left", () => {
     const core = new CoreHarness({ ...GOSSIP, gossipToTheDeadMs: 1_000 });
     core.receive([aliveOf("dead", 2), aliveOf("left", 3)]);
     core.receive({ kind: "dead", incarnation: 1, node: "dead", from: "x" });
@@ -186,7 +186,7 @@ describe("delegate broadcasts", () => {
     expect(withUserData).not.toContain(false);
   });
 
-  it("give up their share if a membership update needs the space", () => {
+  it("yield their share if a membership update needs the space", () => {
     const delegate = {
       takeBroadcasts: (overheadBytes: number, limitBytes: number) =>
         limitBytes >= 100 + overheadBytes ? [new Uint8Array(100)] : [],
@@ -367,7 +367,9 @@ describe("eager gossip", () => {
     const many = packetsAfter(40);
 
     expect(alone).toBeGreaterThan(0);
-    // At 50 updates per second, every fourth update starts a round with at most six targets.
+    // Updates arrive every 20 ms and are batched for at least 80 ms, so at most every fourth update
+    // starts a round. The bound allows seven more rounds before batching begins, and six targets
+    // per round.
     expect(many).toBeGreaterThan(0);
     expect(many).toBeLessThan((40 / 4 + 7) * 6);
 
@@ -425,7 +427,10 @@ describe("gossip in a mass join", () => {
     compress: false,
   } as const;
 
-  /** Creates a core with 100 peers that has just seen five waves of ten joins, 5 ms apart. */
+  /**
+   * Creates a core with 100 peers that is in the middle of a mass join. It saw five waves of ten
+   * joins, 5 ms apart, about 800 ms ago.
+   */
   function busyCore(): CoreHarness {
     const core = new CoreHarness(EAGER);
     fillTable(core, 100);
@@ -453,7 +458,7 @@ describe("gossip in a mass join", () => {
     return counts;
   }
 
-  it("leaves half of the transmissions to regular rounds", () => {
+  it("leaves half of the transmissions to periodic rounds", () => {
     const core = busyCore();
 
     core.receive(newcomer(99));

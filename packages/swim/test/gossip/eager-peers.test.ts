@@ -4,7 +4,12 @@ import { EAGER_BIT } from "../../src/gossip/eager-peers.ts";
 import { endpoint, type CoreHarness } from "../support/core-harness.ts";
 import { idleCore, EAGER } from "../support/gossip-helpers.ts";
 
-/** Pings the core from member `m<number>` and returns the message kinds in the response. */
+/**
+ * Pings the core from member `m<number>` and returns the kinds of the messages that the core sends
+ * back.
+ *
+ * @param capabilityBit - `EAGER_BIT` to advertise eager gossip in the ping's sequence number, or 0.
+ */
 function ping(core: CoreHarness, number: number, capabilityBit: number): string[] {
   const fields = { sequenceNumber: capabilityBit + 1, node: "self", sourceNode: `m${number}` };
   core.receive({ kind: "ping", ...fields }, endpoint(number));
@@ -28,13 +33,13 @@ describe("a delegate message for eager peers", () => {
   });
 
   it("may fill the packet to the last byte", () => {
-    const answer = {
+    const ack = {
       kind: "ack",
       sequenceNumber: EAGER_BIT + 1,
       payload: new Uint8Array(0),
     } as const;
-    // The ack has two bytes of overhead.
-    const freeBytes = coreWith(0).swim.broadcastBytesLimit - encodeMessage(answer).length - 2;
+    // The ack takes up its encoded length plus a two-byte length field in the compound message.
+    const freeBytes = coreWith(0).swim.broadcastBytesLimit - encodeMessage(ack).length - 2;
 
     expect(ping(coreWith(freeBytes), 2, EAGER_BIT)).toEqual(["ack", "user"]);
     expect(ping(coreWith(freeBytes + 1), 2, EAGER_BIT)).toEqual(["ack"]);

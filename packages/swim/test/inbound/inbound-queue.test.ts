@@ -24,7 +24,7 @@ function takeAll(queue: InboundQueue): string[] {
 }
 
 describe("InboundQueue (behaviour specification §14)", () => {
-  it("returns alive claims first, and the others in the order of arrival", () => {
+  it("returns alive claims first, and other messages in arrival order", () => {
     const queue = new InboundQueue(10);
     offer(queue, user(1));
     offer(queue, { kind: "suspect", incarnation: 1, node: "a", from: "b" });

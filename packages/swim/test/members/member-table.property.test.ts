@@ -31,17 +31,17 @@ const step = fc.oneof(
   fc.record({ kind: fc.constant("meta" as const), name, value: fc.nat(255) }),
 );
 
-/** Varies the capacity that the pool preallocates. */
+/** Generates `MemberRecordPool` options that preallocate different capacities. */
 const poolOptions = fc.constantFrom({}, { expectedMembers: 3 }, { expectedMembers: 100 });
 
 describe("MemberTable", () => {
-  it("agrees with a map under any changes, alone and with another table of the same pool", () => {
+  it("agrees with a Map after any sequence of changes, even if another table shares its pool", () => {
     fc.assert(
       fc.property(
         fc.array(fc.tuple(fc.boolean(), step), { maxLength: 100 }),
         poolOptions,
-        (steps, it) => {
-          const pool = new MemberRecordPool(it);
+        (steps, options) => {
+          const pool = new MemberRecordPool(options);
           const tables = [new MemberTable(pool), new MemberTable(pool)] as const;
           const models = [new Map<string, Model>(), new Map<string, Model>()] as const;
           for (const [isSecond, change] of steps) {
@@ -73,35 +73,35 @@ describe("MemberTable", () => {
 function apply(
   table: MemberTable,
   model: Map<string, Model>,
-  it: typeof step extends fc.Arbitrary<infer Step> ? Step : never,
+  change: typeof step extends fc.Arbitrary<infer Step> ? Step : never,
 ): void {
-  const row = table.find(it.name);
-  const known = model.get(it.name);
+  const row = table.find(change.name);
+  const known = model.get(change.name);
   expect(row === undefined).toBe(known === undefined);
   if (row === undefined || known === undefined) {
-    if (it.kind !== "add") return;
-    table.add(it.name, describeMember({ meta: Uint8Array.of(0) }));
-    model.set(it.name, { incarnation: 0, state: "dead", meta: 0 });
+    if (change.kind !== "add") return;
+    table.add(change.name, describeMember({ meta: Uint8Array.of(0) }));
+    model.set(change.name, { incarnation: 0, state: "dead", meta: 0 });
     return;
   }
-  switch (it.kind) {
+  switch (change.kind) {
     case "add":
       return;
     case "remove":
       table.remove(row);
-      model.delete(it.name);
+      model.delete(change.name);
       return;
     case "state":
-      table.setState(row, it.state, 1);
-      known.state = it.state;
+      table.setState(row, change.state, 1);
+      known.state = change.state;
       return;
     case "incarnation":
-      table.setIncarnation(row, it.value);
-      known.incarnation = it.value;
+      table.setIncarnation(row, change.value);
+      known.incarnation = change.value;
       return;
     case "meta":
-      table.setDescription(row, describeMember({ meta: Uint8Array.of(it.value) }));
-      known.meta = it.value;
+      table.setDescription(row, describeMember({ meta: Uint8Array.of(change.value) }));
+      known.meta = change.value;
       return;
   }
 }
@@ -137,7 +137,7 @@ describe("MemberRecordPool", () => {
       { meta: Uint8Array.of(1) },
       { address: Uint8Array.of(10, 0, 0, 2) },
       { versions: Uint8Array.of(1, 5, 3, 0, 0, 0) },
-      // Moves the boundary between the address and the metadata.
+      // Changes the lengths of both the address and the metadata.
       { address: new Uint8Array(16), meta: new Uint8Array(0) },
     ];
 

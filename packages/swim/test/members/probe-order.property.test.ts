@@ -16,19 +16,19 @@ function round(order: ProbeOrder): number[] {
 }
 
 describe("ProbeOrder", () => {
-  it("probes everybody exactly once per round (SWIM §4.3)", () => {
+  it("probes every member exactly once per round (SWIM §4.3)", () => {
     fc.assert(
       fc.property(fc.integer({ min: 1, max: 60 }), fc.integer(), (size, seed) => {
         const order = orderOf(size, seed);
-        const everybody = Array.from({ length: size }, (_, row) => row);
+        const allRows = Array.from({ length: size }, (_, row) => row);
         for (let turn = 0; turn < 3; turn += 1) {
-          expect(round(order).toSorted((a, b) => a - b)).toEqual(everybody);
+          expect(round(order).toSorted((a, b) => a - b)).toEqual(allRows);
         }
       }),
     );
   });
 
-  it("keeps the rows 0 to n − 1 under any additions, removals and steps", () => {
+  it("contains exactly the rows 0 to n − 1 after any sequence of additions, removals and steps", () => {
     const steps = fc.array(
       fc.oneof(
         fc.constant({ kind: "add" as const }),
@@ -47,8 +47,8 @@ describe("ProbeOrder", () => {
         }
         // Finish the current round so that the assertion covers one complete round.
         while (order.position < order.size) order.next(always);
-        const everybody = Array.from({ length: order.size }, (_, row) => row);
-        expect(round(order).toSorted((a, b) => a - b)).toEqual(everybody);
+        const allRows = Array.from({ length: order.size }, (_, row) => row);
+        expect(round(order).toSorted((a, b) => a - b)).toEqual(allRows);
       }),
     );
   });
@@ -56,7 +56,7 @@ describe("ProbeOrder", () => {
   it("does not probe a member again in a round because others were removed", () => {
     fc.assert(
       fc.property(fc.integer({ min: 4, max: 30 }), fc.integer(), fc.nat(), (size, seed, victim) => {
-        // Removal renumbers rows, so track each member by a stable ID.
+        // Removing a member renumbers the rows, so `names` maps each row to a stable member ID.
         const order = orderOf(size, seed);
         const names = Array.from({ length: size }, (_, row) => row);
         const probed: number[] = [];

@@ -20,7 +20,7 @@ const on = (interfaceName: string, address: string, prefixBits: number): Interfa
 });
 
 describe("advertisedAddress", () => {
-  it("is the address the user set, with its port (§17 rule 1)", () => {
+  it("returns the configured address with its port (§17 rule 1)", () => {
     expect(
       advertisedAddress({
         bindAddress: "0.0.0.0",

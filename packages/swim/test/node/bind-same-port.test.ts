@@ -1,7 +1,10 @@
 import { describe, expect, it } from "vitest";
 import { bindSamePort, type SamePortOptions } from "../../src/node/transport/bind-same-port.ts";
 
-/** Creates fake bind functions. The second protocol fails to bind the first `takenTimes` times. */
+/**
+ * Creates fake bind functions for `bindSamePort`. `bindFirst` always succeeds, whereas `bindSecond`
+ * fails with the error `code` on the first `takenTimes` attempts.
+ */
 function fakeSockets(takenTimes: number, code = "EADDRINUSE") {
   const released: number[] = [];
   const requestedPorts: number[] = [];
@@ -39,7 +42,7 @@ describe("bindSamePort", () => {
     expect(ten.released.length).toBe(10);
   });
 
-  it("tries a given port once", async () => {
+  it("tries an explicit port only once", async () => {
     const { options, requestedPorts, released } = fakeSockets(1);
 
     await expect(bindSamePort({ ...options, bindPort: 5 })).rejects.toThrow("EADDRINUSE");
@@ -47,7 +50,7 @@ describe("bindSamePort", () => {
     expect(released).toEqual([5]);
   });
 
-  it("does not try again for another error", async () => {
+  it("does not retry after other errors", async () => {
     const { options, requestedPorts } = fakeSockets(1, "EACCES");
 
     await expect(bindSamePort({ ...options, bindPort: 0 })).rejects.toThrow("EACCES");

@@ -14,7 +14,7 @@ import {
 const on = (interfaceName: string, address: string) => ({ interfaceName, address, prefixBits: 64 });
 
 describe("the default bind", () => {
-  it.each([loopback.host, "127.0.0.1"])("answers and sends at %s", async (host) => {
+  it.each([loopback.host, "127.0.0.1"])("receives and sends on %s", async (host) => {
     await using every = await startSwim({ name: "every", bind: "0.0.0.0:0", advertise: host });
     await using other = await startSwim({ name: "other", bind: `${host}:0` });
 
@@ -24,8 +24,8 @@ describe("the default bind", () => {
     await expect.poll(() => other.ping("every"), { timeout: 20_000 }).toBeGreaterThan(0);
   });
 
-  it.runIf(hasIpv6)("fails, and keeps no socket, if the port is taken for IPv6", async () => {
-    // Use freePort() instead of port 0, because an ephemeral IPv6 port may be in use for IPv4.
+  it.runIf(hasIpv6)("fails without leaking a socket if the port is taken for IPv6", async () => {
+    // The port must be free for IPv4 too. Binding port 0 on IPv6 would not guarantee that.
     const port = await freePort();
     await using _six = await startSwim({ name: "six", bind: `[::1]:${port}` });
 
@@ -51,7 +51,7 @@ describe("a machine without a private address", () => {
     ],
   };
 
-  it("announces the address of its default route only with encryption", () => {
+  it("advertises the address of its default route only if encryption is enabled", () => {
     expect(advertisedAddress({ ...machine, isEncrypted: true }).address).toBe("2001:db8:2::5");
     expect(() => advertisedAddress(machine)).toThrow("no private IP address found");
   });
@@ -70,7 +70,7 @@ describe("a machine without a private address", () => {
     ).toBe("2001:db8::5");
   });
 
-  it("finds the default route of IPv6", () => {
+  it("finds the IPv6 default route", () => {
     const zeros = "0".repeat(32);
     const route = (name: string): string =>
       `${zeros} 00 ${zeros} 00 ${zeros} 00000400 00000001 00000000 00000003 ${name.padStart(8)}\n`;
@@ -81,7 +81,7 @@ describe("a machine without a private address", () => {
 });
 
 describe("the addresses of interfaces without a link", () => {
-  it("are read from ip", () => {
+  it("are parsed from the output of ip", () => {
     const output = [
       "2: eth0    inet 10.0.1.185/24 brd 10.0.1.255 scope global eth0\\       valid_lft forever",
       "2: eth0    inet6 fd00::5/64 scope global tentative \\       valid_lft forever",
@@ -95,7 +95,7 @@ describe("the addresses of interfaces without a link", () => {
     ]);
   });
 
-  it("are read from ifconfig", () => {
+  it("are parsed from the output of ifconfig", () => {
     const output =
       "en0: flags=8863<UP,BROADCAST> mtu 1500\n\tinet6 fe80::1%en0 prefixlen 64\n\tinet 10.0.1.185 netmask 0xffffff00\nen1: flags=8822<BROADCAST> mtu 1500\n\tstatus: inactive\n";
 

@@ -12,7 +12,7 @@ async function drain(reader: AsyncIterableIterator<Item>): Promise<Item[]> {
 }
 
 describe("EventBuffer", () => {
-  it("collects from the moment of subscribing", async () => {
+  it("buffers only the events that follow the subscription", async () => {
     const buffer = new EventBuffer<number>();
     buffer.push(1);
     const reader = buffer.subscribe();
@@ -57,7 +57,7 @@ describe("EventBuffer", () => {
     expect(await drain(reader)).toEqual([{ kind: "overflow", droppedCount: 3 }, 6]);
   });
 
-  it("frees the queue when the loop is left", async () => {
+  it("frees the queue when the reader exits its loop", async () => {
     const buffer = new EventBuffer<number>();
     const reader = buffer.subscribe();
     buffer.push(1);
@@ -131,7 +131,8 @@ describe("EventBuffer", () => {
           }
           buffer.close();
           seen.push(...(await drain(reader)));
-          // An event advances the expected number by one, and an overflow by its dropped count.
+          // Events are numbered consecutively from 1, so the next expected number rises by one
+          // after an event, and by the number of dropped events after an overflow marker.
           let next = 1;
           const numbersSeen: number[] = [];
           const numbersDue: number[] = [];
@@ -162,7 +163,7 @@ describe("EventBuffer", () => {
   });
 });
 
-it("drops events above the limit of bytes, and has room again after a read", async () => {
+it("drops events above the byte limit, and has room again after a read", async () => {
   const buffer = new EventBuffer<string>({ bytesLimit: 5, sizeOf: ({ length }) => length });
   const reader = buffer.subscribe();
   for (const event of ["abc", "de", "f", "g"]) buffer.push(event);

@@ -29,7 +29,7 @@ describe("members that stop together", () => {
     }
   });
 
-  it("do not keep an updateMeta waiting", async () => {
+  it("do not leave an updateMeta call pending", async () => {
     await using network = createTestNetwork({ latencyMs: 1 });
     const [ann, ben] = await network.startCluster(["ann", "ben"]);
     await network.advance(5_000);

@@ -160,7 +160,8 @@ describe("NodeDriver", () => {
       return driver;
     });
 
-    // Wait for a 5 ms timer, by which time the original 1 ms timers would have fired.
+    // Wait for a 5 ms timer on a third driver. By then, the two 1 ms timers would have fired if
+    // they had not been cancelled.
     drive(clock).call((nowMs) => (clock.deadlineMs = nowMs + 5));
     await until(() => clock.timeoutCount === 1);
 
@@ -209,7 +210,7 @@ describe("NodeDriver", () => {
     expect(core.timesMs).toEqual([laterMs, laterMs + 1]);
   });
 
-  it("passes reports of the transport to the listener", () => {
+  it("passes the transport's reports to the listener", () => {
     const transport = new StubTransport();
     const reports: TransportReport[] = [];
     const report = { kind: "accept-failed", message: "no descriptor left", retryMs: 5 } as const;
@@ -293,8 +294,9 @@ describe("NodeDriver on sockets", () => {
     await until(() => core.timeoutCount === 1);
 
     expect(timersWaiting).toBe(1);
-    // The timer fires for the first and the last deadline. Either may fire twice, because the
-    // driver re-arms a timer that Node fires slightly early.
+    // `sampleCount` counts timer firings. The timer fires at the original deadline, and is then
+    // re-armed for the final one. Each firing may be repeated once, because the driver also re-arms
+    // a timer that Node fires slightly early.
     expect(driver.loopDelay.sampleCount).toBeLessThanOrEqual(4);
   });
 

@@ -4,13 +4,13 @@ import { PendingCalls } from "../../src/node/driver/pending-calls.ts";
 describe("PendingCalls", () => {
   it("resolves with the first result, whether synchronous or asynchronous", async () => {
     const calls = new PendingCalls();
-    let answer: (value: number) => void = () => undefined;
-    const later = calls.add<number>(undefined, (settled) => (answer = settled));
+    let settleLater: (value: number) => void = () => undefined;
+    const later = calls.add<number>(undefined, (settled) => (settleLater = settled));
 
     const atOnce = calls.add<number>(undefined, (settled) => settled(1));
     expect(calls.count).toBe(1);
-    answer(2);
-    answer(3);
+    settleLater(2);
+    settleLater(3);
 
     expect([await atOnce, await later]).toEqual([1, 2]);
     expect(calls.count).toBe(0);
@@ -29,7 +29,7 @@ describe("PendingCalls", () => {
     expect(calls.count).toBe(0);
   });
 
-  it("does not begin for a signal that is already aborted", async () => {
+  it("does not start the call if the signal is already aborted", async () => {
     let hasBegun = false;
     const call = new PendingCalls().add(AbortSignal.abort("no"), () => (hasBegun = true));
 

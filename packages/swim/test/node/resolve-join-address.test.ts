@@ -110,7 +110,8 @@ describe("resolveJoinAddress", () => {
   ])("falls back to the system resolver when the server %s", async (_title, answer) => {
     const { targets, server } = await resolveWith(answer, "a.test", {
       systemLookup: systemKnows("10.9.9.9", "fd00::9"),
-      // A malformed response is ignored, so it needs the same short timeout as a silent server.
+      // The resolver ignores a malformed response and waits until it times out, just as with a
+      // silent server. Use a short timeout in both cases to keep the test fast.
       dnsTimeoutMs: answer.behaviour === "silent" || answer.raw ? 30 : 10_000,
     });
 

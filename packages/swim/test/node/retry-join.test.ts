@@ -6,7 +6,7 @@ describe("retryJoin of startSwim", () => {
   it("reports each failed attempt, survives a throwing seed function, and eventually joins", async () => {
     await using network = createTestNetwork();
     const attempts: string[][] = [];
-    const answers = [
+    const seedLookups = [
       () => Promise.reject(new Error("no credentials")),
       () => "seed" as never,
       () => ["web", "nobody"],
@@ -14,7 +14,7 @@ describe("retryJoin of startSwim", () => {
     await network.start({ name: "seed" });
     const member = await network.start({
       name: "web",
-      retryJoin: () => answers.shift()?.() ?? ["seed"],
+      retryJoin: () => seedLookups.shift()?.() ?? ["seed"],
       onRetryJoin: (outcomes: readonly AddressOutcome[]) =>
         attempts.push(
           outcomes.map(({ text, kind, message }) =>

@@ -11,7 +11,10 @@ import { startSwim, type StartSwimOptions } from "../../src/node/start-swim.ts";
 import type { SwimEvent } from "../../src/swim-event.ts";
 import type { Overflow } from "../../src/node/driver/event-buffer.ts";
 
-/** The local profile with ten times the probe rate, so a crash is detected within a second. */
+/**
+ * Options based on the `local` profile, but probing ten times as often so that a crash is detected
+ * within about a second.
+ */
 const QUICK: StartSwimOptions = {
   profile: "local",
   bind: "127.0.0.1:0",
@@ -52,7 +55,7 @@ describe("RunningSwim", () => {
     expect(swim.healthScore).toBe(0);
   });
 
-  it("joins, and everybody sees everybody", async () => {
+  it("joins a cluster, after which all members see each other", async () => {
     const members = await cluster(["a", "b", "c"]);
 
     for (const member of members) expect(namesOf(member)).toEqual(["a", "b", "c"]);
@@ -120,7 +123,7 @@ describe("RunningSwim", () => {
     expect((await events).filter(({ kind }) => kind === "user-message").length).toBe(3);
   });
 
-  it("pings a member, and times out for a name that does not answer", async () => {
+  it("pings a member, and times out for a name that does not respond", async () => {
     const [a, b] = await cluster(["a", "b"]);
 
     const rttMs = await a?.ping("b");
@@ -186,7 +189,7 @@ describe("RunningSwim", () => {
     });
   });
 
-  it("joins when one of several addresses answers", async () => {
+  it("joins when one of several addresses responds", async () => {
     const [a, b, gone] = [await start("a"), await start("b"), await start("gone")];
     await gone.close();
 

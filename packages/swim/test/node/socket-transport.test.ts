@@ -62,7 +62,7 @@ describe("SocketTransport", () => {
   });
 
   it("rejects with EADDRINUSE if the UDP port is taken, and releases the TCP port", async () => {
-    // Use freePort() instead of port 0, because an ephemeral UDP port may be in use for TCP.
+    // The port must be free for TCP too. Binding port 0 for UDP would not guarantee that.
     const port = await freePort();
     const taken = createSocket("udp4");
     taken.bind({ port, address: "127.0.0.1" });
@@ -149,7 +149,8 @@ describe("SocketTransport", () => {
     stuck.pause();
     const streamId = await heard.accepted();
 
-    // Write repeatedly, because the kernel buffers several megabytes before the transport has to.
+    // Write repeatedly, because the transport's write buffer only starts to fill once the kernel's
+    // socket buffers, which hold several megabytes, are full.
     for (
       let attempt = 0;
       attempt < 200 && heard.kindsOf(streamId).at(-1) !== "failed";
@@ -220,19 +221,20 @@ describe("SocketTransport", () => {
 
     socket.end("question");
     await heard.heard(streamId, "ended");
-    const answer = once(socket, "data");
+    const response = once(socket, "data");
     transport.writeStream(streamId, Buffer.from("answer"));
     transport.closeStream(streamId);
 
-    expect(String((await answer)[0])).toBe("answer");
+    expect(String((await response)[0])).toBe("answer");
     await until(() => transport.openStreamCount === 0);
   });
 
-  it("fails a dial that takes too long", async () => {
+  it("fails a connection attempt that exceeds its timeout", async () => {
     const { transport, heard } = await recorded();
     const acceptor = await recorded();
 
-    // Block the event loop to force the timeout: Node runs expired timers before socket I/O.
+    // Block the event loop until the 1 ms connect timeout has expired. Node runs expired timers
+    // before socket I/O, so the timeout fires even though the connection succeeds.
     transport.openStream(1, acceptor.transport.localEndpoint, 1);
     const stallUntilMs = performance.now() + 10;
     while (performance.now() < stallUntilMs);
@@ -244,7 +246,7 @@ describe("SocketTransport", () => {
     expect(transport.openStreamCount).toBe(0);
   });
 
-  it("reports a failed dial with memberlist's wording", async () => {
+  it("reports a failed connection attempt with memberlist's wording", async () => {
     const { transport, heard } = await recorded();
     const closed = await bind();
     await closed.close();

@@ -5,7 +5,10 @@ import { MemberRecordPool } from "../../../src/members/member-record.ts";
 import { MemberTable } from "../../../src/members/member-table.ts";
 import { ringDistances, BroadcastTree } from "../../../src/gossip/strategies/broadcast-tree.ts";
 
-/** Counts the hops needed to reach every member if each forwards at the given ring distances. */
+/**
+ * Counts the hops that a broadcast needs to reach every member, if each member forwards it to the
+ * members that are `distances` positions ahead on the hash ring.
+ */
 function hopsToAll(memberCount: number, distances: readonly number[]): number {
   let known = new Set([0]);
   let fresh = [0];
@@ -203,8 +206,9 @@ describe("BroadcastTree", () => {
   });
 
   /**
-   * Simulates a broadcast from m3 and returns the recipient of every packet. Each eager peer
-   * forwards to its subtree, and standard-gossip peers do not forward.
+   * Simulates a broadcast from m3 and returns the recipient of every packet, including duplicates.
+   * Each member forwards the broadcast to its subtree, except for those in `standardPeers`, which
+   * use standard gossip and do not forward along the tree.
    */
   function receivers(memberCount: number, standardPeers: readonly string[] = []): string[] {
     const all = Array.from({ length: memberCount }, (_, index) => `m${index}`);
@@ -258,7 +262,7 @@ describe("BroadcastTree", () => {
     );
   });
 
-  it("covers the subtrees of standard-gossip peers only given log2(n) transmissions", () => {
+  it("covers the subtrees of standard-gossip peers only if it has log2(n) transmissions", () => {
     const all = Array.from({ length: 32 }, (_, index) => `m${index}`);
     const tree = treeOf(tableOf(all), "m3", all);
 
@@ -291,7 +295,7 @@ describe("BroadcastTree", () => {
     expect(collectorOf("m7", names)).toBe("nobody");
   });
 
-  it("forwards to the whole ring if transmissions are few or the sender is not a parent", () => {
+  it("forwards to the whole ring if there are few transmissions or the sender is not a parent", () => {
     const tree = treeOf(tableOf(names), "m3");
     const stranger = { address: "10.9.9.9", port: 7946 };
 

@@ -48,7 +48,7 @@ describe("BurstBatcher", () => {
     expect(sent.slice(3)).toEqual(["near 6,7", "far 3,6"]);
   });
 
-  it("forwards at once again after a quiet time", () => {
+  it("forwards at once again after a quiet period", () => {
     const { forward, sent } = forwarder();
     for (let eventId = 1; eventId <= 7; eventId += 1) forward(eventId, 0);
 

@@ -3,8 +3,8 @@ import { TimerTable } from "../../../src/core/timer-table.ts";
 import { ChurnThrottle } from "../../../src/gossip/strategies/churn-throttle.ts";
 
 /**
- * Records `count` updates at time 0. The cluster has `after` members, and had `before` members a
- * minute earlier.
+ * Creates a throttle that has recorded `count` membership updates at time 0. The cluster has
+ * `after` members at that time, and had `before` members a minute earlier.
  */
 function throttleAfter(
   count: number,

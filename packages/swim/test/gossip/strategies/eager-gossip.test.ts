@@ -37,8 +37,9 @@ describe("an eager round", () => {
     news(core, 3, 1);
     core.advance(5);
 
-    // A ring of 111 members gives seven targets. The m2 update had five of its 12 transmissions
-    // left, so this round removes it from the queue.
+    // With 111 members, a round has seven tree targets and the retransmit limit is 12. The m2
+    // update was already sent seven times in the first round, so this round takes it past the limit
+    // and removes it from the queue.
     const counts = transmitCounts(core);
     expect([counts.get("m3"), counts.get("m2")]).toEqual([7, 7]);
     expect(core.swim.broadcastQueueDepth).toBe(1);
@@ -68,7 +69,7 @@ describe("an eager round", () => {
     expect(transmitCounts(core).get("m3")).toBe(3);
   });
 
-  it("reaches dead members as often as regular rounds would, and only for a while", () => {
+  it("reaches dead members as often as periodic rounds would, and only for a while", () => {
     const core = idleCore(7, EAGER);
     core.receive(["m2", "m3"].map((node) => ({ kind: "dead", incarnation: 9, node, from: "m7" })));
     core.receive({ kind: "dead", incarnation: 9, node: "m4", from: "m4" });
@@ -81,8 +82,8 @@ describe("an eager round", () => {
       }).flat();
     const gone = (addresses: string[]): string[] => addresses.filter((one) => /\.[234]$/.test(one));
 
-    // With a fanout of 3, five live members and two dead members, a round reaches 3 / 5 × 2 = 1.2
-    // dead members on average.
+    // A round goes to three of the five live members, and picks the two dead members at the same
+    // rate: 3 / 5 × 2 = 1.2 per round. The 20 rounds should therefore reach them about 24 times.
     const early = gone(receivers());
     expect(new Set(early)).toEqual(new Set(["10.0.0.2", "10.0.0.3"]));
     expect(early.length).toBeGreaterThan(20);
@@ -221,7 +222,7 @@ describe("during high churn", () => {
 });
 
 describe("events", () => {
-  const [NEW, KNOWN, REFUSED] = [1, 2, 3];
+  const [NEW, KNOWN, REJECTED] = [1, 2, 3];
   const event = (first: number, length = 1) =>
     ({ kind: "user", payload: new Uint8Array(length).fill(first) }) as const;
 
@@ -263,8 +264,9 @@ describe("events", () => {
   const targets = (core: CoreHarness): string[] => sentEvents(core).map(({ to }) => to);
 
   /**
-   * Delivers `messages` to a fresh core from each of its 15 peers. Returns, per sender, how many
-   * packets the core forwards immediately and how many within the next 5 ms.
+   * For each of the 15 peers, creates a core and delivers `messages` to it from that peer. Returns,
+   * per peer, how many packets the core forwards immediately (`atOnce`) and how many within the
+   * next 5 ms (`later`).
    */
   function forwardings(messages: readonly DatagramMessage[], settings: CoreHarnessSettings = {}) {
     return Array.from({ length: 15 }, (_, index) => {
@@ -276,7 +278,10 @@ describe("events", () => {
       return { source, atOnce, later: targets(core).length };
     });
   }
-  /** Returns the peer whose broadcasts give the core its largest subtree, half of the ring. */
+  /**
+   * Returns the peer that is eight positions before the core on the ring of 16 members. An event
+   * from this peer gives the core its largest subtree, which it serves with three packets.
+   */
   const farSender = (): Endpoint | undefined =>
     forwardings([event(NEW)]).find(({ atOnce }) => atOnce === 3)?.source;
 
@@ -292,8 +297,10 @@ describe("events", () => {
   it("are forwarded immediately and only once to the subtree implied by the sender", () => {
     const sent = forwardings([event(NEW)]);
 
-    // The core is a tree target of four peers, at ring distances 1, 2, 4 and 8. Packets from the
-    // other 11 peers do not count as tree traffic.
+    // Four peers have the core as a child in the broadcast tree, at ring distances 1, 2, 4 and 8.
+    // The core forwards their events at once, to 0, 1, 2 and 3 targets respectively. Events from
+    // the other 11 peers did not follow the tree, so they go to all four tree targets a little
+    // later.
     const fromRing = sent.filter(({ later }) => later === 0).map(({ atOnce }) => atOnce);
     expect(fromRing.toSorted((a, b) => a - b)).toEqual([0, 1, 2, 3]);
     const fromOthers = sent.filter(({ later }) => later > 0);
@@ -307,7 +314,7 @@ describe("events", () => {
   it("are forwarded with the duplicates in their packet, but without rejected events", () => {
     const { core } = eventCore();
 
-    core.receive([event(KNOWN), event(REFUSED), event(NEW)], farSender());
+    core.receive([event(KNOWN), event(REJECTED), event(NEW)], farSender());
 
     expect(sentEvents(core).map(({ firsts }) => firsts)).toEqual(Array(3).fill([KNOWN, NEW]));
   });
@@ -334,12 +341,12 @@ describe("events", () => {
     expect(forwardedCount(KNOWN)).toBe(0);
     send(50);
     core.advance(300);
-    expect([forwardedCount(KNOWN), forwardedCount(REFUSED)]).toEqual([3, 0]);
+    expect([forwardedCount(KNOWN), forwardedCount(REJECTED)]).toEqual([3, 0]);
     core.advance(5_000);
     expect(forwardedCount(KNOWN)).toBe(0);
   });
 
-  it("are not passed on above the rate limit", () => {
+  it("are not forwarded above the rate limit", () => {
     const sent = forwardings([event(NEW)], { eagerGossipPerSecond: 2 });
 
     expect(Math.max(...sent.map(({ atOnce }) => atOnce))).toBe(2);
@@ -427,8 +434,9 @@ describe("events", () => {
 
   it("are batched by the collector and then broadcast together", () => {
     const { core } = eventCore();
-    // Pings without the capability bit mark all peers as standard-gossip peers. The core therefore
-    // becomes the collector and covers their subtrees.
+    // A ping whose sequence number lacks the eager gossip bit marks its sender as a standard-gossip
+    // peer. As the only eager member, the core becomes the collector, and also sends to the
+    // subtrees of its peers.
     for (let number = 2; number < 17; number += 1) {
       core.receive({ ...ping, sourceNode: `m${number}` }, endpoint(number));
     }

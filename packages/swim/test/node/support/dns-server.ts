@@ -108,7 +108,10 @@ export class FakeDnsServer implements AsyncDisposable {
   }
 }
 
-/** Reduces an oversized response to its header and question, and sets the TC flag. */
+/**
+ * Reduces a response that is too large for UDP to its header and question, and sets the TC
+ * (truncated) flag. Smaller responses are returned unchanged.
+ */
 function truncateForUdp(reply: Buffer): Buffer {
   if (reply.length <= DATAGRAM_LIMIT_BYTES) return reply;
   const header = Buffer.from(reply.subarray(0, questionEnd(reply)));
@@ -144,7 +147,8 @@ function buildAnswer(message: Buffer, question: Question, answer: Answer): Buffe
   header.writeUInt16BE(matching.length, 6);
   header.writeUInt32BE(0, 8);
   const answers = matching.map(({ type, data }) =>
-    // The name is a compression pointer to the question. The class is IN and the TTL is 60 s.
+    // Each record starts with a compression pointer to the name in the question (offset 12),
+    // followed by the type, class IN, a TTL of 60 s, and the length-prefixed data.
     Buffer.from([0xc0, 12, 0, type, 0, 1, 0, 0, 0, 60, 0, data.length, ...data]),
   );
   return Buffer.concat([header, ...answers]);

@@ -16,7 +16,7 @@ export class StubCore implements ProtocolCore<string, string> {
   readonly timesMs: number[] = [];
   timeoutCount = 0;
   deadlineMs = Infinity;
-  /** Called synchronously from each input handler. */
+  /** A hook that lets a test react to input. Each `handle…` method calls it synchronously. */
   onInput: (kind: "datagram" | "failure" | "stream" | "timeout") => void = () => undefined;
   #outbox: StubDirective[] = [];
 

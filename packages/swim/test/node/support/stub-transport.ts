@@ -1,4 +1,4 @@
-/** A transport without a network. The test calls the handler itself. */
+/** A transport that discards all output. Tests inject input by calling its `handler` directly. */
 import type { Transport, TransportHandler } from "../../../src/node/transport/transport.ts";
 
 export class StubTransport implements Transport {
