@@ -1,7 +1,8 @@
 /**
  * Replaces fast-check during mutation testing, to run fewer cases per property and skip shrinking.
  *
- * The cases are a prefix of those in a normal test run, so the normal run kills the same mutants.
+ * The cases that run here are the first cases of a normal test run, so a normal run would also kill
+ * every mutant that is killed here.
  */
 import fastCheck from "fast-check";
 
@@ -20,5 +21,5 @@ export const assert: Assert = ((property, parameters) =>
     endOnFailure: true,
   })) as Assert;
 
-// Tests use both default and named imports.
+// Some tests use fast-check's default export, so it must also contain the replaced `assert`.
 export default { ...fastCheck, assert };

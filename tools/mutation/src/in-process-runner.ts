@@ -23,7 +23,10 @@ import {
 } from "@stryker-mutator/api/test-runner";
 import { collectTests, type CollectedTest } from "./vitest-shim.ts";
 
-/** Global state that Stryker's instrumented code uses to select a mutant and count its hits. */
+/**
+ * Global state shared with Stryker's instrumented code. It selects the active mutant and counts
+ * that mutant's hits, meaning how often the mutated code is executed.
+ */
 interface StrykerState {
   activeMutant?: string | undefined;
   currentTestId?: string | undefined;
@@ -36,18 +39,23 @@ const strykerState: StrykerState = ((globalThis as { __stryker__?: StrykerState 
   {});
 
 /**
- * A test is assumed to loop forever when its hit count exceeds the dry run's by this factor. The
- * limit is per test, because Stryker's suite-wide limit takes minutes to reach in hot code.
+ * A test is assumed to loop forever if it executes the mutated code this many times more often than
+ * it did in the dry run (the run without mutants), plus `MIN_HIT_LIMIT`. The limit applies to each
+ * test, because Stryker's own suite-wide limit takes minutes to reach in hot code.
  */
 const HIT_LIMIT_FACTOR = 20;
 const MIN_HIT_LIMIT = 20_000;
 /**
- * Base limit on all instrumented steps in a test. It catches infinite loops outside the mutant,
+ * The minimum step limit of a test. A step is one execution of any instrumented code, whether or
+ * not it belongs to the active mutant. The limit catches infinite loops outside the mutated code,
  * such as waiting for a timer that the mutant dropped, much sooner than Stryker's timeout does.
  */
 const MIN_STEP_LIMIT = 3_000_000;
 
-/** Aborts the current test after `limit` steps. Returns a function that reports if it did so. */
+/**
+ * Makes instrumented code throw after `limit` steps, which aborts the current test. Returns a
+ * function that reports whether the limit was exceeded.
+ */
 function limitSteps(limit: number): () => boolean {
   let count = 0;
   // Instrumented code reads this property at every step, so a getter can count the steps.
@@ -65,7 +73,7 @@ function limitSteps(limit: number): () => boolean {
 /** File in Stryker's sandbox that passes the dry run's hit counts to later runner processes. */
 const HITS_FILE = ".mutation-hits.json";
 
-/** Runs the tests of one package. */
+/** A Stryker test runner that runs one package's tests in the current process. */
 export class InProcessRunner implements TestRunner {
   #tests: readonly CollectedTest[] | undefined;
   /** Hit counts from the dry run, keyed by test and then by mutant. */
@@ -102,7 +110,7 @@ export class InProcessRunner implements TestRunner {
       return {
         status: MutantRunStatus.Killed,
         killedBy: [],
-        failureMessage: textOf(error),
+        failureMessage: describeError(error),
         nrOfTests: 0,
       };
     }
@@ -160,7 +168,7 @@ export class InProcessRunner implements TestRunner {
     const base = { id, name: title, fileName: file, timeSpentMs };
     return failure === undefined
       ? { ...base, status: TestStatus.Success }
-      : { ...base, status: TestStatus.Failed, failureMessage: textOf(failure) };
+      : { ...base, status: TestStatus.Failed, failureMessage: describeError(failure) };
   }
 
   /** Estimates a test's duration. Property tests that have not run yet are assumed to be slow. */
@@ -180,22 +188,25 @@ export class InProcessRunner implements TestRunner {
   }
 }
 
-/** Excludes slow tests, such as cluster simulations, real I/O and wire format tests. */
+/**
+ * Matches the slow test files that mutation testing skips, such as cluster simulations, real I/O
+ * tests and wire format tests.
+ */
 const EXCLUDED =
   /\.(sim|long|nightly|types)\.test|\/node\/|\/wire\/|\/(hostile-input|cluster|default-queue-limit)\./;
 
 /** Lists the test files, relative to the working directory (Stryker's sandbox). */
 function testFiles(): string[] {
-  const folder = env["MUTATION_FOLDER"] ?? "";
+  const directory = env["MUTATION_FOLDER"] ?? "";
   const prefixes = (env["MUTATION_TESTS"] ?? "").split(",");
-  return readdirSync(folder, { recursive: true, encoding: "utf8" })
+  return readdirSync(directory, { recursive: true, encoding: "utf8" })
     .filter((path) => prefixes.some((prefix) => path.startsWith(prefix)))
-    .map((path) => join(folder, path))
+    .map((path) => join(directory, path))
     .filter((path) => path.endsWith(".test.ts") && !EXCLUDED.test(path))
     .sort();
 }
 
-function textOf(error: unknown): string {
+function describeError(error: unknown): string {
   return error instanceof Error ? `${error.name}: ${error.message}` : String(error);
 }
 

@@ -1,8 +1,8 @@
 /**
  * `pnpm mutate`: runs mutation tests on the protocol logic.
  *
- * Exits with 0 if the mutation score is high enough and every survivor is explained, with 1
- * otherwise, and with 2 for a usage error.
+ * Exits with 0 if the mutation score is high enough and `survivors.md` lists exactly the mutants
+ * that survive. Otherwise it exits with 1, or with 2 for a usage error.
  */
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -62,9 +62,9 @@ function readRequest(): Request | undefined {
   if (!(Number.isSafeInteger(concurrency) && concurrency >= 1)) {
     throw new TypeError(`--concurrency needs a whole number from 1, got "${values.concurrency}"`);
   }
-  const ends = values.files.split(",").filter(Boolean);
+  const suffixes = values.files.split(",").filter(Boolean);
   const sections = readPages(readFileSync(pageFile, "utf8"), readFileSync(survivorsFile, "utf8"));
-  const packages = chosen(sections, positionals, ends);
+  const packages = chosen(sections, positionals, suffixes);
   return {
     packages,
     tests: values.tests.split(","),
@@ -74,7 +74,10 @@ function readRequest(): Request | undefined {
   };
 }
 
-/** @returns whether all packages pass. */
+/**
+ * Runs the mutation tests of each selected package and prints the results. Returns whether all
+ * packages pass.
+ */
 function mutatePackages({ isRecorded, packages, ...run }: Request): boolean {
   let hasPassed = true;
   for (const section of packages) {

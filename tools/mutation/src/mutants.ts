@@ -7,11 +7,14 @@
 export interface Mutant {
   /** Path relative to the package's `src` directory. */
   readonly file: string;
-  /** The line at the time of the report. */
+  /** The mutant's line number when the report was generated. */
   readonly line: number;
-  /** `file › declaration › original → replacement`. Duplicate names get a suffix such as `(2)`. */
+  /**
+   * A stable name of the form `file › declaration › original → replacement`. Duplicate names get a
+   * suffix such as `(2)`.
+   */
   readonly name: string;
-  /** A timeout counts as killed. */
+  /** The test outcome. A mutant that causes a timeout counts as killed. */
   readonly fate: "killed" | "survived" | "ignored";
 }
 
@@ -43,7 +46,7 @@ interface SourcePoint {
 const PART_LIMIT = 100;
 
 /**
- * Every mutant of a report, in the order of the sources.
+ * Lists all mutants in a report, grouped by file and sorted by position in the file.
  *
  * @throws {Error} if the report comes from an unfinished run.
  */
@@ -60,12 +63,12 @@ function mutantsOfFile(path: string, { source, mutants }: StrykerFile): Mutant[]
     .map((mutant) => {
       const { start } = mutant.location;
       const place = placeOf(lines, start.line - 1);
-      const change = `${shortened(textOf(lines, mutant))} → ${shortened(mutant.replacement ?? mutant.mutatorName)}`;
+      const change = `${truncate(textOf(lines, mutant))} → ${truncate(mutant.replacement ?? mutant.mutatorName)}`;
       const bare = [file, place, change].join(" › ");
       const count = (seen.get(bare) ?? 0) + 1;
       seen.set(bare, count);
       const name = count === 1 ? bare : `${bare} (${count})`;
-      return { file, line: start.line, name, fate: fateOf(mutant.status) };
+      return { file, line: start.line, name, fate: outcomeOf(mutant.status) };
     });
 }
 
@@ -74,7 +77,7 @@ function comparePoints(a: SourcePoint, b: SourcePoint): number {
 }
 
 /** Maps Stryker's final statuses to outcomes. */
-const FATES: Readonly<Record<string, Mutant["fate"]>> = {
+const OUTCOMES: Readonly<Record<string, Mutant["fate"]>> = {
   Killed: "killed",
   // A mutant that fails to load counts as detected.
   RuntimeError: "killed",
@@ -84,8 +87,8 @@ const FATES: Readonly<Record<string, Mutant["fate"]>> = {
   Ignored: "ignored",
 };
 
-function fateOf(status: string): Mutant["fate"] {
-  const fate = FATES[status];
+function outcomeOf(status: string): Mutant["fate"] {
+  const fate = OUTCOMES[status];
   if (fate === undefined) {
     throw new Error(`a mutant is ${status}: the run did not finish, start it again`);
   }
@@ -98,7 +101,7 @@ function textOf(lines: readonly string[], { location: { start, end } }: StrykerM
   return whole.slice(start.column - 1, whole.length - after);
 }
 
-function shortened(text: string): string {
+function truncate(text: string): string {
   const single = text.replaceAll(/\s+/g, " ").trim();
   return single.length <= PART_LIMIT ? single : `${single.slice(0, PART_LIMIT - 1)}…`;
 }

@@ -4,16 +4,19 @@
  */
 import type { Mutant } from "./mutants.ts";
 
-/** The section of one package. */
+/** What `results.md` and `survivors.md` list for one package. */
 export interface PackageSection {
   readonly name: string;
-  /** Paths relative to the package's `src` directory. */
+  /** The files to mutate, relative to the package's `src` directory. */
   readonly files: readonly string[];
-  /** The names of all mutants that may survive. */
+  /** The names of the mutants that `survivors.md` accepts as survivors. */
   readonly explained: ReadonlySet<string>;
 }
 
-/** @returns the packages, in the order of `results`. */
+/**
+ * Parses the contents of `results.md` and `survivors.md`. Returns one entry per package, in the
+ * order of `results.md`.
+ */
 export function readPages(results: string, survivors: string): readonly PackageSection[] {
   const reasons = sectionsOf(survivors);
   return Array.from(sectionsOf(results), ([name, section]) => {
@@ -26,28 +29,33 @@ export function readPages(results: string, survivors: string): readonly PackageS
   });
 }
 
-/** Splits a page into sections, keyed by package name. */
+/**
+ * Splits a Markdown page at its `##` headings. The sections are keyed by heading, which is a
+ * package name.
+ */
 function sectionsOf(page: string): ReadonlyMap<string, string> {
   const sections = page.split(/^## /m).slice(1);
   return new Map(sections.map((section) => [section.slice(0, section.indexOf("\n")), section]));
 }
 
 /**
- * Filters packages by `names` and files by the path suffixes in `ends`. An empty filter matches
- * everything.
+ * Selects the packages in `names`, and within them the files whose paths end in one of `suffixes`.
+ * An empty filter matches everything.
  *
- * @throws {TypeError} if a package or file is not on the page.
+ * @throws {TypeError} if a package or file is not listed in `results.md`.
  */
 export function chosen(
   sections: readonly PackageSection[],
   names: readonly string[],
-  ends: readonly string[],
+  suffixes: readonly string[],
 ): readonly PackageSection[] {
-  const matches = (file: string, end: string): boolean => `/${file}`.endsWith(`/${end}`);
+  const matches = (file: string, suffix: string): boolean => `/${file}`.endsWith(`/${suffix}`);
   const named = sections.filter(({ name }) => names.length === 0 || names.includes(name));
   const unknownName =
     names.find((name) => !named.some((section) => section.name === name)) ??
-    ends.find((end) => !named.some(({ files }) => files.some((file) => matches(file, end))));
+    suffixes.find(
+      (suffix) => !named.some(({ files }) => files.some((file) => matches(file, suffix))),
+    );
   if (unknownName !== undefined) {
     throw new TypeError(`no package or file ${unknownName}: see tools/mutation/results.md`);
   }
@@ -55,7 +63,7 @@ export function chosen(
     .map((section) => ({
       ...section,
       files: section.files.filter(
-        (file) => ends.length === 0 || ends.some((end) => matches(file, end)),
+        (file) => suffixes.length === 0 || suffixes.some((suffix) => matches(file, suffix)),
       ),
     }))
     .filter(({ files }) => files.length > 0);
@@ -85,7 +93,10 @@ export function scoreOf(mutants: readonly Pick<Mutant, "fate">[]): {
   return { killed, percent: mutants.length === 0 ? 100 : (100 * killed) / mutants.length };
 }
 
-/** Updates the table rows of the mutated files, and the package total. */
+/**
+ * Returns the text of `results.md` with new scores in the rows of the mutated files and in the
+ * package's total row.
+ */
 export function withFigures(
   page: string,
   packageName: string,
@@ -107,9 +118,9 @@ export function withFigures(
     all.killed += killed ?? 0;
     if (!isSum && own.length === 0) return row;
     const percent = (100 * (killed ?? 0)) / Math.max(1, count ?? 0);
-    const figures = [count, killed, `${percent.toFixed(1)} %`, today];
+    const results = [count, killed, `${percent.toFixed(1)} %`, today];
     // Keep the cell widths, so that the table does not need reformatting.
-    const cells = figures.map((figure, index) => ` ${figure} `.padEnd(old[index]?.length ?? 0));
+    const cells = results.map((result, index) => ` ${result} `.padEnd(old[index]?.length ?? 0));
     return `|${[file, decides, ...cells].join("|")}|`;
   });
   return page.replace(section, () => rows);

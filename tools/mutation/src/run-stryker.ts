@@ -46,14 +46,14 @@ const TIMEOUT_FACTOR = 2;
  */
 export function runStryker(run: StrykerRun): StrykerReport {
   const { packageName, root } = run;
-  const folder = join(root, ".cache", "mutation");
-  mkdirSync(folder, { recursive: true });
-  const incremental = join(folder, `${packageName}.incremental.json`);
+  const cacheDirectory = join(root, ".cache", "mutation");
+  mkdirSync(cacheDirectory, { recursive: true });
+  const incremental = join(cacheDirectory, `${packageName}.incremental.json`);
   if (run.isFresh) rmSync(incremental, { force: true });
   else evictUnreliableResults(incremental, run);
-  const reportFile = join(folder, `${packageName}.report.json`);
+  const reportFile = join(cacheDirectory, `${packageName}.report.json`);
   rmSync(reportFile, { force: true });
-  const settings = join(folder, `${packageName}.stryker.json`);
+  const settings = join(cacheDirectory, `${packageName}.stryker.json`);
   writeFileSync(settings, JSON.stringify(optionsOf(run, incremental, reportFile), undefined, 2));
 
   const stryker = join(root, "node_modules", "@stryker-mutator", "core", "bin", "stryker.js");
@@ -83,9 +83,12 @@ interface CachedMutant {
 }
 
 /**
- * Evicts unreliable cached results for the selected files. Surviving static mutants have no
- * covering tests, so Stryker would never retest them. Wall-clock timeouts may have been caused by a
- * busy machine.
+ * Removes two kinds of unreliable results for the selected files from Stryker's cache, so that
+ * those mutants are tested again:
+ *
+ * - Survivors whose code runs at import time (static mutants). Stryker records no covering tests
+ *   for them, so it would not retest them when a test changes.
+ * - Wall-clock timeouts, which may have been caused by a busy machine instead of the mutant.
  */
 function evictUnreliableResults(incrementalFile: string, run: StrykerRun): void {
   if (!existsSync(incrementalFile)) return;

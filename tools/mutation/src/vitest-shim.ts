@@ -16,7 +16,7 @@ import {
   setState,
 } from "@vitest/expect";
 
-/** One test. */
+/** A test that was registered with `it` and can be run repeatedly, including its hooks. */
 export interface CollectedTest {
   /** Unique ID made from the file path and the title. */
   readonly id: string;

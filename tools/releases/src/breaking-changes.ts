@@ -9,6 +9,8 @@ import { compatibilityProgram } from "./compatibility-program.ts";
 const tool = fileURLToPath(new URL("..", import.meta.url));
 
 /**
+ * Checks that the current packages are backward compatible with the recorded API of each release.
+ *
  * @param records - each release's full API record, keyed by release name.
  * @param against - whether to check the built packages (faster) or their sources.
  * @returns a message for each breaking change, including the compiler's diagnostic.
@@ -20,19 +22,19 @@ export function findBreakingChanges(
   const programs = new Map(
     [...records].map(([name, lines]) => [name, compatibilityProgram(lines)]),
   );
-  const folder = mkdtempSync(join(tool, "node_modules", ".promises-"));
+  const directory = mkdtempSync(join(tool, "node_modules", ".promises-"));
   try {
     for (const [name, program] of programs) {
-      writeFileSync(join(folder, `${name}.mts`), program.map(({ code }) => code).join("\n"));
+      writeFileSync(join(directory, `${name}.mts`), program.map(({ code }) => code).join("\n"));
     }
-    return compile(folder, against).map((error) => {
+    return compile(directory, against).map((error) => {
       const [, name = "", line, text] =
         /^(.*)\.mts\((\d+),\d+\): error \w+: (.*)/s.exec(error) ?? [];
-      const fault = programs.get(name)?.[Number(line) - 1]?.fault;
-      return fault === undefined ? error : `${name}: ${fault}\n  ${text}`;
+      const message = programs.get(name)?.[Number(line) - 1]?.fault;
+      return message === undefined ? error : `${name}: ${message}\n  ${text}`;
     });
   } finally {
-    rmSync(folder, { recursive: true, force: true });
+    rmSync(directory, { recursive: true, force: true });
   }
 }
 
@@ -48,7 +50,7 @@ function compile(cwd: string, against: "build" | "sources"): string[] {
     include: ["*.mts"],
   };
   writeFileSync(join(cwd, "tsconfig.json"), JSON.stringify(project));
-  const words = [compilerScript, "--pretty", "false"];
-  const { status, stdout, stderr } = spawnSync(process.execPath, words, { cwd, encoding: "utf8" });
+  const args = [compilerScript, "--pretty", "false"];
+  const { status, stdout, stderr } = spawnSync(process.execPath, args, { cwd, encoding: "utf8" });
   return status === 0 ? [] : `${stdout}${stderr}`.trim().split(/\n(?=\S)/);
 }

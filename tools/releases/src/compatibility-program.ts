@@ -27,7 +27,12 @@ const PRELUDE = [
 const HEAD = /^(\w+) (\w+)(<.*?>(?= |$))?/;
 const METHOD = /^([\w.[\]]+\??)([(<].*)/;
 
-/** @param record - the full API record of one release. */
+/**
+ * Generates the lines of a program that compiles only if the current packages are backward
+ * compatible with one release.
+ *
+ * @param record - the full API record of that release.
+ */
 export function compatibilityProgram(record: readonly string[]): ProgramLine[] {
   const entries = new Set(record.map((line) => line.slice(0, line.indexOf("\t"))));
   entries.delete(UNEXPORTED);
@@ -46,17 +51,19 @@ function checksOf(line: string, index: number): ProgramLine[] {
     .replaceAll(/Parameters<Unnamed.*?>/g, "any")
     .split("\t");
   const [, kind = "", name = "", parameters = ""] = HEAD.exec(head) ?? [];
-  const say = (code: string, fault: string): ProgramLine => ({
+  const programLine = (code: string, message: string): ProgramLine => ({
     code,
-    fault: `${entry} ${name}: ${fault}`,
+    fault: `${entry} ${name}: ${message}`,
   });
-  const declared = say(declarationOf(kind, head, members), "uses a name that is gone");
+  const declared = programLine(declarationOf(kind, head, members), "uses a name that is gone");
   if (entry === UNEXPORTED) return [declared];
 
   const now = `${namespaceOf(entry)}.${name}`;
   const checks: ProgramLine[] = [];
   if (kind === "function" || kind === "const" || kind === "let") {
-    checks.push(say(`const value: typeof ${name} = ${now};`, "is gone or has another type"));
+    checks.push(
+      programLine(`const value: typeof ${name} = ${now};`, "is gone or has another type"),
+    );
   } else {
     const names = [...parameters.matchAll(/(?:^<|, )(\w+)/g)].map((match) => match[1]).join();
     const [old, today] = [name, now].map((type) => (names === "" ? type : `${type}<${names}>`));
@@ -67,27 +74,29 @@ function checksOf(line: string, index: number): ProgramLine[] {
       type.replace(/<.*/, (list) => list.replaceAll(/\w+/g, "any"));
     checks.push(
       isOpen
-        ? say(
+        ? programLine(
             `type Kinds = None<Exclude<Kind<${plain(old)}>, Kind<${plain(today)}>>>;`,
             "has lost a kind",
           )
-        : say(
+        : programLine(
             `type Keys = None<Exclude<keyof ${plain(old)}, keyof ${plain(today)}>>;`,
             "has lost a field",
           ),
     );
     if (!isOpen && !isOnlyWritten(name)) {
-      checks.push(say(assign(today, old), "gives programs something that they do not expect"));
+      checks.push(
+        programLine(assign(today, old), "gives programs something that they do not expect"),
+      );
     }
     if (!isOpen && kind !== "class" && !isOnlyRead(entry, name)) {
-      checks.push(say(assign(old, today), "refuses a value that programs wrote"));
+      checks.push(programLine(assign(old, today), "refuses a value that programs wrote"));
     }
     if (members.some((member) => STATIC.test(member))) {
       const statics = `const statics: ${staticSide(members, parameters)} = ${now};`;
-      checks.push(say(statics, "has another constructor or static member"));
+      checks.push(programLine(statics, "has another constructor or static member"));
     }
   }
-  return [say(`namespace Check${index} {`, ""), declared, ...checks, say("}", "")];
+  return [programLine(`namespace Check${index} {`, ""), declared, ...checks, programLine("}", "")];
 }
 
 function declarationOf(kind: string, head: string, members: readonly string[]): string {
@@ -110,7 +119,11 @@ function staticSide(members: readonly string[], parameters: string): string {
   );
 }
 
-/** Declares methods as properties, because method bivariance would hide narrowed parameters. */
+/**
+ * Generates an interface body from recorded members. Methods are declared as function-typed
+ * properties, because TypeScript compares method parameters bivariantly and would not report a
+ * parameter type that has been narrowed.
+ */
 function bodyOf(members: readonly string[]): string {
   const methods = new Map<string, string>();
   for (const [, name = "", signature] of members.map((member) => METHOD.exec(member) ?? [])) {

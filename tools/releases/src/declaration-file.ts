@@ -24,9 +24,12 @@ export interface Link {
 export interface DeclarationFile {
   readonly declarations: ReadonlyMap<string, Declaration>;
   readonly imports: ReadonlyMap<string, Link>;
-  /** The value is `undefined` for an export that is declared in this module. */
+  /**
+   * Maps each exported name to the module that it is re-exported from, or to `undefined` if it is
+   * declared in this module.
+   */
   readonly exports: ReadonlyMap<string, Link | undefined>;
-  /** The modules of `export * from`. */
+  /** The module specifiers of all `export * from` statements. */
   readonly exportsAllOf: readonly string[];
 }
 
@@ -62,7 +65,8 @@ export function parseDeclarationFile(text: string): DeclarationFile {
 
 function partsOf(kind: string, source: string): string[] {
   const hasBody = kind === "interface" || kind === "class";
-  // Collapse a multi-line type parameter constraint, so that it is not mistaken for the body.
+  // Join a multi-line type parameter constraint into one line. Otherwise the fields of the
+  // constraint would be mistaken for members of the class or interface.
   const text = source.replace(/^.*<.*\{\n[^]*?\n\}>/, (head) => head.replaceAll(/\s+/g, " "));
   const parts = hasBody ? text.replace(/\n\}\s*$/, "").split(/\n {4}(?=[\w#["(<])/) : [source];
   return parts

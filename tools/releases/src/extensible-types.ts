@@ -9,8 +9,9 @@ export function isOpenUnion(name: string): boolean {
 }
 
 /**
- * Whether a type is input-only, so that its fields may widen. `RpcSession` is included because it
- * grows with every command and only the RPC client consumes it.
+ * Whether a type is input-only: users pass it to the library, so its fields may accept more values
+ * in later releases. `RpcSession` counts as input-only because it grows with every new RPC command
+ * and only the RPC client consumes it.
  */
 export function isOnlyWritten(name: string): boolean {
   return /(Options|Input|Parameters|Filter|Config|^RpcQuery|^RpcSession|^LocalAgentParts|^MemberChange)$/.test(
@@ -18,7 +19,10 @@ export function isOnlyWritten(name: string): boolean {
   );
 }
 
-/** Output-only types, which may gain required fields because users never construct them. */
+/**
+ * The names of output-only types, keyed by entry point. These types may gain required fields,
+ * because users never construct them.
+ */
 const ONLY_READ: Readonly<Record<string, readonly string[]>> = {
   "@x/agent/services": ["FollowedServices", "InstanceJson", "ServiceJson"],
   "@x/serf/services/node": ["FollowedServices"],
@@ -27,7 +31,7 @@ const ONLY_READ: Readonly<Record<string, readonly string[]>> = {
   "@x/serf/testing": ["SerfTestNetwork"],
 };
 
-/** See {@link ONLY_READ}. */
+/** Whether a type is output-only, and may therefore gain required fields. */
 export function isOnlyRead(entry: string, name: string): boolean {
   return ONLY_READ[entry]?.includes(name) ?? false;
 }

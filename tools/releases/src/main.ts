@@ -1,4 +1,7 @@
-/** `npm run record:release NAME [CHECKOUT]`: records what a release exports. */
+/**
+ * `npm run record:release NAME [CHECKOUT]`: records the public API of a release. Only declarations
+ * that are new or have changed since the previous release are written.
+ */
 import { writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { recordRelease } from "./record-release.ts";

@@ -37,16 +37,20 @@ interface Found {
 /** Matches string literals and type references, but not property or parameter names. */
 const REFERENCE = /"[^"]*"|(?<![\w.])(?:(?<=typeof )\w+|[A-Z]\w*\b(?!\??:))/g;
 
-/** @param checkout - the root of a source tree, which need not be installed or built. */
+/**
+ * Returns the API record of a checkout, as one line per declaration.
+ *
+ * @param checkout - the root of a source tree, which need not be installed or built.
+ */
 export function recordRelease(checkout: string): string[] {
-  const folder = mkdtempSync(join(tmpdir(), "serf-release-"));
+  const directory = mkdtempSync(join(tmpdir(), "serf-release-"));
   try {
     const sources = entrySources(checkout);
-    writeDeclarations(checkout, sources, folder);
-    const declared = (source: string): string => join(folder, source.replace(/ts$/, "d.ts"));
+    writeDeclarations(checkout, sources, directory);
+    const declared = (source: string): string => join(directory, source.replace(/ts$/, "d.ts"));
     return new Exports(new Map([...sources].map(([name, path]) => [name, declared(path)]))).lines();
   } finally {
-    rmSync(folder, { recursive: true, force: true });
+    rmSync(directory, { recursive: true, force: true });
   }
 }
 
@@ -54,13 +58,13 @@ export function recordRelease(checkout: string): string[] {
 function entrySources(checkout: string): Map<string, string> {
   const sources = new Map<string, string>();
   for (const group of ["packages", "apps"]) {
-    for (const folder of readdirSync(join(checkout, group)).toSorted()) {
-      const file = join(checkout, group, folder, "package.json");
+    for (const directory of readdirSync(join(checkout, group)).toSorted()) {
+      const file = join(checkout, group, directory, "package.json");
       if (!existsSync(file)) continue;
       const manifest = JSON.parse(readFileSync(file, "utf8")) as Manifest;
       if (manifest.private === true) continue;
       for (const [path, { "@x/source": source }] of Object.entries(manifest.exports ?? {})) {
-        if (source) sources.set(manifest.name + path.slice(1), join(group, folder, source));
+        if (source) sources.set(manifest.name + path.slice(1), join(group, directory, source));
       }
     }
   }
@@ -91,7 +95,10 @@ function writeDeclarations(
   execFileSync(process.execPath, [compilerScript, "-p", project], { stdio: "inherit" });
 }
 
-/** Follows the imports and exports of declaration files. */
+/**
+ * Builds an API record by following the imports and exports of `.d.ts` files, starting from each
+ * entry point.
+ */
 class Exports {
   readonly #entries: ReadonlyMap<string, string>;
   readonly #files = new Map<string, DeclarationFile>();
@@ -142,7 +149,8 @@ class Exports {
     const { declaration } = found;
     const known = this.#references.get(declaration);
     if (known !== undefined) return known;
-    // Skip unexported classes, because users can neither name nor instantiate them.
+    // Record an unexported class as the placeholder `Unnamed`, which the checks treat as `any`.
+    // Users can neither name nor instantiate such a class.
     if (declaration.head.startsWith("class ")) return "Unnamed";
     let { name } = declaration;
     while ([...this.#references.values()].includes(name)) name += "_";

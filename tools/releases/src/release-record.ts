@@ -1,4 +1,7 @@
-/** Reads the API records in `records/`. Each file stores a delta from the previous release. */
+/**
+ * Reads the API records in `records/`, which list the public declarations of each release. A file
+ * contains only the declarations that were added or changed since the previous release.
+ */
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -17,7 +20,10 @@ export function namespaceOf(entry: string): string {
   return entry.replace("@x/", "").replaceAll(/\W/g, "_");
 }
 
-/** Applies the deltas and returns the full API record of each release, oldest first. */
+/**
+ * Returns the full API record of each release, oldest first, by merging its file with the files of
+ * all earlier releases.
+ */
 export function readReleases(): Map<string, readonly string[]> {
   const releases = new Map<string, readonly string[]>();
   const lines = new Map<string, string>();

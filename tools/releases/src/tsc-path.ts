@@ -4,5 +4,5 @@ import { dirname, join } from "node:path";
 
 const manifest = createRequire(import.meta.url).resolve("typescript/package.json");
 
-/** The script that Node runs for `tsc`. */
+/** The path of the `tsc` script, to be run with Node. */
 export const compilerScript: string = join(dirname(manifest), "bin", "tsc");

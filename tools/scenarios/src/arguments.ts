@@ -3,8 +3,11 @@ import { parseArgs } from "node:util";
 import { UsageError } from "./scenario.ts";
 
 /**
- * @param numbers - the names of flags with a number.
- * @param switches - the names of flags without a value.
+ * Parses a subcommand's arguments into positional arguments (`words`), numeric flags and boolean
+ * flags.
+ *
+ * @param numbers - the names of flags that take a number.
+ * @param switches - the names of flags that take no value.
  * @throws {UsageError} if a value is not a non-negative number. `parseArgs` rejects unknown flags.
  */
 export function readArguments(

@@ -1,10 +1,13 @@
-/** Adapters that let SWIM and Serf invariant checkers run on either kind of cluster. */
+/**
+ * Adapters that let an invariant checker written for SWIM or for Serf run on any simulated cluster,
+ * whether its members run Serf or only SWIM.
+ */
 import { Serf } from "@x/serf";
 import type { Checker } from "@x/simulator";
 import type { Swim } from "@x/swim";
 import { swimOf, type Core } from "./cluster.ts";
 
-/** Runs a checker for Serf on all members that have Serf. */
+/** Adapts a Serf invariant checker so that it skips members that run only SWIM. */
 export function ofSerf(checker: Checker<Serf>): Checker<Core> {
   return {
     name: checker.name,
@@ -13,7 +16,10 @@ export function ofSerf(checker: Checker<Serf>): Checker<Core> {
   };
 }
 
-/** Runs a checker for SWIM on the SWIM core of every member. */
+/**
+ * Adapts a SWIM invariant checker so that it observes the SWIM core of every member, including
+ * members that run Serf on top of it.
+ */
 export function ofSwim(checker: Checker<Swim>): Checker<Core> {
   return {
     name: checker.name,
@@ -28,8 +34,8 @@ export function believesInItself(): Checker<Core> {
     observe({ core, name }) {
       const swim = swimOf(core);
       const { state } = swim.localMember;
-      const isRight = state === "alive" || (swim.isLeaving && state === "left");
-      return isRight ? undefined : `${name} believes itself ${state}`;
+      const isValid = state === "alive" || (swim.isLeaving && state === "left");
+      return isValid ? undefined : `${name} believes itself ${state}`;
     },
   };
 }

@@ -1,7 +1,7 @@
 /**
  * A simulated cluster whose members run the production SWIM or Serf state machines (cores).
  *
- * It also works in a browser. Read next: `membership-views.ts`, `scenario.ts`.
+ * This module also runs in a browser. Read next: `membership-views.ts`, `scenario.ts`.
  */
 import {
   resolveSerfOptions,
@@ -40,7 +40,10 @@ export interface ClusterSetup {
   /** Returns per-member overrides for the `swim` options. */
   readonly swimOf?: (name: string) => SwimKnobs;
   readonly network?: NetworkOptions;
-  /** Share one member record pool, so that 10,000 members fit in memory. Default true. */
+  /**
+   * Whether all members share one pool of member records. Sharing lets a cluster of 10,000 members
+   * fit in memory. Default true.
+   */
   readonly sharesRecords?: boolean;
   /** The expected cluster size, used to preallocate memory. Default 0 (unknown). */
   readonly expectedMembers?: number;
@@ -57,10 +60,13 @@ export interface ClusterSetup {
   readonly replayHint?: () => string;
 }
 
-/** The time a restarted member gets to rejoin from its snapshot before falling back to a seed. */
+/**
+ * How long a restarted member may try to rejoin through the peers in its snapshot. If it is still
+ * alone after that, it joins through a seed.
+ */
 const REJOIN_TIMEOUT_MS = 15_000;
 
-/** The SWIM core of a member of either layer. */
+/** Returns a member's SWIM core, whether the member runs Serf or only SWIM. */
 export function swimOf(core: Core): Swim {
   return core instanceof Serf ? core.swim : core;
 }
@@ -110,8 +116,8 @@ export class Cluster {
   }
 
   /**
-   * Adds members that know each other already, as if they had joined long ago. `formAtOnce` calls
-   * it.
+   * Adds members that already know each other, as if they had joined long ago. `formAtOnce` uses
+   * this method to build a cluster without simulating the joins.
    *
    * @param describe - builds the alive message for a newly started member.
    */
@@ -149,7 +155,10 @@ export class Cluster {
     return this.simulation.core(name);
   }
 
-  /** Joins through `via`, retrying a second after each failure, for up to `attempts` attempts. */
+  /**
+   * Makes member `name` join the cluster through member `via`. A failed join is retried after one
+   * second, for up to `attempts` attempts in total.
+   */
   join(name: string, via: string, attempts: number = 30): void {
     const target = { endpoint: this.endpoint(via), text: via };
     if (!this.simulation.isRunning(name)) return;
@@ -163,14 +172,17 @@ export class Cluster {
     });
   }
 
-  /** The snapshot of a Serf member. It remains when the member restarts. */
+  /** Returns a Serf member's in-memory snapshot file, which survives restarts of the member. */
   snapshot(name: string): MemorySnapshot {
     const snapshot = this.#snapshots.get(name) ?? new MemorySnapshot(() => this.nowMs);
     this.#snapshots.set(name, snapshot);
     return snapshot;
   }
 
-  /** Makes the disk of a member fail for a while. This has no effect on SWIM, which has no disk. */
+  /**
+   * Makes a member's snapshot writes fail for `forMs`. This has no effect on a SWIM-only member,
+   * which writes no snapshot.
+   */
   breakDisk(name: string, error: DiskError, forMs: number): void {
     const snapshot = this.snapshot(name);
     snapshot.error = error;
@@ -186,8 +198,9 @@ export class Cluster {
   }
 
   /**
-   * Restarts a crashed member. If it has a snapshot, even a torn one, Serf rejoins automatically.
-   * If it has no snapshot or the rejoin times out, the member joins through `via`.
+   * Restarts a crashed member with its snapshot kept, lost or torn (truncated, as by a power
+   * failure). A Serf member that has a snapshot, even a torn one, rejoins automatically. If there
+   * is no snapshot or the rejoin times out, the member joins through member `via`.
    */
   restart(
     name: string,
@@ -199,9 +212,9 @@ export class Cluster {
     this.views.begin(name);
     const recovers = this.#snapshots.has(name);
     this.simulation.restart(name, this.#start(name));
-    const life = this.#startCounts.get(name);
+    const startCount = this.#startCounts.get(name);
     const joinIfAlone = (): void => {
-      const isSame = this.#startCounts.get(name) === life && this.simulation.isRunning(name);
+      const isSame = this.#startCounts.get(name) === startCount && this.simulation.isRunning(name);
       if (isSame && swimOf(this.core(name)).memberCount === 1) this.join(name, options.via);
     };
     if (recovers) this.simulation.after(REJOIN_TIMEOUT_MS, joinIfAlone);
@@ -221,7 +234,10 @@ export class Cluster {
     });
   }
 
-  /** Crashes a member, and starts another one at its address with another name. */
+  /**
+   * Crashes member `name`, and starts a new member called `to` at the same address. The new member
+   * joins through member `via`.
+   */
   rename(name: string, to: string, via: string): void {
     if (!this.simulation.isRunning(name)) return;
     const endpoint = this.endpoint(name);
@@ -232,14 +248,17 @@ export class Cluster {
     this.join(to, via);
   }
 
-  /** Leaves gracefully, and stops the process once the leave has had time to propagate. */
-  leave(name: string, ended: () => void = () => {}): void {
+  /**
+   * Makes a member leave gracefully, and stops its process once the leave has had time to
+   * propagate. Then calls `onStopped`.
+   */
+  leave(name: string, onStopped: () => void = () => {}): void {
     if (!this.simulation.isRunning(name)) return;
     this.views.setUp(name, false);
     const stop = (): void => {
       if (!this.simulation.isRunning(name)) return;
       this.simulation.crash(name, "process");
-      ended();
+      onStopped();
     };
     this.simulation.call(name, (core, nowMs) => {
       if (core instanceof Serf) core.leave(nowMs, () => this.simulation.after(0, stop));
@@ -264,7 +283,7 @@ export class Cluster {
     });
   }
 
-  /** Returns the sorted names in a member's own list of live members. */
+  /** Returns the sorted names of the members that member `name` considers to be live. */
   believedBy(name: string): readonly string[] {
     return swimOf(this.core(name))
       .members()
@@ -289,26 +308,26 @@ export class Cluster {
   }
 
   #start(name: string, knownMembers: readonly AliveMessage[] = []): Core {
-    const life = (this.#startCounts.get(name) ?? 0) + 1;
-    this.#startCounts.set(name, life);
+    const startCount = (this.#startCounts.get(name) ?? 0) + 1;
+    this.#startCounts.set(name, startCount);
     const { layer, serf, swim, swimOf: own } = this.#setup;
-    const chance = this.simulation.randomFor(`${name} life ${life}`);
-    const knobs = { ...swim, ...own?.(name), advertiseEndpoint: this.endpoint(name) };
+    const random = this.simulation.randomFor(`${name} life ${startCount}`);
+    const swimOptions = { ...swim, ...own?.(name), advertiseEndpoint: this.endpoint(name) };
     const environment = {
-      random: chance.toFunction(),
-      fillRandom: (bytes: Uint8Array): void => chance.fill(bytes),
+      random: random.toFunction(),
+      fillRandom: (bytes: Uint8Array): void => random.fill(bytes),
       knownMembers,
       ...(this.#setup.sharesRecords !== false && { records: this.#records }),
       ...(this.#setup.aead && { aead: this.#setup.aead }),
     };
     const { nowMs } = this.simulation;
     if (layer === "swim") {
-      const core = new Swim(resolveSwimOptions({ ...knobs, name }), environment);
+      const core = new Swim(resolveSwimOptions({ ...swimOptions, name }), environment);
       core.start(nowMs);
       return core;
     }
     const kept = this.#snapshots.get(name);
-    const core = new Serf(resolveSerfOptions({ ...serf, name, swim: knobs }), {
+    const core = new Serf(resolveSerfOptions({ ...serf, name, swim: swimOptions }), {
       ...environment,
       ...(this.#setup.keepsSnapshots !== false && { snapshot: this.snapshot(name).open() }),
       enter: (action) => this.simulation.call(name, (_core, atMs) => action(atMs)),

@@ -12,7 +12,10 @@ import { Cluster, type ClusterSetup, type Core, swimOf } from "./cluster.ts";
 
 type Encryption = Pick<PacketSettings, "aead" | "keyring">;
 
-/** The time allowed for the alive broadcasts that members send at startup to die down. */
+/**
+ * How long the new cluster runs before it is returned, so that the alive broadcasts that members
+ * send at startup have finished.
+ */
 const ANNOUNCING_MS = 2_000;
 const NO_BYTES = new Uint8Array(0);
 /** A stream ID that cannot collide with a connection on the simulated network. */
@@ -22,13 +25,16 @@ const STREAM_ID = Number.MAX_SAFE_INTEGER;
 export function formAtOnce(memberCount: number, setup: ClusterSetup): Cluster {
   const cluster = new Cluster({ expectedMembers: memberCount, ...setup });
   const names = Array.from({ length: memberCount }, (_, index) => `m${index}`);
-  cluster.addAcquainted(names, claimOf);
+  cluster.addAcquainted(names, aliveMessageOf);
   if (setup.layer === "serf") syncWithSeed(cluster, setup);
   cluster.simulation.runFor(ANNOUNCING_MS);
   return cluster;
 }
 
-/** Gives every member the Serf state from `m0`'s join response, so all share one cluster ID. */
+/**
+ * Copies the Serf state from `m0`'s join response to every member. Without this step, the members
+ * would not share one cluster ID, as they do after a real join.
+ */
 function syncWithSeed(cluster: Cluster, { aead }: ClusterSetup): void {
   const { keyring } = swimOf(cluster.core("m0"));
   const encryption = keyring && aead ? { keyring, aead } : {};
@@ -41,8 +47,8 @@ function syncWithSeed(cluster: Cluster, { aead }: ClusterSetup): void {
 }
 
 /**
- * Injects a push/pull that lists `others` as alive into the member `name`. Once the simulation
- * advances, the member merges these records and gossips them.
+ * Makes member `name` receive a push/pull that lists the members in `others` as alive. Once the
+ * simulation advances, the member merges these records and gossips them.
  */
 export function introduce(
   cluster: Cluster,
@@ -51,7 +57,7 @@ export function introduce(
   encryption: Encryption = {},
 ): void {
   const nodes = others.map((other) => {
-    const { address, incarnation, meta, port, versions } = claimOf(cluster.core(other));
+    const { address, incarnation, meta, port, versions } = aliveMessageOf(cluster.core(other));
     return { name: other, address, port, meta, incarnation, state: WireState.alive, versions };
   });
   const bytes = encoded(
@@ -64,16 +70,16 @@ export function introduce(
 
 function stateForNewcomer(cluster: Cluster, encryption: Encryption): Uint8Array {
   const join = { kind: "push-pull", isJoin: true, nodes: [], userState: NO_BYTES } as const;
-  const answer = new StreamReader(settingsWith(encryption), "dialler");
+  const response = new StreamReader(settingsWith(encryption), "dialler");
   cluster.simulation.call("m0", (core, nowMs) => {
     receive(cluster, core, "m0", encoded(join, encryption), nowMs);
     // Fire the timers, because the core defers writing a large response.
     core.handleTimeout(nowMs);
     for (const directive of core.takeDirectives()) {
-      if (directive.kind === "write-stream") answer.push(directive.bytes);
+      if (directive.kind === "write-stream") response.push(directive.bytes);
     }
   });
-  const state = answer.message();
+  const state = response.message();
   if (state?.kind !== "push-pull") throw new Error("m0 has not answered a join");
   return state.userState;
 }
@@ -108,7 +114,7 @@ function settingsWith(encryption: Encryption): PacketSettings {
   };
 }
 
-function claimOf(core: Core): AliveMessage {
+function aliveMessageOf(core: Core): AliveMessage {
   const { addressBytes, endpoint, incarnation, meta, name, versions } = swimOf(core).localMember;
   return {
     kind: "alive",

@@ -8,7 +8,10 @@ import { Session, type Runtime } from "node:inspector";
 /** The number of elements in each `Class.field`, summed over all instances of the class. */
 export type Census = ReadonlyMap<string, number>;
 
-/** How many elements of one collection are searched for more collections. */
+/**
+ * The traversal follows only this many elements of each collection when it looks for nested
+ * collections.
+ */
 const SEARCHED_ELEMENTS = 64;
 const GROUP = "census";
 const COLLECTIONS = ["array", "arraybuffer", "map", "set", "typedarray"];
@@ -28,20 +31,20 @@ export function census(root: object): Census {
   const counts = new Map<string, number>();
 
   /** Calls the inspector, which responds synchronously on the same thread. */
-  const ask = <Answer>(method: string, parameters: object): Answer => {
-    let answer: Answer | undefined;
+  const post = <Answer>(method: string, parameters: object): Result => {
+    let response: Result | undefined;
     session.post(method, parameters, (error, result) => {
       if (error !== null) throw error;
-      answer = result as Answer;
+      response = result as Result;
     });
-    if (answer === undefined) throw new Error(`the inspector did not answer ${method} at once`);
-    return answer;
+    if (response === undefined) throw new Error(`the inspector did not answer ${method} at once`);
+    return response;
   };
   const propertiesOf = ({ objectId = "" }: RemoteObject): Properties =>
-    ask("Runtime.getProperties", { objectId, ownProperties: true });
+    post("Runtime.getProperties", { objectId, ownProperties: true });
   // Track visited objects by identity, because the inspector assigns a new ID on every lookup.
   const isNew = ({ objectId }: RemoteObject): boolean =>
-    ask<Runtime.CallFunctionOnReturnType>("Runtime.callFunctionOn", {
+    post<Runtime.CallFunctionOnReturnType>("Runtime.callFunctionOn", {
       objectId,
       functionDeclaration: `function () {
         const { seen } = globalThis.${SHARED};
@@ -50,11 +53,12 @@ export function census(root: object): Census {
       returnByValue: true,
     }).result.value === true;
 
-  /** The first elements of a collection. */
+  /** Returns the objects among the first `SEARCHED_ELEMENTS` elements of a collection. */
   const elementsOf = (collection: RemoteObject): readonly RemoteObject[] => {
     const { internalProperties = [], result } = propertiesOf(collection);
     if (collection.subtype === "array") return objectsIn(result.slice(0, SEARCHED_ELEMENTS));
-    // For a map or set, this is an array of entries, each with its key and value.
+    // The inspector exposes a map's or set's contents as the internal property `[[Entries]]`, an
+    // array of objects that each hold a key and a value.
     return objectsIn(internalProperties.filter(({ name }) => name === "[[Entries]]"))
       .flatMap((entries) => objectsIn(propertiesOf(entries).result.slice(0, SEARCHED_ELEMENTS)))
       .flatMap((entry) => objectsIn(propertiesOf(entry).result));
@@ -66,7 +70,8 @@ export function census(root: object): Census {
     for (const { name, value } of fields) {
       if (!COLLECTIONS.includes(value?.subtype ?? "")) continue;
       const field = `${remote.className ?? "?"}.${name}`;
-      // The description is `Map(3)`, `Array(2)` or `ArrayBuffer(16)`.
+      // Read the size from the inspector's description, which looks like `Map(3)`, `Array(2)` or
+      // `ArrayBuffer(16)`.
       const size = Number(/\((\d+)\)$/.exec(value?.description ?? "")?.[1] ?? 0);
       counts.set(field, (counts.get(field) ?? 0) + size);
     }
@@ -77,7 +82,7 @@ export function census(root: object): Census {
   session.connect();
   try {
     const expression = `globalThis.${SHARED}.root`;
-    const { result } = ask<Runtime.EvaluateReturnType>("Runtime.evaluate", {
+    const { result } = post<Runtime.EvaluateReturnType>("Runtime.evaluate", {
       expression,
       objectGroup: GROUP,
     });

@@ -1,8 +1,9 @@
 /**
  * An in-memory Serf snapshot in the real file format, with disk fault injection.
  *
- * It mirrors `snapshot-file.ts`, including compaction, but writes synchronously. After a failed
- * write, appends stop until the whole file has been rewritten. The rewrite is retried every 30 s.
+ * It behaves like the real snapshot writer in `snapshot-file.ts`, including compaction, but writes
+ * synchronously. After a failed write, appends stop until the whole file has been rewritten. The
+ * rewrite is retried every 30 s.
  */
 import type { RecoveredState, SnapshotRecorder } from "../../../packages/serf/src/serf-context.ts";
 import { SnapshotLog } from "../../../packages/serf/src/snapshot/snapshot-log.ts";
@@ -23,7 +24,7 @@ const RETRY_MS = 30_000;
 const TORN_BYTES = 7;
 
 export class MemorySnapshot {
-  /** The current fault of the disk. */
+  /** How writes currently fail, or `undefined` while the disk works. */
   error: DiskError | undefined;
   /** How many writes failed. */
   failureCount = 0;
@@ -50,7 +51,7 @@ export class MemorySnapshot {
   open(): SnapshotRecorder {
     const bytes = this.#join();
     const { completeBytes, state } = replaySnapshot(bytes, { rejoinAfterLeave: false });
-    // Do not append to an incomplete line.
+    // Discard an incomplete last line, which would otherwise corrupt the next appended record.
     this.#replace(bytes.subarray(0, completeBytes));
     const log = new SnapshotLog(
       state instanceof SnapshotState ? state : new SnapshotState({ rejoinAfterLeave: false }),

@@ -45,15 +45,15 @@ export function idealLastMs(
     const clock = new VirtualClock();
     const informed = new Set<number>();
     const tick = (): void => {
-      for (let told = 0; told < fanout; told += 1) hear(random.below(memberCount));
+      for (let sent = 0; sent < fanout; sent += 1) receive(random.below(memberCount));
       clock.at(clock.nowMs + tickMs, tick);
     };
-    const hear = (member: number): void => {
+    const receive = (member: number): void => {
       if (informed.has(member)) return;
       informed.add(member);
       clock.at(clock.nowMs + random.between(0, tickMs), tick);
     };
-    hear(0);
+    receive(0);
     while (informed.size < memberCount) clock.fireNext();
     return clock.nowMs;
   });
@@ -63,31 +63,34 @@ export function idealLastMs(
 /** Returns the mean time for a tag change to reach every member of an otherwise idle cluster. */
 function lastMs(size: number, swim: SwimKnobs): number {
   let source = "";
-  let heardMs: number[] = [];
+  let receivedMs: number[] = [];
   const { cluster } = formedCluster(size, {
     seed: 1,
     layer: "swim",
     swim: { ...swim, compress: false },
     onEvent: (name, event, nowMs) => {
-      if (event.kind === "member-updated" && name !== source) heardMs.push(nowMs);
+      if (event.kind === "member-updated" && name !== source) receivedMs.push(nowMs);
     },
   });
   const times = Array.from({ length: RUMOURS }, (_, rumour) => {
     runUntilQuiet(cluster, swim.probeIntervalMs === 0 ? 0 : 2);
-    source = memberOf(rumour, size);
-    heardMs = [];
+    source = senderOf(rumour, size);
+    receivedMs = [];
     const startMs = cluster.nowMs;
     cluster.setTags(source, { rumour: String(rumour) });
-    cluster.simulation.runUntil(() => heardMs.length >= size - 1, {
+    cluster.simulation.runUntil(() => receivedMs.length >= size - 1, {
       withinMs: 300_000,
       everyMs: 5,
     });
-    return Math.max(...heardMs) - startMs;
+    return Math.max(...receivedMs) - startMs;
   });
   return mean(times);
 }
 
-/** Picks the sender for a round, skipping the seed member `m0`. */
-function memberOf(round: number, size: number): string {
+/**
+ * Picks the member that changes its tag in the given round of the experiment. The seed member `m0`
+ * is never picked.
+ */
+function senderOf(round: number, size: number): string {
   return `m${1 + ((round * 7) % (size - 1))}`;
 }

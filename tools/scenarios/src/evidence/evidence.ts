@@ -1,12 +1,15 @@
-/** Helpers shared by the experiments. */
+/** Helpers shared by the experiments that `pnpm sim evidence` runs. */
 import { Cluster, type ClusterSetup, type CoreEvent } from "../cluster.ts";
 
 /** A cluster in which all members know each other. */
 export interface Formed {
   readonly cluster: Cluster;
-  /** When all members knew each other. */
+  /** The virtual time at which the cluster first converged, in milliseconds. */
   readonly formedMs: number;
-  /** The time of the first event of each kind. Clear the map to start a new measurement. */
+  /**
+   * For each kind of event, the virtual time at which any member first emitted it. Clear the map to
+   * start a new measurement.
+   */
   readonly firstMs: Map<CoreEvent["kind"], number>;
 }
 
@@ -36,8 +39,8 @@ export function formedCluster(
 }
 
 /**
- * Runs until only probe traffic remains. In a large cluster, join broadcasts circulate for a minute
- * or more.
+ * Runs the simulation until only probe traffic remains. This can take a minute or more of virtual
+ * time in a large cluster, because join broadcasts keep circulating.
  *
  * @param probeDatagrams - the number of datagrams that an idle member sends per second.
  */
@@ -54,8 +57,9 @@ export function runUntilQuiet({ simulation }: Cluster, probeDatagrams: number = 
 }
 
 /**
- * Crashes a member's machine. Returns the delays until the first suspicion, until the member is
- * first declared dead, and until all members have detected the failure.
+ * Crashes a member's machine and runs until all members have detected the failure. Returns the time
+ * from the crash until the first suspicion (`suspectedMs`), until the member is first declared dead
+ * (`deadMs`), and until all members know (`knownMs`).
  */
 export function crash(
   { cluster, firstMs }: Formed,

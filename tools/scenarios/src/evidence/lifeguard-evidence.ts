@@ -4,8 +4,9 @@
  * A slow member's packets are delayed in both directions, but its timers fire on time. Acks and
  * refutations therefore reach it after its probe or suspicion has already timed out.
  *
- * Source: Dadgar, Phillips, Currey, *Lifeguard*, arXiv:1707.00788, §V: a part of the members is
- * blocked before it sends and after it receives, runs for a moment, and is blocked again.
+ * Source: Dadgar, Phillips, Currey, *Lifeguard*, arXiv:1707.00788, §V. In that experiment, some
+ * members are blocked just before sending and just after receiving messages. They are unblocked
+ * briefly and then blocked again.
  */
 import { formatNumber, table } from "../../../bench/src/update-docs.ts";
 import type { CoreEvent, SwimKnobs } from "../cluster.ts";
@@ -18,7 +19,7 @@ const BLOCKED_MS = 16_384;
 const AWAKE_MS = 1_024;
 /** How long packets of a slow member are delayed in each direction. */
 const DELAY_MS = 6_000;
-/** A delay that exceeds the minimum suspicion timeout. */
+/** A packet delay for slow members that exceeds the minimum suspicion timeout. */
 const LONG_DELAY_MS = 12_000;
 const CRASHES = 20;
 const DURATION_MS = 120_000;
@@ -50,7 +51,7 @@ export function lifeguardEvidence(): string {
   return table([head, ...rows]);
 }
 
-/** A run with some slow members. */
+/** The parameters of a simulation in which some members' packets are delayed. */
 export interface SlowStory {
   readonly seed: number;
   readonly swim: SwimKnobs;
@@ -62,8 +63,9 @@ export interface SlowStory {
 }
 
 /**
- * Counts false positives about healthy members, across all observers (`all`) and across healthy
- * observers only (`atHealthy`).
+ * Simulates a cluster with slow members, and counts how often a healthy member is wrongly declared
+ * dead. `all` counts these events at every member, and `atHealthy` counts only the events at
+ * healthy members.
  */
 export function slowMembers(scenario: SlowStory): { all: number; atHealthy: number } {
   const { seed, swim, members = MEMBERS, behindMs = DELAY_MS, durationMs = DURATION_MS } = scenario;

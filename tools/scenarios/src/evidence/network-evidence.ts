@@ -11,8 +11,11 @@ import type { Switches } from "../networks/trial.ts";
 /** Identifies a test network by title, and a metric to read from its results. */
 type NetworkMetric = readonly [title: string, figure: FigureName];
 
-/** For each option: the settings that disable it, and its best-case and worst-case networks. */
-const RULES: readonly (readonly [
+/**
+ * The options whose benefit and cost are measured. Each entry has the option's name, the settings
+ * that disable it, a network on which it helps, and a network on which it hurts.
+ */
+const OPTIONS: readonly (readonly [
   name: string,
   off: Switches,
   helps: NetworkMetric,
@@ -54,12 +57,12 @@ export function networkEvidence(): string {
         .map(textOf)
         .join("; ");
     const worse = named("worse");
-    const price = worse === "" ? "" : ` (${network.pays?.price ?? "**no listed price**"})`;
-    return [network.title, named("better"), worse + price];
+    const tradeOff = worse === "" ? "" : ` (${network.pays?.price ?? "**no listed price**"})`;
+    return [network.title, named("better"), worse + tradeOff];
   });
-  const rules = RULES.map(([name, off, ...places]) => [
+  const optionRows = OPTIONS.map(([name, off, ...metrics]) => [
     `\`${name}\``,
-    ...places.map(([title, figure]) => {
+    ...metrics.map(([title, figure]) => {
       const [network] = NETWORKS.filter((each) => each.title === title);
       const difference = network && compare(network, off).find((each) => each.figure === figure);
       if (difference === undefined) throw new Error(`there is no network "${title}"`);
@@ -75,7 +78,7 @@ export function networkEvidence(): string {
       ],
       ...rows,
     ]),
-    table([["option", "helps (enabled / disabled)", "hurts (enabled / disabled)"], ...rules]),
+    table([["option", "helps (enabled / disabled)", "hurts (enabled / disabled)"], ...optionRows]),
   ]
     .join("\n\n")
     .replaceAll("---:", "---");

@@ -1,5 +1,6 @@
 /**
- * Reproduces the Rapid paper's experiments on memberlist under asymmetric network failures.
+ * Repeats, with this implementation, the experiments in which the Rapid paper tested memberlist
+ * under asymmetric network failures.
  *
  * Source: Suresh et al., *Stable and Consistent Membership at Scale with Rapid*, USENIX ATC 2018,
  * §7.
@@ -16,10 +17,10 @@ const SETTLED_MS = 60_000;
 
 const FAULTY: readonly string[] = ["m10", "m60"];
 const HEALTHY_COUNT = MEMBERS - FAULTY.length;
-const LASTS = { atMs: 0, forMs: DURATION_MS };
+const WHOLE_RUN = { atMs: 0, forMs: DURATION_MS };
 const FAULTS: Readonly<Record<string, Fault>> = {
   "inbound traffic blocked for 20 s in every 40 s": {
-    ...LASTS,
+    ...WHOLE_RUN,
     kind: "flap",
     from: "all",
     to: FAULTY,
@@ -28,7 +29,7 @@ const FAULTS: Readonly<Record<string, Fault>> = {
     upMs: 20_000,
   },
   "80 % outbound packet loss": {
-    ...LASTS,
+    ...WHOLE_RUN,
     kind: "impair",
     rule: { from: FAULTY, to: "all", lossRatio: 0.8 },
   },
@@ -47,17 +48,17 @@ export function rapidEvidence(): string {
     "recovery time after the fault ends",
   ];
   const rows = Object.entries(FAULTS).flatMap(([what, fault]) =>
-    Object.entries(CONFIGURATIONS).map(([way, serf]) => [
-      `${what}, ${way}`,
-      ...partial(fault, serf),
+    Object.entries(CONFIGURATIONS).map(([configuration, serf]) => [
+      `${what}, ${configuration}`,
+      ...meanResults(fault, serf),
     ]),
   );
   return table([head, ...rows]);
 }
 
-/** Runs the fault with every seed, and returns the mean results as table cells. */
-function partial(fault: Fault, serf: SerfKnobs): readonly string[] {
-  const runs = SEEDS.map((seed) => partialRun(seed, fault, serf));
+/** Simulates the fault once per random seed, and returns the mean results as table cells. */
+function meanResults(fault: Fault, serf: SerfKnobs): readonly string[] {
+  const runs = SEEDS.map((seed) => runWithFault(seed, fault, serf));
   const meanOf = (name: keyof (typeof runs)[number]): number => mean(runs.map((run) => run[name]));
   const perMember = (name: "failures" | "returns"): string =>
     (meanOf(name) / HEALTHY_COUNT).toFixed(1);
@@ -69,7 +70,7 @@ function partial(fault: Fault, serf: SerfKnobs): readonly string[] {
   ];
 }
 
-function partialRun(seed: number, fault: Fault, serf: SerfKnobs) {
+function runWithFault(seed: number, fault: Fault, serf: SerfKnobs) {
   let startMs = Infinity;
   const seen = { failures: 0, returns: 0, healthyDeaths: 0 };
   const onEvent = (name: string, event: CoreEvent, nowMs: number): void => {

@@ -2,7 +2,7 @@
 import { formatNumber, table } from "../../../bench/src/update-docs.ts";
 import { measureStorms, STORM_MEMBERS, type Storms } from "../storms/all-storms.ts";
 
-const DERIVED_SIZES = [5_000, 10_000] as const;
+const EXTRAPOLATED_SIZES = [5_000, 10_000] as const;
 
 /** Scaling factors that extrapolate a result from the simulated cluster size to `size`. */
 const GROWTH = {
@@ -59,7 +59,7 @@ export async function stormEvidence(): Promise<string> {
   return stormTable(ours, await measureStorms({ ...setup, gossip: "plain" }));
 }
 
-export function stormTable(ours: Storms, plain: Storms): string {
+export function stormTable(ours: Storms, standard: Storms): string {
   const head = [
     `${formatNumber(STORM_MEMBERS)} members`,
     "default",
@@ -69,12 +69,12 @@ export function stormTable(ours: Storms, plain: Storms): string {
   const rows = ROWS.map(([label, read, growth]) => [
     label,
     formatNumber(read(ours)),
-    formatNumber(read(plain)),
+    formatNumber(read(standard)),
     growth ?? "",
-    ...DERIVED_SIZES.map((size) => (growth ? rounded(read(ours) * GROWTH[growth](size)) : "")),
+    ...EXTRAPOLATED_SIZES.map((size) => (growth ? rounded(read(ours) * GROWTH[growth](size)) : "")),
   ]);
   return table([
-    [...head, ...DERIVED_SIZES.map((size) => `${formatNumber(size)}, extrapolated`)],
+    [...head, ...EXTRAPOLATED_SIZES.map((size) => `${formatNumber(size)}, extrapolated`)],
     ...rows,
   ]);
 }

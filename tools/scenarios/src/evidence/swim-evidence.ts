@@ -51,7 +51,7 @@ function measureSize(size: number): readonly string[] {
 function joinsUnderLoss(): string {
   const members = 17;
   let falseDeaths = 0;
-  const held = Array.from({ length: 20 }, (_, index) => {
+  const clusterSizes = Array.from({ length: 20 }, (_, index) => {
     const setup = {
       seed: 1 + index,
       layer: "swim",
@@ -70,7 +70,7 @@ function joinsUnderLoss(): string {
       "in the paper",
       "ours, 20 seeds",
     ],
-    ["cluster size in the worst run", "12", String(Math.min(...held))],
+    ["cluster size in the worst run", "12", String(Math.min(...clusterSizes))],
     ["false positives across all runs", "", String(falseDeaths)],
   ]);
 }

@@ -7,7 +7,7 @@ import { exploreSwim, type Failure, type Sightings } from "./random-exploration.
 import { runSeed } from "./random-scenario.ts";
 import type { Budget } from "./three-member-model.ts";
 
-/** @returns the exit code: 1 if something went wrong. */
+/** Runs `pnpm sim explore`. Returns the exit code: 1 if it found a failure, and otherwise 0. */
 export function exploreCommand(args: readonly string[]): number {
   const { numbers, switches } = readArguments(
     args,
@@ -19,12 +19,12 @@ export function exploreCommand(args: readonly string[]): number {
 
 function random({ from = 1, seeds = 300 }: Readonly<Record<string, number>>): number {
   const nothing: Sightings = { faults: 0, suspicions: 0, refutations: 0, deaths: 0 };
-  const [swim, whole] = [{ ...nothing }, { ...nothing }];
+  const [swim, serf] = [{ ...nothing }, { ...nothing }];
   const line = new ProgressLine();
   let failureCount = 0;
   for (let seed = from; seed < from + seeds; seed += 1) {
-    line.show(`seed ${seed}, ${failureCount} failed`, swim.faults + whole.faults);
-    const failure = exploreSwim(seed, swim) ?? exploreSerf(seed, whole);
+    line.show(`seed ${seed}, ${failureCount} failed`, swim.faults + serf.faults);
+    const failure = exploreSwim(seed, swim) ?? exploreSerf(seed, serf);
     if (failure === undefined) continue;
     failureCount += 1;
     line.clear();
@@ -40,23 +40,26 @@ function random({ from = 1, seeds = 300 }: Readonly<Record<string, number>>): nu
   stdout.write(
     `${seeds} seeds from ${from}: ${failureCount} failed\n` +
       `  SWIM alone: ${text(swim)}\n` +
-      `  whole members: ${text(whole)}\n`,
+      `  whole members: ${text(serf)}\n`,
   );
   return failureCount === 0 ? 0 : 1;
 }
 
 function exploreSerf(seed: number, sightings: Sightings): Failure | undefined {
-  const played = runSeed(seed);
-  if ("smallest" in played) return played;
-  const { falseDeaths, refutations, suspicions, troubledDeaths } = played.measurements;
-  sightings.faults += played.scenario.faults.length;
+  const result = runSeed(seed);
+  if ("smallest" in result) return result;
+  const { falseDeaths, refutations, suspicions, troubledDeaths } = result.measurements;
+  sightings.faults += result.scenario.faults.length;
   sightings.suspicions += suspicions;
   sightings.refutations += refutations;
   sightings.deaths += falseDeaths + troubledDeaths;
   return undefined;
 }
 
-/** The deep search allows fewer faults than the wide search, so it reaches longer executions. */
+/**
+ * The bounds of the model checker's two default searches. `DEEP` allows fewer faults than `WIDE`,
+ * so it branches less and reaches longer executions within the same state limit.
+ */
 const DEEP: Budget = { drops: 2, duplicates: 0, crashes: 1, incarnation: 4, inFlight: 0 };
 const WIDE: Budget = { drops: 3, duplicates: 1, crashes: 1, incarnation: 4, inFlight: 2 };
 

@@ -6,7 +6,10 @@ export interface ExhaustiveResult {
   readonly stateCount: number;
   /** The number of transitions taken, including transitions to already visited states. */
   readonly transitionCount: number;
-  /** All states that can be reached in this many steps were visited. */
+  /**
+   * The depth up to which the search was exhaustive: every state that is reachable within this many
+   * transitions was visited. `Infinity` if all reachable states were visited.
+   */
   readonly completeDepth: number;
   readonly sightings: {
     readonly suspicions: number;
@@ -21,11 +24,17 @@ export interface ExhaustiveResult {
 interface Visit {
   readonly choice: Choice | undefined;
   readonly before: Visit | undefined;
-  /** The cached model in this state, if any. */
+  /**
+   * A model that is already in this node's state. If none is cached, the state is rebuilt by
+   * replaying the transitions from the root.
+   */
   world: ThreeMemberModel | undefined;
 }
 
-/** The number of models cached per search depth. Uncached states are rebuilt by replay. */
+/**
+ * The maximum number of models that are kept in memory for each search depth. Any other state is
+ * rebuilt by replaying the transitions that led to it.
+ */
 const MAX_CACHED_MODELS = 1_500;
 
 /** Searches until it finds a violation, runs out of states, or hits the depth or state limit. */

@@ -1,5 +1,6 @@
 /**
- * Runs SWIM clusters with random faults. All SWIM checkers run at every step.
+ * Runs SWIM-only clusters under random fault injection, and checks all SWIM invariants after every
+ * simulation step.
  */
 import {
   injectFaults,
@@ -17,7 +18,10 @@ import {
   type SimulatedCluster,
 } from "../../../../packages/swim/test/support/simulate-cluster.ts";
 
-/** Counts of what happened in a campaign, to check that the interesting cases occurred. */
+/**
+ * Event counts summed over the explored seeds. They show whether the random faults actually caused
+ * suspicions, refutations and deaths.
+ */
 export interface Sightings {
   suspicions: number;
   refutations: number;
@@ -28,7 +32,7 @@ export interface Sightings {
 /** A failed run. */
 export interface Failure {
   readonly message: string;
-  /** The fault plan after shrinking. */
+  /** The run's fault plan, shrunk to a minimal set of faults that still causes a failure. */
   readonly smallest: readonly unknown[];
 }
 
@@ -38,7 +42,8 @@ export function exploreSwim(seed: number, sightings: Sightings): Failure | undef
   const memberCount = 3 + random.below(7);
   const members = Array.from({ length: memberCount }, (_, index) => `m${index}`);
   const count = 1 + random.below(8);
-  // Only inject corruption with encryption on. Otherwise a corrupt packet can parse as valid.
+  // Inject packet corruption only when encryption is on. Without encryption, a corrupted packet can
+  // be accepted as a valid message.
   const isEncrypted = seed % 2 === 0;
   const plan = randomFaults(random, { members, count, withinMs: 40_000 }).filter(
     (fault) => isEncrypted || fault.kind !== "impair" || fault.rule.corruptRatio === undefined,
@@ -59,8 +64,8 @@ export function exploreSwim(seed: number, sightings: Sightings): Failure | undef
     cluster.runUntil(converged);
     injectFaults(cluster, faults);
     cluster.runFor(planEndMs(faults) + 1);
-    // Allow for the slowest case: both sides of a partition have reaped each other, and only
-    // recover by reconnecting to lost members.
+    // The timeout allows for the slowest recovery: both sides of a partition have reaped each
+    // other's members, and can merge only through periodic reconnection attempts.
     cluster.runUntil(converged, { withinMs: 240_000 });
     cluster.runUntil(agreeing);
     return cluster;

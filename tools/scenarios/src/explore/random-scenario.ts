@@ -1,6 +1,6 @@
 /**
- * Runs clusters of complete Serf members with all kinds of random faults. The checkers of both
- * layers run at every step. `random-exploration.ts` does the same for SWIM alone.
+ * Runs Serf clusters under random fault injection, and checks the invariants of both Serf and SWIM
+ * after every simulation step. `random-exploration.ts` does the same for SWIM alone.
  */
 import { randomFaults, SeededRandom, SimulationError, type Checker } from "@x/simulator";
 import { monotonicClocks } from "../../../../packages/serf/test/simulation/checkers/monotonic-clocks.ts";
@@ -14,7 +14,7 @@ import { runScenario, shrinkFaults, type Outcome } from "../run-scenario.ts";
 import type { Failure } from "./random-exploration.ts";
 import { checkScenario, type Scenario, type ScenarioFault, type Work } from "../scenario.ts";
 
-/** All faults begin within this time. */
+/** Every fault begins within this time after the cluster has formed. */
 const FAULT_WINDOW_MS = 40_000;
 /**
  * The time allowed for convergence after the last fault. It covers the slowest case, where both
@@ -22,7 +22,7 @@ const FAULT_WINDOW_MS = 40_000;
  */
 const CONVERGENCE_TIMEOUT_MS = 300_000;
 
-/** All kinds of faults of a scenario. */
+/** Every kind of fault that a scenario can inject. */
 export const FAULT_KINDS: readonly ScenarioFault["kind"][] = [
   "crash",
   "disk",
@@ -36,7 +36,7 @@ export const FAULT_KINDS: readonly ScenarioFault["kind"][] = [
   "slow",
 ];
 
-/** The scenario for a seed. */
+/** Generates a random scenario. The same seed always produces the same scenario. */
 export function scenarioOf(seed: number): Scenario {
   const random = new SeededRandom(seed).fork("scenario");
   const members = 4 + random.below(4);
@@ -54,9 +54,9 @@ export function scenarioOf(seed: number): Scenario {
       latency: { kind: "log-normal", medianMs: 5, sigma: 0.8 },
       duplicateRatio: 0.01,
       reorderRatio: 0.02,
-      // Never combine blocked UDP with packet loss. Without UDP, only a push/pull can refute a
-      // suspicion, and TCP retransmissions outlast the ping timeout, so false positives would
-      // recur.
+      // Never combine blocked UDP with packet loss, because false positives would keep occurring.
+      // Packet loss causes TCP retransmissions that outlast the ping timeout, so healthy members
+      // become suspect. Without UDP, they can refute the suspicion only in a push/pull.
       ...(random.chance(0.1) ? { udpBlocked: true } : { lossRatio: 0.01 }),
     },
     oldVersionMembers: random.chance(0.3) ? [random.pick(names)] : [],
@@ -67,7 +67,10 @@ export function scenarioOf(seed: number): Scenario {
   return checkScenario(scenario, `seed ${seed}`);
 }
 
-/** Runs a seed's scenario. Returns the outcome, or a failure with the shrunk fault plan. */
+/**
+ * Runs the scenario that `seed` generates. Returns the outcome if it passes. Otherwise returns the
+ * failure, with a minimal set of faults that still causes a failure.
+ */
 export function runSeed(seed: number): Outcome | Failure {
   const scenario = scenarioOf(seed);
   const replayHint = `pnpm sim explore --from ${seed} --seeds 1`;
@@ -84,7 +87,10 @@ export function runSeed(seed: number): Outcome | Failure {
   return { message, smallest: shrinkFaults(scenario, options) };
 }
 
-/** Creates all checkers. Each run needs new ones, because they have state. */
+/**
+ * Creates all SWIM and Serf invariant checkers. Checkers are stateful, so each run needs new
+ * instances.
+ */
 export function everyChecker(): readonly Checker<Core>[] {
   return [
     ofSwim(monotonicIncarnations()),
@@ -125,7 +131,8 @@ function randomFault(random: SeededRandom, names: readonly string[]): ScenarioFa
         withinMs: FAULT_WINDOW_MS,
         kinds: [kind],
       });
-      // Replace corruption with replay. Without encryption, a corrupt packet can parse as valid.
+      // Replay packets instead of corrupting them. These scenarios use no encryption, so a
+      // corrupted packet could be accepted as a valid message.
       if (fault?.kind !== "impair" || (fault.rule.corruptRatio ?? 0) === 0) {
         return fault as ScenarioFault;
       }

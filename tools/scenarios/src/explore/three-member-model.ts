@@ -15,7 +15,7 @@ import { incarnationOwnership } from "../../../../packages/swim/test/simulation/
 /** A possible transition. `packet` is an index into the in-flight packets. */
 export type Choice =
   | { readonly kind: "deliver" | "drop" | "duplicate"; readonly packet: number }
-  /** Time passes until a timer has an effect. */
+  /** Advances time and fires timers until one of them makes a member produce output. */
   | { readonly kind: "tick" }
   | { readonly kind: "crash"; readonly member: number };
 
@@ -38,7 +38,10 @@ interface Packet {
 
 const NAMES = ["a", "b", "c"] as const;
 
-/** The maximum number of timers fired per tick. Even an idle cluster probes within this limit. */
+/**
+ * The maximum number of timers that one `tick` transition fires while it waits for a member to
+ * produce output. Even an idle cluster sends a probe within this many timers.
+ */
 const QUIET_TICKS_LIMIT = 100;
 
 /** Returns options with short timeouts and no use of TCP. */
@@ -66,7 +69,10 @@ function endpointOf(index: number): Endpoint {
   return { address: `10.0.0.${index + 1}`, port: 7_946 };
 }
 
-/** Options are resolved once, because the search builds a new model for nearly every transition. */
+/**
+ * Each member's options. They are resolved only once, because the search builds a new model for
+ * nearly every transition.
+ */
 const OPTIONS = NAMES.map((_, index) => optionsOf(index));
 
 export class ThreeMemberModel {
@@ -76,7 +82,10 @@ export class ThreeMemberModel {
   readonly sightings = { suspicions: 0, deaths: 0, refutations: 0 };
   readonly #budget: Budget;
   readonly #cores: (Swim | undefined)[];
-  /** A hash of each core's input history. Equal histories imply equal states. */
+  /**
+   * For each core, a hash of all inputs that it has received. Cores are deterministic, so the hash
+   * stands in for the core's state when states are compared.
+   */
   readonly #histories: string[] = NAMES.map(() => "");
   readonly #checkers: readonly Checker<Swim>[] = [
     monotonicIncarnations(),
@@ -91,10 +100,10 @@ export class ThreeMemberModel {
   constructor(budget: Budget) {
     this.#budget = budget;
     this.#cores = OPTIONS.map((options) => {
-      const chance = new SeededRandom(1).fork(options.name);
+      const random = new SeededRandom(1).fork(options.name);
       const environment = {
-        random: chance.toFunction(),
-        fillRandom: (bytes: Uint8Array): void => chance.fill(bytes),
+        random: random.toFunction(),
+        fillRandom: (bytes: Uint8Array): void => random.fill(bytes),
       };
       return new Swim(options, environment);
     });
@@ -104,14 +113,17 @@ export class ThreeMemberModel {
     this.#introduce();
   }
 
-  /** Returns the enabled transitions. A violation or an over-limit incarnation leaves none. */
+  /**
+   * Returns the transitions that are possible in the current state. There are none after an
+   * invariant violation, or once an incarnation exceeds the budget.
+   */
   choices(): readonly Choice[] {
     const budget = this.#budget;
     if (this.violation !== undefined || this.#greatestIncarnation() > budget.incarnation) return [];
     const choices: Choice[] = [];
     const seen = new Set<string>();
     this.#packets.forEach((packet, index) => {
-      // Equal packets lead to the same state, so keep only one of them.
+      // Identical packets lead to the same state, so offer transitions for only one of them.
       const mark = `${packet.from} ${packet.to} ${packet.mark}`;
       if (seen.has(mark)) return;
       seen.add(mark);
@@ -188,7 +200,10 @@ export class ThreeMemberModel {
     }
   }
 
-  /** Fires the earliest timer, and returns whether the core produced any directives. */
+  /**
+   * Fires the earliest timer of any core. Returns whether the tick is over, which is the case if
+   * that core produced directives or if no core has a timer.
+   */
   #wakeNext(): boolean {
     let earliest = -1;
     let dueMs = Infinity;
@@ -224,8 +239,8 @@ export class ThreeMemberModel {
       action();
       const count = this.#collect(index, core);
       for (const checker of this.#checkers) {
-        const wrong = checker.observe({ name, core, cause: "datagram", nowMs: this.nowMs });
-        if (wrong !== undefined) this.violation ??= `${checker.name}: ${wrong}`;
+        const violation = checker.observe({ name, core, cause: "datagram", nowMs: this.nowMs });
+        if (violation !== undefined) this.violation ??= `${checker.name}: ${violation}`;
       }
       if (core.localMember.state !== "alive")
         this.violation ??= `${name} believes itself ${core.localMember.state}`;

@@ -15,7 +15,7 @@ const SENDER = { address: "10.0.0.9", port: 7_946 };
 /** Virtual time between two inputs, in which gossip and probes continue. */
 const PAUSE_MS = 7;
 
-/** A Serf core with its own virtual time. */
+/** Feeds fuzz inputs to one Serf core, and advances the core's virtual clock after each input. */
 class CoreHarness {
   readonly #core: Serf;
   #nowMs = 1_000;
@@ -67,7 +67,10 @@ export function datagramTarget(): FuzzTarget {
   return (bytes) => core.datagram(bytes);
 }
 
-/** Encrypts each input with the correct key, and sometimes also corrupts the ciphertext. */
+/**
+ * Creates a fuzz target for encrypted datagrams. It encrypts each input with the member's key, so
+ * that the input gets past decryption, and sometimes also corrupts the ciphertext.
+ */
 export function encryptedDatagramTarget(): FuzzTarget {
   const settings = packetSettings({ label: LABEL, keys: [KEY] });
   const core = new CoreHarness({ label: LABEL, keyring: Keyring.create([KEY], KEY) });

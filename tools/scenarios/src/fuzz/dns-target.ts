@@ -24,7 +24,10 @@ const BYTE_LIMITS = {
 } as const;
 const WAYS = ["tcp", "near", "far", "referral"] as const;
 
-/** Checks that the responder respects its size limits and never replies to a DNS response. */
+/**
+ * Creates a fuzz target that checks that the DNS responder respects its response size limits and
+ * never replies to a DNS response.
+ */
 export function dnsTarget(): FuzzTarget {
   const serverAddress = Uint8Array.of(127, 0, 0, 1);
   const responder = new DnsResponder({ domain: "serf.", serverAddress, ttlSeconds: 0 });

@@ -7,7 +7,10 @@ import { runFuzzer } from "./fuzzer.ts";
 
 const DEFAULT_CASES = 1_000_000;
 
-/** @returns the exit code: 1 if there was a finding. */
+/**
+ * Runs `pnpm sim fuzz`. Returns the exit code: 1 if any input caused an exception or exceeded a
+ * resource limit, and otherwise 0.
+ */
 export function fuzzCommand(args: readonly string[]): number {
   const { numbers, words } = readArguments(args, ["cases", "seed"]);
   const unknown = words.filter((word) => !targetNames.some((name) => name === word));

@@ -5,7 +5,10 @@
  */
 import type { SeededRandom } from "@x/simulator";
 
-/** Handles one input. It throws only if there is a bug. It may have state from earlier inputs. */
+/**
+ * A function that feeds one fuzz input to the code under test. Any exception that it throws counts
+ * as a bug. It may keep state between inputs.
+ */
 export type FuzzTarget = (bytes: Uint8Array, random: SeededRandom) => void;
 
 /** Runs an action, and ignores the given kinds of errors. */
@@ -20,7 +23,7 @@ export function allowing(
   }
 }
 
-/** Splits bytes at random places, as a stream does. */
+/** Splits bytes into chunks of random length, to imitate reads from a TCP stream. */
 export function* pieces(bytes: Uint8Array, random: SeededRandom): Iterable<Uint8Array> {
   for (let start = 0; start < bytes.length;) {
     const end = start + 1 + random.below(400);

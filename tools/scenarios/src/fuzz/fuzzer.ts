@@ -15,14 +15,20 @@ import { hostileBytes } from "./input-mutator.ts";
 export const CASE_LIMITS = { ms: 50, bytes: 64 * 1_048_576 } as const;
 
 const CASES_PER_INSTANCE = 2_000;
-/** A case that exceeds a limit is only reported if it also fails this many remeasurements. */
+/**
+ * How many times a case that exceeded a resource limit is measured again. The case is reported only
+ * if it exceeds a limit every time.
+ */
 const MEASUREMENTS = 4;
 const FINDING_LIMIT = 10;
 
 /** A case that threw, was too slow or used too much memory. */
 export interface Finding {
   readonly what: string;
-  /** The number of inputs that preceded this input in its batch. */
+  /**
+   * The number of inputs that preceded this input in its batch. All inputs of a batch go to the
+   * same target instance, so they may have affected its state.
+   */
   readonly precedingCount: number;
   /** The input, in hexadecimal. */
   readonly hex: string;
@@ -40,7 +46,7 @@ export interface FuzzPlan {
   readonly limits?: { readonly ms: number; readonly bytes: number };
 }
 
-/** @returns the findings, at most ten. */
+/** Fuzzes one target and returns the findings. It stops early after ten findings. */
 export function runFuzzer(plan: FuzzPlan): readonly Finding[] {
   const { caseCount, limits = CASE_LIMITS, make, name, seed, seeds } = plan;
   const findings: Finding[] = [];
@@ -62,7 +68,10 @@ export function runFuzzer(plan: FuzzPlan): readonly Finding[] {
   return findings;
 }
 
-/** Replays a batch up to `caseIndex`, and measures only that case. */
+/**
+ * Measures one case again on a fresh target, after replaying the earlier inputs of its batch.
+ * Returns the violation only if it occurs in each of the repeated measurements.
+ */
 function remeasure(
   { limits = CASE_LIMITS, make, seeds }: FuzzPlan,
   createBatchRandom: () => SeededRandom,
@@ -82,7 +91,7 @@ function remeasure(
 /**
  * Runs a target on one input, and checks the resource limits.
  *
- * @param settle - called before memory is measured.
+ * @param settle - called before each memory measurement, for example to force garbage collection.
  * @returns what went wrong, or `undefined`.
  */
 export function violationOf(

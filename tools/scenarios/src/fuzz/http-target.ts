@@ -20,7 +20,10 @@ import { TokenAuth } from "../../../../packages/gateway/src/http/token-auth.ts";
 import { member } from "../../../../packages/gateway/test/support/members.ts";
 import { allowing, type FuzzTarget } from "./fuzz-target.ts";
 
-/** Passes the request to every parser, even if an earlier parser rejected it. */
+/**
+ * Creates a fuzz target that passes each input to every HTTP request parser, even if an earlier
+ * parser rejected it.
+ */
 export function httpTarget(): FuzzTarget {
   const routes = new RouteTable(apiRoutes);
   const sites = new OriginPolicy(["ops.example.com"]);
@@ -71,21 +74,28 @@ function splitRequest(bytes: Buffer): {
 
 const BROWSER =
   "Host: [fd00::1]:8373\r\nOrigin: https://ops.example.com:8443\r\nSec-Fetch-Site: same-origin";
-const PROGRAM =
+const API_CLIENT =
   "Host: localhost\r\nAuthorization: Bearer secret\r\nLast-Event-ID: 1700000000000000";
 
 /** The seed corpus of valid requests. */
 export const HTTP_REQUESTS: readonly Uint8Array[] = [
-  ["GET /v1/members?name=ip-.*%5C.(internal|local)&status=alive&tag=role%3Dweb", PROGRAM],
+  ["GET /v1/members?name=ip-.*%5C.(internal|local)&status=alive&tag=role%3Dweb", API_CLIENT],
   ["GET http://127.0.0.1:8373/v1/members/w%C3%A9b%2F2", "Referer: http://ops.example.com/ui/"],
-  ["GET /v1/events?filter=member-join,+user:deploy", `${PROGRAM}\r\nAccept: application/x-ndjson`],
-  ["GET /v1/logs?level=debug", PROGRAM],
+  [
+    "GET /v1/events?filter=member-join,+user:deploy",
+    `${API_CLIENT}\r\nAccept: application/x-ndjson`,
+  ],
+  ["GET /v1/logs?level=debug", API_CLIENT],
   ["GET /v1/services/web?usable=true", BROWSER],
-  ["GET /v1/prometheus-targets?service=web&port=9100&port-tag=exporter&tag=a=b", PROGRAM],
+  ["GET /v1/prometheus-targets?service=web&port=9100&port-tag=exporter&tag=a=b", API_CLIENT],
   ["POST /v1/events", BROWSER, '{"name":"deploy","payloadBase64":"/wA=","coalesce":false}'],
-  ["POST /v1/queries", PROGRAM, '{"name":"a","nodes":["b"],"tags":{"c":"d"},"timeout":"1m30.5s"}'],
-  ["POST /v1/join", PROGRAM, '{"addresses":["[fd00::2]:7946"],"replay":true}'],
-  ["POST /v1/keys/install", PROGRAM, '{"key":"T9jncgl9mbLus+baTTa7q7nPSUrXwbDi2dhbtqir37s="}'],
+  [
+    "POST /v1/queries",
+    API_CLIENT,
+    '{"name":"a","nodes":["b"],"tags":{"c":"d"},"timeout":"1m30.5s"}',
+  ],
+  ["POST /v1/join", API_CLIENT, '{"addresses":["[fd00::2]:7946"],"replay":true}'],
+  ["POST /v1/keys/install", API_CLIENT, '{"key":"T9jncgl9mbLus+baTTa7q7nPSUrXwbDi2dhbtqir37s="}'],
   ["PATCH /v1/tags", BROWSER, '{"set":{"role":"w\\u00e9b","__proto__":"x"},"delete":["port"]}'],
   ["PUT /v1/drain?service=web", BROWSER, '{"reason":"new disk"}'],
 ].map(([line, headers, body = ""]) => Buffer.from(`${line} HTTP/1.1\r\n${headers}\r\n\r\n${body}`));

@@ -21,10 +21,13 @@ import { WireError } from "@x/swim/wire";
 import type { Format } from "@x/swim/wire/internal";
 import { allowing, pieces, type FuzzTarget } from "./fuzz-target.ts";
 
-/** Bounds the work per input. A real agent's limits stop a client that sends more commands. */
+/**
+ * The maximum number of directive batches that the fake agent processes in one go, which bounds the
+ * work per input. A real agent's limits would stop a client that sends more commands.
+ */
 const MAX_DIRECTIVE_BATCHES = 1_000;
 
-/** Runs each input as a complete RPC session against a fake agent. */
+/** Creates a fuzz target that runs each input as a complete RPC session against a fake agent. */
 export function rpcRequestTarget(): FuzzTarget {
   const backend = new ScriptedBackend();
   backend.memberList = [member("m1", { tags: { role: "web" } }), member("m2")];
@@ -87,12 +90,18 @@ function perform(
   }
 }
 
-/** `{"Command": "handshake", "Seq": 1}` and `{"Version": 1}`. */
+/**
+ * A valid handshake request in MessagePack: the header `{"Command": "handshake", "Seq": 1}` and the
+ * body `{"Version": 1}`.
+ */
 const HANDSHAKE = Uint8Array.from(
   Buffer.from("82a7436f6d6d616e64a968616e647368616b65a35365710181a756657273696f6e01", "hex"),
 );
 
-/** Feeds each input to a client that has a pending request for every command. */
+/**
+ * Creates a fuzz target that feeds each input, as the agent's responses, to an RPC client that has
+ * a pending request for every command.
+ */
 export function rpcResponseTarget(): FuzzTarget {
   const codecs = Object.values(commandCodecs).map(({ response }) => response as Format<unknown>);
   return (bytes, random) => {

@@ -5,9 +5,14 @@ import { encodeName } from "@x/swim/wire/internal";
 import { answersTo } from "../../../../packages/agent/src/discovery/mdns-records.ts";
 
 const PACKAGES = new URL("../../../../packages/", import.meta.url);
-/** Longer inputs are not used, because they only make the cases slower. */
+/**
+ * Test vectors longer than this many bytes are left out of the corpus, because they only slow down
+ * fuzzing.
+ */
 const BYTES_LIMIT = 10_000;
-/** The type byte of a SWIM user message, which contains the messages of Serf. */
+/**
+ * The type byte of a SWIM user message. Serf's messages are sent as the payload of such messages.
+ */
 const USER_MESSAGE = 8;
 
 export const TAGS_FILES: readonly Uint8Array[] = [
