@@ -47,10 +47,13 @@ interface MarkdownIt {
   };
 }
 
-/** Returns the URL of a directory's index page if `target` is that directory or its README. */
-function folderPage(folder: string, target: string): string | undefined {
+/**
+ * Converts a link to a directory, or to its README, into a link to the directory's index page on
+ * the site. Returns `undefined` for any other link.
+ */
+function indexPageLink(directory: string, target: string): string | undefined {
   const [, path = "", anchor = ""] = /^([^#]*?)(?:README\.md)?(#.*)?$/.exec(target) ?? [];
-  const page = posix.join(folder, path, "README.md");
+  const page = posix.join(directory, path, "README.md");
   // The site excludes all READMEs under `tools/` except for scenarios and simulator.
   if (/^tools\/(?!scenarios|simulator)/.test(page) || !existsSync(posix.join(root, page)))
     return undefined;
@@ -60,7 +63,7 @@ function folderPage(folder: string, target: string): string | undefined {
 /** Rewrites directory links to index pages, and source links to repository URLs or plain text. */
 function linkSources(markdown: MarkdownIt): void {
   markdown.core.ruler.push("link-sources", ({ env, tokens }) => {
-    const folder = posix.dirname(env.relativePath ?? "");
+    const directory = posix.dirname(env.relativePath ?? "");
     const links = tokens
       .flatMap(({ children }) => children ?? [])
       .filter(({ type }) => type === "link_open" || type === "link_close");
@@ -73,7 +76,7 @@ function linkSources(markdown: MarkdownIt): void {
       }
       const target = link.attrGet("href") ?? "";
       if (/^[a-z]+:|^#/.test(target)) continue;
-      const page = folderPage(folder, target);
+      const page = indexPageLink(directory, target);
       if (page !== undefined) {
         link.attrSet("href", page);
         continue;
@@ -84,7 +87,7 @@ function linkSources(markdown: MarkdownIt): void {
         link.tag = "span";
         link.attrs = null;
       } else {
-        link.attrSet("href", `${repository}/tree/main/${posix.join(folder, target)}`);
+        link.attrSet("href", `${repository}/tree/main/${posix.join(directory, target)}`);
       }
     }
   });
@@ -99,7 +102,7 @@ function keepBraces(markdown: MarkdownIt): void {
   });
 }
 
-/** Hands Mermaid blocks to the component in `theme/index.mjs`. */
+/** Replaces each Mermaid code block with the `MermaidDiagram` component from `theme/index.mjs`. */
 function drawDiagrams(markdown: MarkdownIt): void {
   markdown.core.ruler.push("draw-diagrams", ({ tokens }) => {
     for (const token of tokens) {
@@ -110,13 +113,19 @@ function drawDiagrams(markdown: MarkdownIt): void {
   });
 }
 
-/** `npx` installs Mermaid next to VitePress, outside the repository, where Vite would not look. */
+/**
+ * Resolves the `mermaid` import for Vite. `npx` installs Mermaid next to VitePress, outside the
+ * repository, so Vite would not find it otherwise.
+ */
 function resolveMermaid(id: string): string | undefined {
   if (id !== "mermaid") return undefined;
   return createRequire(realpathSync(process.argv[1] ?? "")).resolve(id);
 }
 
-/** The pages link to GitHub's anchors, which differ from VitePress's for numbers and punctuation. */
+/**
+ * Converts a heading to the anchor that GitHub would give it. Links in the Markdown files use
+ * GitHub's anchors, and VitePress's own anchors treat numbers and punctuation differently.
+ */
 function githubAnchor(heading: string): string {
   return heading
     .toLowerCase()

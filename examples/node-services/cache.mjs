@@ -1,12 +1,14 @@
 /**
- * A cache in front of a shared store, plus a chat. Any process can serve any request:
+ * A cache in front of a shared store, plus a chat service. Run several processes, each of which can
+ * serve any request:
  *
  *     PUT /values/KEY    stores a value and invalidates it in every cache
  *     GET /values/KEY    reads from the cache, falling back to the store
  *     POST /chat         broadcasts a message to all processes
  *     GET /chat          returns the most recent messages
  *
- * Usage: cache.mjs NAME BIND HTTP_PORT DIRECTORY [JOIN...]. The directory stands in for your database.
+ * Usage: cache.mjs NAME BIND HTTP_PORT DIRECTORY [JOIN...]. DIRECTORY is the shared store, and
+ * stands in for your database.
  */
 import { randomUUID } from "node:crypto";
 import { readFile, rename, writeFile } from "node:fs/promises";
@@ -16,17 +18,18 @@ import { text } from "node:stream/consumers";
 import { announceService, startSerf } from "@x/serf/node";
 import { defineEvent } from "@x/serf/typed";
 
-const [name, bind, port, folder, ...retryJoin] = process.argv.slice(2);
+const [name, bind, port, directory, ...retryJoin] = process.argv.slice(2);
 const serf = await startSerf({ name, bind, retryJoin });
 const changed = defineEvent("changed");
-const said = defineEvent("said");
+const chatMessage = defineEvent("said");
 
-// Cache promises rather than values, so that an invalidation also discards a read in progress.
+// The cache holds promises rather than values. An invalidation therefore also evicts a read that is
+// still in progress, whose result could be stale.
 const cache = new Map();
 const chat = [];
-// If events were lost, any value could be stale, so clear the whole cache.
+// If invalidation events were lost, any cached value could be stale, so clear the whole cache.
 void forEach(changed.receive(serf, { onProblem: () => cache.clear() }), (key) => cache.delete(key));
-void forEach(said.receive(serf), (line) => chat.push(line) > 1_000 && chat.shift());
+void forEach(chatMessage.receive(serf), (line) => chat.push(line) > 1_000 && chat.shift());
 
 async function forEach(events, handle) {
   for await (const { value } of events) handle(value);
@@ -34,19 +37,19 @@ async function forEach(events, handle) {
 
 async function serve(request) {
   const { method, url } = request;
-  if (url === "/chat" && method === "POST") return said.send(serf, await text(request));
+  if (url === "/chat" && method === "POST") return chatMessage.send(serf, await text(request));
   if (url === "/chat") return chat.join("\n");
   const [, key] = /^\/values\/([\w-]+)$/.exec(url) ?? [];
   if (key === undefined) throw Object.assign(new Error("no such path"), { code: "ENOENT" });
   if (method === "PUT") {
-    const draft = join(folder, `.${randomUUID()}`);
-    await writeFile(draft, await text(request));
-    await rename(draft, join(folder, key));
+    const temporaryFile = join(directory, `.${randomUUID()}`);
+    await writeFile(temporaryFile, await text(request));
+    await rename(temporaryFile, join(directory, key));
     cache.delete(key);
     return changed.send(serf, key);
   }
   if (!cache.has(key)) {
-    cache.set(key, readFile(join(folder, key)));
+    cache.set(key, readFile(join(directory, key)));
     cache.get(key).catch(() => cache.delete(key));
   }
   return cache.get(key);

@@ -1,4 +1,4 @@
-/** The default theme, plus a component that draws the Mermaid blocks that GitHub renders natively. */
+/** The site's theme: VitePress's default theme, plus a component that draws Mermaid diagrams. */
 import { useData } from "vitepress";
 import DefaultTheme from "vitepress/theme";
 import { h, onMounted, ref, watch } from "vue";

@@ -2,4 +2,4 @@
 import { createServer } from "node:http";
 
 const [, , name, port] = process.argv;
-createServer((_request, answer) => answer.end(`${name}\n`)).listen(Number(port), "127.0.0.1");
+createServer((_request, response) => response.end(`${name}\n`)).listen(Number(port), "127.0.0.1");

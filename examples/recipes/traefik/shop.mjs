@@ -6,10 +6,10 @@ import { once } from "node:events";
 import { createServer } from "node:http";
 
 const [, , id, port, agent] = process.argv;
-const server = createServer((_request, answer) => answer.end(`${id}\n`));
+const server = createServer((_request, response) => response.end(`${id}\n`));
 await once(server.listen(Number(port), "127.0.0.1"), "listening");
 
-const answer = await fetch(`http://${agent}/v1/agent/service/register`, {
+const response = await fetch(`http://${agent}/v1/agent/service/register`, {
   method: "PUT",
   body: JSON.stringify({
     ID: id,
@@ -19,4 +19,4 @@ const answer = await fetch(`http://${agent}/v1/agent/service/register`, {
     Check: { HTTP: `http://127.0.0.1:${port}/`, Interval: "1s" },
   }),
 });
-if (!answer.ok) throw new Error(await answer.text());
+if (!response.ok) throw new Error(await response.text());

@@ -5,7 +5,7 @@ import { until } from "@x/test-support";
 import { AgentGroup, type AgentProcess } from "../../interop/src/agent-process.ts";
 import type { Program } from "../../interop/src/programs.ts";
 
-/** One agent and a connection to it. */
+/** An agent process and an RPC client that is connected to it. */
 export interface BenchMember {
   readonly agent: AgentProcess;
   readonly client: RpcClient;
@@ -17,19 +17,25 @@ export interface ClusterOptions {
   readonly mixedWith?: Program;
   readonly memberCount: number;
   readonly flags?: readonly string[];
-  /** Disables join retries, which would distort a measurement of the join time. */
+  /**
+   * Set this when measuring the time to join. It disables join retries, which would distort the
+   * measurement.
+   */
   readonly isJoinTimed?: boolean;
 }
 
-const STARTS_AT_ONCE = 8;
-/** Limits concurrency, because 100 simultaneous joins on two cores can hit the 10 s timeout. */
-const JOINS_AT_ONCE = 15;
+const MAX_CONCURRENT_STARTS = 8;
 /**
- * A member whose member list is still incomplete after this delay joins again. Waiting for the next
- * push/pull could take minutes.
+ * The maximum number of concurrent joins. With 100 at once on two cores, a join can hit its 10 s
+ * timeout.
  */
-const JOIN_AGAIN_MS = 2_000;
-const JOIN_LIMIT_MS = 120_000;
+const MAX_CONCURRENT_JOINS = 15;
+/**
+ * A member repeats its join if its member list is still incomplete this long after the initial
+ * joins. Otherwise it might have to wait minutes for a periodic push/pull to fill in the list.
+ */
+const JOIN_RETRY_MS = 2_000;
+const JOIN_TIMEOUT_MS = 120_000;
 
 export class BenchCluster {
   readonly members: BenchMember[];
@@ -50,9 +56,9 @@ export class BenchCluster {
     try {
       const members: BenchMember[] = [];
       const { flags = [] } = options;
-      for (let index = 0; index < options.memberCount; index += STARTS_AT_ONCE) {
+      for (let index = 0; index < options.memberCount; index += MAX_CONCURRENT_STARTS) {
         const names = Array.from(
-          { length: Math.min(STARTS_AT_ONCE, options.memberCount - index) },
+          { length: Math.min(MAX_CONCURRENT_STARTS, options.memberCount - index) },
           (_, offset) => `m${index + offset}`,
         );
         members.push(
@@ -109,7 +115,11 @@ export class BenchCluster {
     await this.#join([restarted], false);
   }
 
-  /** @returns the milliseconds until every member lists all members as alive. */
+  /**
+   * Joins the given members to the first member, and waits for the cluster to converge.
+   *
+   * @returns the milliseconds until every member lists all members as alive.
+   */
   async #join(joining: BenchMember[], isTimed: boolean): Promise<number> {
     const startMs = performance.now();
     const { length } = this.members;
@@ -117,8 +127,8 @@ export class BenchCluster {
       const once = (): Promise<unknown> => client.join([this.first.agent.bind]);
       return isTimed ? once() : once().catch(once).catch(once);
     };
-    while (joining.length > 0) await Promise.all(joining.splice(0, JOINS_AT_ONCE).map(join));
-    const againMs = isTimed ? Infinity : performance.now() + JOIN_AGAIN_MS;
+    while (joining.length > 0) await Promise.all(joining.splice(0, MAX_CONCURRENT_JOINS).map(join));
+    const retryAtMs = isTimed ? Infinity : performance.now() + JOIN_RETRY_MS;
     // Poll only the members whose member list is still incomplete.
     const waiting = new Set(this.members);
     await until(
@@ -127,26 +137,26 @@ export class BenchCluster {
         for (const member of waiting) {
           const seen = await member.client.membersFiltered({ status: "alive" });
           if (seen.length < length) {
-            if (performance.now() > againMs) await join(member);
+            if (performance.now() > retryAtMs) await join(member);
             return false;
           }
           waiting.delete(member);
         }
         return true;
       },
-      JOIN_LIMIT_MS,
+      JOIN_TIMEOUT_MS,
     );
     return performance.now() - startMs;
   }
 
   /**
-   * Calls `heard` for every event of every member.
+   * Subscribes to the events that match `filter` on every member, and passes each to `onEvent`.
    *
    * @returns a function that unsubscribes.
    */
   async watchEvents(
     filter: string,
-    heard: (memberIndex: number, event: RpcEvent) => void,
+    onEvent: (memberIndex: number, event: RpcEvent) => void,
   ): Promise<() => void> {
     const stop = new AbortController();
     setMaxListeners(0, stop.signal);
@@ -154,36 +164,37 @@ export class BenchCluster {
       this.members.map(async ({ client }, index) => {
         const events = client.events(filter, { signal: stop.signal, bufferLimit: 100_000 });
         await events.ready;
-        void drain(events, (event) => heard(index, event));
+        void drain(events, (event) => onEvent(index, event));
       }),
     );
     return () => stop.abort();
   }
 
-  /** Calls `heard` for every log line of every member. */
-  async watchLog(heard: (memberIndex: number, line: string) => void): Promise<() => void> {
+  /** Streams every member's log at level INFO, and passes each line to `onLine`. */
+  async watchLog(onLine: (memberIndex: number, line: string) => void): Promise<() => void> {
     const stop = new AbortController();
     setMaxListeners(0, stop.signal);
     await Promise.all(
       this.members.map(async ({ client }, index) => {
         const lines = client.monitor("INFO", { signal: stop.signal });
         await lines.ready;
-        void drain(lines, (line) => heard(index, line));
+        void drain(lines, (line) => onLine(index, line));
       }),
     );
     return () => stop.abort();
   }
 
   /**
-   * Measures the time until `count` members have logged a matching line, polling every millisecond.
+   * Calls `trigger`, and measures the time until `count` members have logged a line that matches
+   * `line`. The logs are polled every millisecond.
    *
-   * @returns milliseconds from the call of `cause`, at most `limitMs`.
+   * @returns the elapsed milliseconds, or `limitMs` on timeout.
    */
   async untilLogged(
     line: RegExp,
     count: number,
     limitMs: number,
-    cause: () => unknown,
+    trigger: () => unknown,
   ): Promise<number> {
     const { heard, lastMs } = allHeard(count, limitMs);
     const logs = this.members.map(({ agent }) => ({ agent, from: agent.output.length }));
@@ -193,7 +204,7 @@ export class BenchCluster {
       }
     }, 1);
     try {
-      const [, ms] = await Promise.all([cause(), lastMs]);
+      const [, ms] = await Promise.all([trigger(), lastMs]);
       return ms;
     } finally {
       clearInterval(timer);
@@ -206,9 +217,12 @@ export class BenchCluster {
   }
 }
 
-async function drain<Item>(items: AsyncIterable<Item>, heard: (item: Item) => void): Promise<void> {
+async function drain<Item>(
+  items: AsyncIterable<Item>,
+  onItem: (item: Item) => void,
+): Promise<void> {
   try {
-    for await (const item of items) heard(item);
+    for await (const item of items) onItem(item);
   } catch {
     // Expected when the caller unsubscribes or the measurement kills the agent.
   }

@@ -2,7 +2,7 @@
  * `npm run bench:catalogue`: measures the CPU cost and latency of DNS and `/v1/services` on one
  * agent in a large, changing cluster, and updates `docs/bench/gateway.md`.
  *
- * Pass a commit to measure an earlier release without updating the page.
+ * Pass a commit as the argument to measure that earlier release. The results are then only printed.
  */
 import { Resolver } from "node:dns/promises";
 import { setTimeout as delay } from "node:timers/promises";
@@ -25,7 +25,10 @@ const SMALL_CLUSTER = 16;
 const REGISTRATION_COUNT = 20;
 const LIST_COUNT = 5;
 const PHASE_MS = 10_000;
-/** Approximate time for the agent to finish gossiping about the new members. */
+/**
+ * How long to wait after adding the fake members, so that the agent can finish gossiping about
+ * them. The same delay is allowed for `serf ui` to start.
+ */
 const SETTLE_MS = 20_000;
 
 const [commit] = process.argv.slice(2);
@@ -75,10 +78,15 @@ async function measure(memberCount: number): Promise<readonly string[]> {
     const beforeMs = cpuMs(agent.pid);
     for (let count = 0; count < LIST_COUNT; count += 1) await list();
     const listMs = (cpuMs(agent.pid) - beforeMs) / LIST_COUNT;
-    const beside = await measureUiProcess(agent, (state) =>
+    const uiTimesMs = await measureUiProcess(agent, (state) =>
       announce(fakeMembers, { index: 0, memberCount }, state),
     );
-    const times = [summarize(busy.waitsMs).median, listMs, Math.max(...listing.waitsMs), ...beside];
+    const times = [
+      summarize(busy.waitsMs).median,
+      listMs,
+      Math.max(...listing.waitsMs),
+      ...uiTimesMs,
+    ];
     return [stable.share, busy.share, ...times.map((ms) => `${ms.toFixed(ms < 10 ? 1 : 0)} ms`)];
   } finally {
     fakeMembers.close();
@@ -86,7 +94,10 @@ async function measure(memberCount: number): Promise<readonly string[]> {
   }
 }
 
-/** Returns the median request latency and change propagation time of a `serf ui` process. */
+/**
+ * Starts a separate `serf ui` process and returns two medians in milliseconds: the latency of a
+ * request for one service, and the time for a health change to wake a Consul blocking query.
+ */
 async function measureUiProcess(
   agent: AgentProcess,
   change: (state: string) => void,
@@ -132,12 +143,12 @@ async function registrationText(): Promise<string> {
     for (const [index, member] of [...members, ...members].slice(0, REGISTRATION_COUNT).entries()) {
       await using client = await connectRpc({ address: member.rpc });
       await client.services.list();
-      const isThere = () =>
+      const isInDns = () =>
         resolver.resolve4(`v${index}.web.service.serf`).then(Boolean, () => false);
       const instance = { name: "web", id: `web-${index}`, port: 80, tags: [`v${index}`] };
       const startMs = performance.now();
       await client.services.register([instance]);
-      while (!(await isThere()) && performance.now() - startMs < PHASE_MS) await delay(1);
+      while (!(await isInDns()) && performance.now() - startMs < PHASE_MS) await delay(1);
       timesMs.push(performance.now() - startMs);
       await delay(500);
     }
@@ -176,10 +187,17 @@ async function populateCluster(
   if (aliveCount <= memberCount) throw new Error(`only ${aliveCount} members are alive`);
 }
 
-/** Open-loop load: calls `step` at a fixed rate without waiting for earlier calls to finish. */
-async function phase(agent: AgentProcess, step: (count: number) => Promise<number>, forMs: number) {
+/**
+ * Calls `step` at a fixed rate for `durationMs`, without waiting for earlier calls (open-loop
+ * load). Returns the latency of each call and the agent's CPU usage.
+ */
+async function phase(
+  agent: AgentProcess,
+  step: (count: number) => Promise<number>,
+  durationMs: number,
+) {
   const [startMs, startCpuMs] = [performance.now(), cpuMs(agent.pid)];
-  const steps = Array.from({ length: (forMs * PER_SECOND) / 1_000 }, async (_, count) => {
+  const steps = Array.from({ length: (durationMs * PER_SECOND) / 1_000 }, async (_, count) => {
     await delay((count * 1_000) / PER_SECOND);
     return step(count);
   });

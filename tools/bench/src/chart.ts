@@ -10,13 +10,13 @@ export interface ChartFrame {
   readonly rowHeight: number;
   readonly ticks: readonly number[];
   readonly tickText: (tick: number) => string;
-  /** The position of a value on the axis: 0 at the left end, 1 at the right end. */
+  /** Maps a value to its position on the horizontal axis, from 0 (left end) to 1 (right end). */
   readonly share: (value: number) => number;
 }
 
 export interface Places {
   readonly x: (value: number) => number;
-  /** The vertical middle of a row. */
+  /** Returns the y coordinate of a row's centre, in pixels. */
   readonly y: (row: number) => number;
 }
 
@@ -39,18 +39,21 @@ line.ours, line.reference { stroke-width: 2; }
 @media (prefers-color-scheme: dark) { text { fill: #adbac7; } }
 `.trim();
 
-/** Renders the frame around the SVG elements that `draw` returns. */
+/**
+ * Returns an SVG chart with a title, row labels and an axis. `draw` supplies the SVG elements that
+ * show the data.
+ */
 export function chart(frame: ChartFrame, draw: (places: Places) => readonly string[]): string {
   const { title, labels, rowHeight, ticks } = frame;
   const height = top + labels.length * rowHeight + bottom;
   const x = (value: number): number => left + frame.share(value) * (width - left - right);
   const y = (row: number): number => top + (row + 0.5) * rowHeight;
-  const foot = top + labels.length * rowHeight;
+  const axisY = top + labels.length * rowHeight;
   const parts = [
     `<text class="title" x="12" y="24">${escapeXml(title)}</text>`,
     ...ticks.flatMap((tick) => [
-      `<line class="grid" x1="${x(tick).toFixed(1)}" x2="${x(tick).toFixed(1)}" y1="${top}" y2="${foot}"/>`,
-      `<text class="value" x="${x(tick).toFixed(1)}" y="${foot + 18}" text-anchor="middle">${escapeXml(frame.tickText(tick))}</text>`,
+      `<line class="grid" x1="${x(tick).toFixed(1)}" x2="${x(tick).toFixed(1)}" y1="${top}" y2="${axisY}"/>`,
+      `<text class="value" x="${x(tick).toFixed(1)}" y="${axisY + 18}" text-anchor="middle">${escapeXml(frame.tickText(tick))}</text>`,
     ]),
     ...labels.map(
       (label, row) =>

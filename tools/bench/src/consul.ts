@@ -2,8 +2,8 @@
  * `npm run bench:consul`: compares our agents with Consul on the time that a change takes to wake a
  * blocking query on another member. `--write` updates the table in docs/consul.md.
  *
- * Each cluster has three members. The Consul cluster has one server, and the writer and reader are
- * client agents.
+ * Each cluster has three members. Changes are made on `writer` and watched on `reader`. In the
+ * Consul cluster, these two are client agents and the third member is the only server.
  */
 import { setTimeout as delay } from "node:timers/promises";
 import { parseArgs } from "node:util";
@@ -25,7 +25,10 @@ const { values: options } = parseArgs({
 });
 
 const NODES = ["server", "writer", "reader"];
-/** Long enough for a request to arrive and block, and for the gossip of the last change to end. */
+/**
+ * The pause before each timed change. It lets the blocking query reach the agent and start waiting,
+ * and lets gossip about the previous change finish.
+ */
 const SETTLE_MS = 300;
 const [SERVICE_COUNT, READERS_EACH] = [100, 10];
 
@@ -42,9 +45,9 @@ function register({ writer }: Cluster, name: string): Promise<void> {
 /** Repeats a blocking query until the service has `count` passing instances. */
 async function readUntil(api: ConsulApi, service: string, count: number): Promise<ApiResponse> {
   for (let index = 0; ;) {
-    const answer = await api.get(`health/service/${service}?passing&index=${index}&wait=30s`);
-    if (idsIn(answer).length === count) return answer;
-    index = answer.index;
+    const response = await api.get(`health/service/${service}?passing&index=${index}&wait=30s`);
+    if (idsIn(response).length === count) return response;
+    index = response.index;
   }
 }
 
@@ -55,7 +58,10 @@ async function timeUntil(reading: Promise<unknown>, change: () => Promise<void>)
   return endMs - startMs;
 }
 
-/** Times a registration and a check failure. Use a new `name` each time to avoid flap damping. */
+/**
+ * Measures how long a registration, and then a failed check, take to wake a blocking query. Pass a
+ * new service `name` each time, because repeated changes to one service trigger flap damping.
+ */
 async function round(cluster: Cluster, name: string): Promise<readonly number[]> {
   const { writer, reader } = cluster;
   const times = [
@@ -68,7 +74,10 @@ async function round(cluster: Cluster, name: string): Promise<readonly number[]>
   return times;
 }
 
-/** Counts the blocking queries that return within a second of a change to one service. */
+/**
+ * Opens blocking queries on many services, changes one service, and counts how many of the queries
+ * return within a second.
+ */
 async function wokenCount(cluster: Cluster): Promise<number> {
   const names = Array.from({ length: SERVICE_COUNT }, (_, number) => `service-${number}`);
   for (const name of names) await register(cluster, name);

@@ -24,14 +24,17 @@ const DNS_SECONDS = 2;
 /** Idle time before the agent's memory is measured. */
 const IDLE_MS = 5_000;
 
-/** Median rates of the gateway and the baseline. */
+/**
+ * Responses per second of the gateway and of the baseline that it is compared with (dnsmasq or
+ * RPC).
+ */
 type Pair = readonly [gateway: number, other: number];
 type Rate = () => number | Promise<number>;
 
 const program = installedProgram();
 useNodeDefaults();
-const questions = join(temporaryFolder(), "questions");
-writeFileSync(questions, "own.node.serf A\n");
+const queryFile = join(temporaryFolder(), "questions");
+writeFileSync(queryFile, "own.node.serf A\n");
 const [httpPort, dnsPort] = [await freePort(), await freePort()];
 const flags = [`-http-addr=127.0.0.1:${httpPort}`, `-dns-addr=127.0.0.1:${dnsPort}`];
 const agent = await AgentProcess.start(program, { node: "own", flags });
@@ -53,14 +56,17 @@ An idle agent needs ${moreMib.toFixed(0)} MiB more memory with HTTP and DNS than
   await agent.kill();
 }
 
-function row(title: string, [gateway, other]: Pair): readonly string[] {
-  return [title, formatNumber(gateway), formatNumber(other), (gateway / other).toFixed(2)];
+function row(title: string, [gateway, baseline]: Pair): readonly string[] {
+  return [title, formatNumber(gateway), formatNumber(baseline), (gateway / baseline).toFixed(2)];
 }
 
-/** Measures both rates in alternation, discarding the first round as a warm-up. */
-async function interleave(gateway: Rate, other: Rate): Promise<Pair> {
+/**
+ * Measures the gateway and the baseline in alternation, and returns their median rates. The first
+ * round is discarded as a warm-up.
+ */
+async function interleave(gateway: Rate, baseline: Rate): Promise<Pair> {
   const rounds: Pair[] = [];
-  while (rounds.length <= ROUND_COUNT) rounds.push([await gateway(), await other()]);
+  while (rounds.length <= ROUND_COUNT) rounds.push([await gateway(), await baseline()]);
   const median = (index: 0 | 1): number =>
     summarize(rounds.slice(1).map((pair) => pair[index])).median;
   return [median(0), median(1)];
@@ -104,7 +110,7 @@ async function requestRate(connections: readonly RawRpc[], request: Uint8Array):
 }
 
 async function dnsRates(): Promise<Pair> {
-  const otherPort = await freePort();
+  const dnsmasqPort = await freePort();
   const dnsmasq = new RunningProgram("dnsmasq", [
     "--no-daemon",
     "--conf-file=/dev/null",
@@ -112,14 +118,14 @@ async function dnsRates(): Promise<Pair> {
     "--no-hosts",
     "--bind-interfaces",
     "--listen-address=127.0.0.1",
-    `--port=${otherPort}`,
+    `--port=${dnsmasqPort}`,
     "--host-record=own.node.serf,127.0.0.1",
   ]);
   try {
     await dnsmasq.sees("started");
     return await interleave(
       () => dnsRate(dnsPort),
-      () => dnsRate(otherPort),
+      () => dnsRate(dnsmasqPort),
     );
   } finally {
     await dnsmasq.kill();
@@ -128,8 +134,8 @@ async function dnsRates(): Promise<Pair> {
 
 /** Measures DNS responses per second. Throws if any response is an error. */
 function dnsRate(port: number): number {
-  const words = ["-s", "127.0.0.1", "-p", String(port), "-l", String(DNS_SECONDS)];
-  const output = execFileSync("dnsperf", [...words, "-d", questions], { encoding: "utf8" });
+  const args = ["-s", "127.0.0.1", "-p", String(port), "-l", String(DNS_SECONDS)];
+  const output = execFileSync("dnsperf", [...args, "-d", queryFile], { encoding: "utf8" });
   const rate = /NOERROR \d+ \(100\.00%\)[^]*Queries per second:\s+([\d.]+)/.exec(output)?.[1];
   if (rate === undefined) throw new Error(`not every answer was an address:\n${output}`);
   return Number(rate);

@@ -14,9 +14,15 @@ import { cpuMs, networkCounters } from "./resource-usage.ts";
 import { summarize } from "./statistics.ts";
 
 const MEMBER_COUNT = 6;
-/** Anti-entropy digests stop a minute after the last change. */
+/**
+ * The wait before sampling starts. Agents keep sending anti-entropy digests for a minute after the
+ * last change, and these must not count as idle traffic.
+ */
 const WARM_UP_MS = 90_000;
-/** One push/pull interval. */
+/**
+ * The length of a sample. It equals the push/pull interval, so that each sample includes one
+ * push/pull per agent.
+ */
 const SAMPLE_MS = 30_000;
 const SAMPLE_COUNT = 20;
 

@@ -8,12 +8,12 @@ import { root } from "./update-docs.ts";
 
 /** Packs the CLI and installs it with npm into a temporary directory. */
 export function installedProgram(): Program {
-  const folder = temporaryFolder();
-  run(process.execPath, join(root, "tools/run/pack.mjs"), folder);
-  const packed = readdirSync(folder).find((name) => name.startsWith("x-serf-cli-"));
-  if (packed === undefined) throw new Error(`the program was not packed into ${folder}`);
-  run("npm", "install", "--global", `--prefix=${folder}`, "--no-audit", join(folder, packed));
-  return { name: "ours", executable: join(folder, "bin", "serf"), words: [] };
+  const directory = temporaryFolder();
+  run(process.execPath, join(root, "tools/run/pack.mjs"), directory);
+  const packed = readdirSync(directory).find((name) => name.startsWith("x-serf-cli-"));
+  if (packed === undefined) throw new Error(`the program was not packed into ${directory}`);
+  run("npm", "install", "--global", `--prefix=${directory}`, "--no-audit", join(directory, packed));
+  return { name: "ours", executable: join(directory, "bin", "serf"), words: [] };
 }
 
 /** Builds the standalone binary in a temporary directory. */
@@ -25,8 +25,8 @@ export function standaloneProgram(): Program {
 
 /**
  * Unsets environment variables that affect Node's startup. For example, `NODE_EXTRA_CA_CERTS` makes
- * Node 20 load hundreds of certificates. Call this after installing, because npm may need the
- * variables.
+ * Node 20 load hundreds of certificates. Call this only after `installedProgram`, because npm may
+ * need the variables.
  */
 export function useNodeDefaults(): void {
   delete process.env["NODE_EXTRA_CA_CERTS"];
@@ -35,11 +35,11 @@ export function useNodeDefaults(): void {
 
 /** Creates a directory that is removed when this process exits. */
 export function temporaryFolder(): string {
-  const folder = mkdtempSync(join(tmpdir(), "serf-bench-"));
-  process.once("exit", () => rmSync(folder, { recursive: true, force: true }));
-  return folder;
+  const directory = mkdtempSync(join(tmpdir(), "serf-bench-"));
+  process.once("exit", () => rmSync(directory, { recursive: true, force: true }));
+  return directory;
 }
 
-function run(executable: string, ...words: readonly string[]): void {
-  execFileSync(executable, words, { stdio: ["ignore", "ignore", "inherit"] });
+function run(executable: string, ...args: readonly string[]): void {
+  execFileSync(executable, args, { stdio: ["ignore", "ignore", "inherit"] });
 }

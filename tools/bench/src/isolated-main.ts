@@ -1,4 +1,7 @@
-/** Child process of `run-in-namespace.ts`. Takes a JSON `Job` argument and prints JSON results. */
+/**
+ * The child process that `run-in-namespace.ts` starts to run one measurement. It takes a `Job` as a
+ * JSON argument, and prints the results as JSON.
+ */
 import { runInterleaved } from "./run-interleaved.ts";
 import type { Job } from "./run-in-namespace.ts";
 import { detectionMeasurements } from "./measure/detection.ts";

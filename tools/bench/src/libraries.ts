@@ -13,7 +13,10 @@ import { summarize } from "./statistics.ts";
 
 interface Comparison {
   readonly what: string;
-  /** The file of our benchmark, its group and its name. */
+  /**
+   * Identifies our Vitest benchmark by part of its file path, the start of its group name, and its
+   * own name.
+   */
   readonly ours: readonly [file: string, group: string, name: string];
   /** Operations per iteration of our benchmark. Default 1. */
   readonly batch?: number;
@@ -86,30 +89,33 @@ interface BenchReport {
 }
 
 function measureOurs(): BenchReport {
-  const folder = mkdtempSync(join(tmpdir(), "serf-bench-"));
-  const report = join(folder, "report.json");
+  const directory = mkdtempSync(join(tmpdir(), "serf-bench-"));
+  const report = join(directory, "report.json");
   const files = ["observe-rtt", "take-broadcasts", "packet-codec", "lzw", "encryption"];
-  const words = ["vitest", "bench", "--run", `--outputJson=${report}`, ...files];
-  execFileSync("npx", words, { cwd: root, stdio: ["ignore", "ignore", "inherit"] });
+  const args = ["vitest", "bench", "--run", `--outputJson=${report}`, ...files];
+  execFileSync("npx", args, { cwd: root, stdio: ["ignore", "ignore", "inherit"] });
   const text = readFileSync(report, "utf8");
-  rmSync(folder, { recursive: true });
+  rmSync(directory, { recursive: true });
   return JSON.parse(text) as BenchReport;
 }
 
 /** Returns each Go benchmark's results in nanoseconds per operation, one value per run. */
 function measureGo(): Map<string, number[]> {
   const rounds = new Map<string, number[]>();
-  const words = ["test", "-bench=.", "-benchtime=0.2s", "-count=3", "."];
+  const args = ["test", "-bench=.", "-benchtime=0.2s", "-count=3", "."];
   const environment = { ...process.env, GO111MODULE: "off", GOPATH: "/usr/share/gocode" };
-  const folder = join(root, "tools", "bench", "go");
-  const output = execFileSync("go", words, { cwd: folder, env: environment, encoding: "utf8" });
+  const directory = join(root, "tools", "bench", "go");
+  const output = execFileSync("go", args, { cwd: directory, env: environment, encoding: "utf8" });
   for (const [, name = "", ns] of output.matchAll(/^Benchmark(\w+)\S*\s+\d+\s+([\d.]+) ns/gm)) {
     rounds.set(name, [...(rounds.get(name) ?? []), Number(ns)]);
   }
   return rounds;
 }
 
-/** The time of one operation, in microseconds. It is the mean, as in Go's benchmarks. */
+/**
+ * Returns the mean time per operation of our benchmark, in microseconds. The mean is used because
+ * Go's benchmarks also report it.
+ */
 function ourMicroseconds(report: BenchReport, { ours, batch = 1 }: Comparison): number {
   const [file, group, name] = ours;
   const found = report.files

@@ -2,11 +2,12 @@
  * `npm run bench:cluster`: compares our installed CLI with HashiCorp Serf in interleaved runs. It
  * saves `docs/bench/cluster.json` after each measurement, and updates the docs at the end.
  *
- *     npm run bench:cluster -- restart leave   # measures these again, and keeps the other values
- *     npm run bench:cluster -- --report        # only writes the pages, from the saved values
- *     npm run bench:cluster -- --short         # a quick trial that prints its tables and saves nothing
+ *     npm run bench:cluster -- restart leave   # reruns these measurements, keeps other results
+ *     npm run bench:cluster -- --report        # only regenerates the docs from saved results
+ *     npm run bench:cluster -- --short         # quick trial run: prints tables, saves nothing
  *
- * `npm run bench:detection` does the same for failure detection, and saves `docs/bench/detection.json`.
+ * `npm run bench:detection` does the same for failure detection, and saves
+ * `docs/bench/detection.json`.
  */
 import { spawnSync } from "node:child_process";
 import { fileURLToPath } from "node:url";
@@ -23,10 +24,13 @@ import { machine, root } from "./update-docs.ts";
 import { pagesOf, writePages } from "./report.ts";
 import { readAllResults, readResults, type Results, writeResults } from "./results.ts";
 
-/** Git pathspecs for the source code of the measured program. */
+/**
+ * Git pathspecs for our agent's source code. Results are valid for a commit only if these files are
+ * unchanged since that commit.
+ */
 const SOURCES = [":(glob)packages/*/src/**", ":(glob)apps/*/src/**"];
 /** A measurement times out after twice its estimated duration plus this margin. */
-const RESERVE_S = 180;
+const TIMEOUT_MARGIN_S = 180;
 
 const { positionals: names, values: options } = parseArgs({
   allowPositionals: true,
@@ -63,7 +67,7 @@ async function measureAll(): Promise<Results> {
     const estimateS = Math.round(secondsOf(measurement));
     const startMs = performance.now();
     try {
-      const limitMs = 1_000 * (2 * estimateS + RESERVE_S);
+      const limitMs = 1_000 * (2 * estimateS + TIMEOUT_MARGIN_S);
       const values = await measureIsolated({ name, programs, isShort }, limitMs);
       all = { ...all, values: { ...all.values, ...values } };
       if (!isShort) writeResults(suite, all);
@@ -87,7 +91,7 @@ function chosenMeasurements(): readonly Measurement[] {
 }
 
 async function newResults(reference: Program): Promise<Results> {
-  if (!isShort && !isProgramOf("HEAD"))
+  if (!isShort && !isSourceUnchangedSince("HEAD"))
     fail("Commit your changes first: the results record the commit.");
   return { ...(await currentConditions(reference)), values: {} };
 }
@@ -95,7 +99,7 @@ async function newResults(reference: Program): Promise<Results> {
 /** Loads the saved results for a partial rerun. Exits if the sources or machine have changed. */
 function earlierResults(): Results {
   const earlier = readResults(suite);
-  if (earlier.machine !== machine() || !isProgramOf(earlier.commit)) {
+  if (earlier.machine !== machine() || !isSourceUnchangedSince(earlier.commit)) {
     fail(
       `The saved values are those of commit ${earlier.commit} on ${earlier.machine}. ` +
         "The program or the machine is different now, so measure everything again.",
@@ -104,7 +108,7 @@ function earlierResults(): Results {
   return earlier;
 }
 
-function isProgramOf(commit: string): boolean {
+function isSourceUnchangedSince(commit: string): boolean {
   return (
     spawnSync("git", ["diff", "--quiet", commit, "--", ...SOURCES], { cwd: root }).status === 0
   );

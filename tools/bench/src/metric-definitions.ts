@@ -5,7 +5,10 @@ export interface Figure {
   /** The results table that shows this metric. */
   readonly section: "dissemination" | "detection" | "services" | "members" | "cost" | "start";
   readonly title: string;
-  /** Display unit, or empty for a count. Times are always stored in milliseconds. */
+  /**
+   * The unit shown in the table, or an empty string for a count. Times are stored in milliseconds
+   * regardless of this unit.
+   */
   readonly unit: "ms" | "s" | "MiB" | "kB" | "";
   readonly isMoreBetter?: true;
   /** The measurement's timeout. Values at or above it are reported as timeouts. */
@@ -18,12 +21,15 @@ export const PROPAGATION_TIMEOUT_MS = 10_000;
 export const RESTART_LIMIT_MS = 10_000;
 /** Timeout for detecting a failure or a leave. */
 export const GONE_LIMIT_MS = 60_000;
-/** How long a load balancer may take to discover a new service. */
+/** Timeout for a load balancer to discover a new service. */
 export const DISCOVERY_LIMIT_MS = 20_000;
 
-/** A published detection time is the median of at least this many runs. */
+/** The minimum number of runs behind a detection time that is published in the docs. */
 export const DETECTION_RUNS_MIN = 20;
-/** The agent configuration of the subject `tuned`. */
+/**
+ * The configuration of the `tuned` benchmark variant, which is our agent with faster failure
+ * detection.
+ */
 export const TUNED_CONFIG = { probe_interval: "200ms" } as const;
 
 const spread = { section: "dissemination", unit: "ms", limitMs: PROPAGATION_TIMEOUT_MS } as const;

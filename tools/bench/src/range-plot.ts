@@ -1,12 +1,13 @@
 /**
- * Plots the times of two programs on a logarithmic axis, as SVG: a line from the smallest to the
- * greatest value, and a dot for the median. It is readable on light and dark backgrounds.
+ * Draws an SVG plot that compares our timings with HashiCorp Serf's on a logarithmic axis. Each set
+ * of samples is a line from its minimum to its maximum, with a dot at the median. The plot is
+ * readable on light and dark backgrounds.
  */
 import { chart, type ChartFrame } from "./chart.ts";
 import { formatNumber } from "./update-docs.ts";
 import { summarize } from "./statistics.ts";
 
-/** The times of both programs, in milliseconds. */
+/** One row of the plot: our samples and HashiCorp Serf's (`reference`), in milliseconds. */
 export interface PlotRow {
   readonly title: string;
   readonly ours: readonly number[];

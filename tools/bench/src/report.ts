@@ -1,4 +1,4 @@
-/** Turns the results of the benchmark into the tables and lists of the pages. */
+/** Renders the saved benchmark results as the tables, lists and chart in the documentation. */
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import {
@@ -21,7 +21,10 @@ import {
 } from "./results.ts";
 import { summarize } from "./statistics.ts";
 
-/** Two medians within this factor count as the same. */
+/**
+ * Two medians are reported as "about the same" if the larger is at most this many times the
+ * smaller.
+ */
 const SAME_FACTOR = 1.1;
 const REFERENCE = "HashiCorp Serf";
 const PLOTTED: readonly FigureName[] = [
@@ -69,12 +72,14 @@ export function pagesOf(all: AllResults): Readonly<Record<string, Blocks>> {
   };
 }
 
-/** The values of all suites together. */
+/** Merges the samples of all benchmark suites. */
 export function valuesOf(all: AllResults): Values {
   return { ...all.cluster.values, ...all.detection.values, ...all["fault-injection"].values };
 }
 
-/** The detection times of the fault-injection benchmark. */
+/**
+ * Renders the Markdown table of service failure detection times from the fault-injection benchmark.
+ */
 export function serviceDetectionTable(values: Values): string {
   return table([
     ["Measurement", "This project", `${REFERENCE} with \`serf check\``, "Consul"],
@@ -92,7 +97,10 @@ export function latencyPlot(all: AllResults): string {
   return rangePlot(`Median and range: this project (blue), ${REFERENCE} (orange)`, rows);
 }
 
-/** @returns `undefined` if one of the two programs was not measured. */
+/**
+ * Compares our median for a metric with HashiCorp Serf's. Returns `undefined` if either was not
+ * measured.
+ */
 export function verdictOf(
   values: Values,
   name: FigureName,
@@ -124,7 +132,7 @@ function detectionSetup(results: Results): string {
   return `Each result is the median and range of at least ${runCount(results)} runs. ${setup(results)}`;
 }
 
-/** The smallest number of runs behind any of these results. */
+/** Returns the smallest number of samples that any metric has for any subject in these results. */
 export function runCount({ values }: Results): number {
   const samples = Object.values(values).flatMap((bySubject) => Object.values(bySubject));
   return Math.min(...samples.map(({ length }) => length));
@@ -190,7 +198,10 @@ function productRows(values: Values, name: FigureName, cell: Cell): readonly str
   });
 }
 
-/** A result has one row for the default settings, and a second row if it was also measured tuned. */
+/**
+ * Lists the table rows for a metric: one for our default settings, plus one for `TUNED_CONFIG` if
+ * that was measured too.
+ */
 function variantsOf(
   values: Values,
   name: FigureName,
@@ -214,7 +225,10 @@ function startTable(values: Values): string {
   ]);
 }
 
-/** A column without a subject or without values gets a dash. */
+/**
+ * Formats one metric as a table cell for each subject in `columns`. A cell is a dash if its subject
+ * is `undefined` or was not measured.
+ */
 function cells(
   values: Values,
   name: FigureName,

@@ -1,8 +1,8 @@
 /**
  * Reads CPU, memory and network usage from Linux's /proc.
  *
- * CPU time comes from `schedstat`, which has nanosecond resolution. Clock ticks are too coarse for
- * an agent that runs for only microseconds at a time.
+ * CPU time comes from `schedstat`, which has nanosecond resolution. The usual counters in `stat`
+ * count clock ticks, which are too coarse for an agent that runs for only microseconds at a time.
  */
 import { readdirSync, readFileSync } from "node:fs";
 import { cpus } from "node:os";
@@ -16,7 +16,7 @@ export function cpuMs(pid: number): number {
       const text = readFileSync(`/proc/${pid}/task/${thread}/schedstat`, "utf8");
       totalNs += Number(text.split(" ")[0]);
     } catch {
-      // The thread ended between the two reads.
+      // The thread exited after the directory was listed.
     }
   }
   return totalNs / 1e6;
@@ -37,7 +37,10 @@ export async function busyPercent(): Promise<number> {
   return Math.max(0, Math.round(100 * (1 - (idleMs() - beforeMs) / allMs)));
 }
 
-/** UDP packets and bytes received in this network namespace. */
+/**
+ * Returns two running totals for this network namespace: the UDP packets received, and the bytes
+ * received over IP (including TCP).
+ */
 export function networkCounters(): { readonly datagrams: number; readonly octets: number } {
   return {
     datagrams: counter("/proc/net/snmp", "Udp", "InDatagrams"),

@@ -5,8 +5,14 @@ import type { FigureName } from "./metric-definitions.ts";
 import { root } from "./update-docs.ts";
 
 /**
- * What is measured: our agent with default settings, with `TUNED_CONFIG` or as a standalone binary,
- * HashiCorp Serf, Consul, or a Node.js script that only opens an agent's sockets.
+ * A program or variant that the benchmarks compare:
+ *
+ * - `ours`: our agent with default settings.
+ * - `tuned`: our agent with `TUNED_CONFIG`.
+ * - `one-file`: our agent as a standalone binary.
+ * - `reference`: HashiCorp Serf.
+ * - `consul`: Consul.
+ * - `node`: a baseline Node.js script that only opens the same sockets as an agent.
  */
 export type Subject = "ours" | "tuned" | "one-file" | "reference" | "consul" | "node";
 
@@ -24,7 +30,7 @@ export interface Results {
   readonly machine: string;
   /** CPU usage of other processes just before the run. */
   readonly busyPercent: number;
-  /** The scheduling priority of the benchmark, as for `nice`. Default 0. */
+  /** The `nice` value that the benchmark ran with. Default 0. */
   readonly niceness?: number;
   /** The version of HashiCorp Serf. */
   readonly reference: string;
@@ -33,7 +39,11 @@ export interface Results {
   readonly values: Values;
 }
 
-/** @throws {Error} if the file is missing or is not valid JSON. */
+/**
+ * Reads the saved results of one suite.
+ *
+ * @throws {Error} if the file is missing or is not valid JSON.
+ */
 export function readResults(suite: Suite): Results {
   return JSON.parse(readFileSync(fileOf(suite), "utf8")) as Results;
 }

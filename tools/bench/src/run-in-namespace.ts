@@ -18,15 +18,19 @@ export interface Job {
   readonly isShort: boolean;
 }
 
-/** @throws {Error} if the measurement fails, or takes longer than `limitMs`. */
+/**
+ * Runs one measurement in a child process with its own namespaces, and returns the samples.
+ *
+ * @throws {Error} if the measurement fails, or takes longer than `limitMs`.
+ */
 export async function measureIsolated(job: Job, limitMs: number): Promise<Values> {
   const user = process.getuid?.() === 0 ? [] : ["--map-root-user"];
   const namespaces = [...user, "--net", "--pid", "--mount-proc", "--kill-child"];
   const loopback = ["sh", "-c", 'ip link set lo up && exec "$0" "$@"'];
   const script = fileURLToPath(new URL("isolated-main.ts", import.meta.url));
   const node = [process.execPath, "--conditions=@x/source", "--import=tsx", script];
-  const words = [...namespaces, ...loopback, ...node, JSON.stringify(job)];
-  const child = spawn("unshare", words, {
+  const args = [...namespaces, ...loopback, ...node, JSON.stringify(job)];
+  const child = spawn("unshare", args, {
     cwd: fileURLToPath(new URL(".", import.meta.url)),
     stdio: ["ignore", "pipe", "inherit"],
     timeout: Math.ceil(limitMs),

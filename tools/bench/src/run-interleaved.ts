@@ -8,7 +8,9 @@ import type { Subject, Values } from "./results.ts";
 export type Programs = Readonly<Partial<Record<Subject, Program>>>;
 
 /**
- * @param isShort - runs a single smoke test at a tenth of the normal size.
+ * Performs all runs of a measurement, and returns the samples of every program.
+ *
+ * @param isShort - whether to do only a smoke test: a single run at a tenth of the normal size.
  * @throws {Error} if a measurement fails and its retry also fails.
  */
 export async function runInterleaved(
@@ -20,7 +22,8 @@ export async function runInterleaved(
   const scaled = (amount: number): number => (isShort ? Math.ceil(amount / 10) : amount);
   const values: Values = {};
   for (let run = 0; run < (isShort ? 1 : measurement.runs); run += 1) {
-    // Reverse the order in alternate runs, so that performance drift affects all programs equally.
+    // Reverse the order in alternate runs, so that gradual changes in the machine's speed affect
+    // all programs equally.
     for (const subject of run % 2 === 0 ? subjects : subjects.toReversed()) {
       const program = programs[subject];
       if (program === undefined) continue;

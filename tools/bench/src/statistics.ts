@@ -5,7 +5,11 @@ export interface Summary {
   readonly max: number;
 }
 
-/** @throws {RangeError} if `values` is empty, so that missing data is never shown as a result. */
+/**
+ * Returns the median, minimum and maximum of the samples.
+ *
+ * @throws {RangeError} if `values` is empty, so that missing data is never shown as a result.
+ */
 export function summarize(values: readonly number[]): Summary {
   const sorted = values.toSorted((left, right) => left - right);
   const at = (index: number): number => {

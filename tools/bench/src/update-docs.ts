@@ -16,7 +16,7 @@ export const root = fileURLToPath(new URL("../../../", import.meta.url));
 /** Generated Markdown, keyed by block name. */
 export type Blocks = Readonly<Record<string, string>>;
 
-const END = "<!-- /figures -->";
+const END_MARKER = "<!-- /figures -->";
 
 /**
  * Replaces the named blocks in a page.
@@ -25,19 +25,21 @@ const END = "<!-- /figures -->";
  */
 export function withBlocks(page: string, blocks: Blocks): string {
   return Object.entries(blocks).reduce((text, [name, block]) => {
-    const mark = `<!-- figures: ${name} -->`;
-    const start = text.indexOf(mark);
-    const end = text.indexOf(END, start);
+    const startMarker = `<!-- figures: ${name} -->`;
+    const start = text.indexOf(startMarker);
+    const end = text.indexOf(END_MARKER, start);
     if (start < 0 || end < 0 || text.lastIndexOf("<!-- figures: ", end) !== start) {
-      throw new Error(`the page needs the lines ${mark} and ${END}`);
+      throw new Error(`the page needs the lines ${startMarker} and ${END_MARKER}`);
     }
-    return `${text.slice(0, start)}${mark}\n\n${block.trim()}\n\n${text.slice(end)}`;
+    return `${text.slice(0, start)}${startMarker}\n\n${block.trim()}\n\n${text.slice(end)}`;
   }, page);
 }
 
 /**
+ * Returns the formatted text of a documentation page with its generated blocks replaced. The file
+ * is not changed.
+ *
  * @param path - relative to the repository root.
- * @returns the page as `writeBlocks` would write it.
  */
 export async function filledPage(path: string, blocks: Blocks): Promise<string> {
   const filepath = join(root, path);

@@ -3,7 +3,10 @@ import type { FaultMember } from "./member.ts";
 
 /** The measured effects of one fault. Times are in milliseconds. */
 export interface FaultFigures {
-  /** From the fault until every other member lists the victims as failed. */
+  /**
+   * Detection time: from the start of the fault until all other members list the affected members
+   * as failed.
+   */
   readonly detectMs?: number;
   /** False positives: how often a healthy member was declared failed. */
   readonly falseFailures?: number;
@@ -16,7 +19,10 @@ export interface FaultFigures {
 }
 
 const pollMs = 100;
-/** The default polling timeout. A cluster that never converges is reported with this time. */
+/**
+ * The default timeout of `timeUntil`. It is also reported as the convergence time of a cluster that
+ * does not converge.
+ */
 export const waitTimeoutMs = 120_000;
 
 /**
@@ -25,15 +31,15 @@ export const waitTimeoutMs = 120_000;
  * @returns the elapsed milliseconds, or `undefined` on timeout.
  */
 export async function timeUntil(
-  holds: () => Promise<boolean>,
+  condition: () => Promise<boolean>,
   limitMs: number = waitTimeoutMs,
   pauseMs: number = pollMs,
 ): Promise<number | undefined> {
   const start = performance.now();
   for (;;) {
-    const holdsNow = await holds();
+    const isMet = await condition();
     const waitedMs = performance.now() - start;
-    if (holdsNow) return waitedMs;
+    if (isMet) return waitedMs;
     if (waitedMs > limitMs) return undefined;
     await pause(pauseMs);
   }
@@ -43,12 +49,15 @@ export function pause(ms: number): Promise<void> {
   return new Promise((resolve) => setTimeout(resolve, ms));
 }
 
-/** All members of one test, in order. */
+/**
+ * The members of one fault-injection run, with methods that poll their member lists and send test
+ * events.
+ */
 export class FaultCluster {
   readonly members: readonly FaultMember[];
   #eventCount = 0;
-  /** The observer that most recently made `list` return false. */
-  #disagreed: FaultMember | undefined;
+  /** The member whose member list most recently failed the check in `list`. */
+  #lastMismatchObserver: FaultMember | undefined;
 
   constructor(members: readonly FaultMember[]) {
     this.members = members;
@@ -59,22 +68,23 @@ export class FaultCluster {
   }
 
   /**
-   * Checks whether every observer lists every subject with the given status.
+   * Checks whether all of `observers` list all of `subjects` with the given status.
    *
-   * Polling must not distort the measured CPU time. It therefore stops at the first mismatch, and
-   * starts with the observer that disagreed last time.
+   * Each member list that is requested adds to the CPU time being measured. To keep requests few,
+   * the check stops at the first mismatch, and starts with the observer that had a mismatch last
+   * time.
    */
   async list(
     observers: readonly FaultMember[],
     subjects: readonly FaultMember[],
     status: string,
   ): Promise<boolean> {
-    const last = this.#disagreed;
+    const last = this.#lastMismatchObserver;
     const isLast = (observer: FaultMember): number => Number(observer === last);
     for (const observer of observers.toSorted((left, right) => isLast(right) - isLast(left))) {
       const view = await observer.statuses();
       if (subjects.every(({ name }) => view.get(name) === status)) continue;
-      this.#disagreed = observer;
+      this.#lastMismatchObserver = observer;
       return false;
     }
     return true;
@@ -96,7 +106,7 @@ export class FaultCluster {
   talk(senders: readonly FaultMember[]): { end(): Promise<readonly string[]> } {
     const sent: string[] = [];
     let isOver = false;
-    const talking = (async () => {
+    const sending = (async () => {
       while (!isOver) {
         const sender = senders[this.#eventCount % senders.length];
         const name = `event-${(this.#eventCount += 1)}`;
@@ -108,7 +118,7 @@ export class FaultCluster {
     return {
       end: async () => {
         isOver = true;
-        await talking;
+        await sending;
         return sent;
       },
     };

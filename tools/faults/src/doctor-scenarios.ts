@@ -32,7 +32,10 @@ function afterStart(fault: (lab: DoctorTestbed) => Promise<unknown>): DoctorScen
   };
 }
 
-/** Builds a scenario in which `sick` cannot join, because its key or label does not match. */
+/**
+ * Builds a scenario in which the machine `sick` cannot join, because its encryption key or label
+ * differs from the cluster's.
+ */
 function outsider(clusterFlag: string, ownFlag: (lab: DoctorTestbed) => string): DoctorScenario {
   return {
     async cause(lab) {
@@ -52,7 +55,10 @@ function smallMtu(bytes: number): DoctorScenario {
   return afterStart((lab) => setSwitchMtu(lab, bytes));
 }
 
-/** Gives `sick` a service that passes while the file `up` exists, then runs the fault command. */
+/**
+ * Builds a scenario in which the machine `sick` has a service whose health check passes while the
+ * file `up` exists. `fault` is a shell command that makes the service unusable.
+ */
 function withService(fault: string): DoctorScenario {
   return {
     async cause(lab) {
@@ -73,7 +79,10 @@ function withService(fault: string): DoctorScenario {
   };
 }
 
-/** Builds a scenario that breaks the directory `state`, where `sick` stores its tags file. */
+/**
+ * Builds a scenario that breaks the `state` directory, where the machine `sick` stores its tags
+ * file. `fault` and `repair` are shell commands.
+ */
 function withState(fault: string, repair = "true"): DoctorScenario {
   return {
     async cause(lab) {
@@ -166,7 +175,8 @@ export const doctorScenarios: Readonly<Record<string, DoctorScenario>> = {
   "seed restarted": {
     async cause(lab) {
       const { other, seed, sick } = lab;
-      // Members that keep polling their seed list would reconnect by themselves.
+      // Make our agents stop contacting the seed after their first join. Otherwise they would
+      // rejoin the restarted seed by themselves, leaving no problem to diagnose.
       const once = `-config-file=${lab.file("once.json", { retry_join_once: true })}`;
       for (const machine of [other, sick])
         if (lab.setup.theirs?.includes(machine.role) !== true) machine.flags.push(once);
@@ -263,7 +273,8 @@ export const doctorScenarios: Readonly<Record<string, DoctorScenario>> = {
       const mounts = `mount -t tmpfs none ${folder} && mkdir ${folder}/state && exec "$@"`;
       sick.prefix = ["unshare", "--mount", "sh", "-c", mounts, "sh"];
       sick.flags.push(`-tags-file=${folder}/state/tags`);
-      // The directory continues to exist outside the agent's mount namespace.
+      // Create the same directory outside the agent's mount namespace. Only the agent's copy is
+      // removed below, so the directory still appears to exist to other processes.
       await sick.shell(`mkdir ${folder}/state`);
       await lab.start();
       await sick.shell(
@@ -284,7 +295,7 @@ export const doctorScenarios: Readonly<Record<string, DoctorScenario>> = {
     async cause(lab) {
       lab.sick.prefix = ["prlimit", "--nofile=128:8192"];
       await lab.start();
-      // Lower the limit again, because Node raises it at startup.
+      // Lower the limit on open files again, because Node raises it at startup.
       await lab.sick.shell(
         "prlimit --nofile=128:8192 --pid $(ss -Hltnp 'sport = :7946' | grep -o 'pid=[0-9]*' | cut -c5-)",
       );

@@ -1,7 +1,8 @@
 /**
  * A three-agent testbed that runs `serf doctor` and applies the fixes that it suggests.
  *
- * Must run in a network namespace of its own: see `namespace-network.ts`.
+ * It must run in a network namespace of its own, because `namespace-network.ts` creates a bridge
+ * and virtual links there.
  */
 import type { ChildProcess } from "node:child_process";
 import { once } from "node:events";
@@ -22,7 +23,10 @@ export interface TestbedSetup {
   readonly isIpv6?: boolean;
 }
 
-/** Faults are injected on `sick`. Agents join the cluster through `seed`. */
+/**
+ * The role of a machine in the testbed. Agents join the cluster through `seed`, and faults are
+ * usually injected on `sick`. `other` is an ordinary member, and `idle` runs no agent.
+ */
 export type MachineName = "seed" | "other" | "sick" | "idle";
 
 /** The output of `serf doctor -format=json`. */
@@ -37,10 +41,13 @@ export interface DoctorReport {
 export const CLUSTER_KEY = Buffer.alloc(32, 1).toString("base64");
 export const CLUSTER_LABEL = "production";
 
-/** Long enough for failure detection followed by a reconnect. */
+/**
+ * The timeout for each wait in a scenario. It is long enough for failure detection followed by a
+ * reconnect.
+ */
 export const WAIT_TIMEOUT_MS = 120_000;
 
-/** A host and its agent. */
+/** A test host (a network namespace) and the agent that runs on it. */
 export class Machine {
   readonly role: MachineName;
   readonly name: string;
@@ -69,7 +76,10 @@ export class Machine {
     return this.address.includes(":") ? `[${this.address}]:7946` : `${this.address}:7946`;
   }
 
-  /** Runs a shell command, with `serf` bound to our CLI. Returns the output and exit code. */
+  /**
+   * Runs a shell command on this host, and returns its output and exit code. Within the command,
+   * `serf` runs our CLI.
+   */
   async tryShell(line: string): Promise<{ readonly output: string; readonly code: unknown }> {
     const script = `ours=("$@"); serf() { "\${ours[@]}" "$@"; }; exec 2>&1; ${line}`;
     const child = this.#host.spawn("bash", ["-c", script, "bash", ...this.#setup.ours], {
@@ -82,7 +92,11 @@ export class Machine {
     return { output, code };
   }
 
-  /** Runs a shell command and returns its output. @throws if the command fails. */
+  /**
+   * Runs a shell command on this host and returns its output.
+   *
+   * @throws if the command fails.
+   */
   async shell(line: string): Promise<string> {
     const { output, code } = await this.tryShell(line);
     if (code !== 0) throw new Error(`'${line}' has failed on ${this.role}: ${output}`);
@@ -105,14 +119,14 @@ export class Machine {
     await this.kill();
     this.flags.push(...moreFlags);
     const { ours, reference = "", theirs = [] } = this.#setup;
-    const [executable = "", ...words] = [
+    const [executable = "", ...args] = [
       ...this.prefix,
       ...(theirs.includes(this.role) ? [reference] : ours),
       "agent",
       `-node=${this.name}`,
       ...this.flags,
     ];
-    const agent = this.#host.spawn(executable, words, { stdio: ["ignore", "pipe", "inherit"] });
+    const agent = this.#host.spawn(executable, args, { stdio: ["ignore", "pipe", "inherit"] });
     this.#agent = agent;
     const start = this.output.length;
     agent.stdout?.on("data", (chunk: Buffer) => (this.output += chunk.toString()));
@@ -167,7 +181,11 @@ export class Machine {
     );
   }
 
-  /** Runs `serf doctor`. @throws if the exit code is inconsistent with the findings. */
+  /**
+   * Runs `serf doctor` on this host and returns its report.
+   *
+   * @throws unless the exit code is 0 without findings, or 1 with findings.
+   */
   async doctor(): Promise<DoctorReport> {
     const { output, code } = await this.tryShell("serf doctor -format=json");
     const report = output.startsWith("{") ? (JSON.parse(output) as DoctorReport) : undefined;
@@ -183,7 +201,7 @@ export class Machine {
   }
 }
 
-/** The machines of one scenario. */
+/** The four test hosts and the temporary directory on which a `serf doctor` scenario runs. */
 export class DoctorTestbed {
   readonly seed: Machine;
   readonly other: Machine;
@@ -242,8 +260,8 @@ export class DoctorTestbed {
   }
 
   /**
-   * Fills in the placeholders of a suggested fix, and runs it on the machines named in its trailing
-   * comment. If the comment names no machine, the fix runs on `here`.
+   * Runs a fix that `serf doctor` suggested, after filling in its placeholders. The fix runs on the
+   * machines that its trailing `# on ...` comment names, or on `here` if it names none.
    */
   async apply(fix: string, here: Machine): Promise<void> {
     const [given = "", comment = ""] = fix.split("    # ");
@@ -252,15 +270,15 @@ export class DoctorTestbed {
       .replaceAll("=LABEL", `=${CLUSTER_LABEL}`)
       .replaceAll("=ADDRESS", `=${this.sick.endpoint}`)
       .replaceAll(" ADDRESS", ` ${this.seed.endpoint}`);
-    const place = /^on (?:every member|\S+?(?=[,;]|: |$))/.exec(comment)?.[0].slice(3);
-    const places = this.machines.filter((machine) =>
-      place === undefined
+    const target = /^on (?:every member|\S+?(?=[,;]|: |$))/.exec(comment)?.[0].slice(3);
+    const targets = this.machines.filter((machine) =>
+      target === undefined
         ? machine === here
-        : ["every member", machine.name, machine.address, machine.endpoint].includes(place),
+        : ["every member", machine.name, machine.address, machine.endpoint].includes(target),
     );
-    if (places.length === 0) throw new Error(`no machine is meant by '${fix}'`);
+    if (targets.length === 0) throw new Error(`no machine is meant by '${fix}'`);
     const [, first, flags] = /^(?:(.*) && )?serf agent (.*)\.\.\.$/.exec(command) ?? [];
-    for (const machine of places) {
+    for (const machine of targets) {
       if (first !== undefined) await machine.shell(first);
       if (flags === undefined) await machine.shell(command);
       else

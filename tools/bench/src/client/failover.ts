@@ -1,4 +1,7 @@
-/** Counts the calls that `serviceClient` and undici's `BalancedPool` lose during the same fault. */
+/**
+ * Injects a fault into a service, and counts the requests that fail through `serviceClient` and
+ * through undici's `BalancedPool`. Both clients run at the same time.
+ */
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
@@ -86,7 +89,11 @@ export async function runFault(fault: Fault): Promise<CallRecord[]> {
   }
 }
 
-/** Open-loop load. The body of a POST is its index in the result. */
+/**
+ * Sends requests through every client at a fixed rate until `fault` settles (open-loop load). The
+ * body of each POST is the call's index in the returned array, so that a POST that ran twice can be
+ * found in the instances' log.
+ */
 async function callDuring(clients: Record<string, Send>, fault: Promise<void>) {
   const calls: Promise<Omit<CallRecord, "ranTwice">>[] = [];
   const timer = setInterval(() => {
@@ -125,7 +132,10 @@ function throughPool(pool: BalancedPool): Send {
   };
 }
 
-/** Creates a pool whose upstreams track the serving instances of `stock`. */
+/**
+ * Creates a `BalancedPool` whose upstreams are kept in sync with the `stock` instances that should
+ * receive traffic.
+ */
 function followingPool(services: FollowedServices): BalancedPool {
   const pool = new BalancedPool([], { headersTimeout: ATTEMPT_TIMEOUT_MS });
   services.subscribe(() => {

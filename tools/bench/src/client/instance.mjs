@@ -1,6 +1,7 @@
 /**
- * An instance of the `stock` service for the failover benchmark. It appends the body of each POST to
- * a file, and starts to answer 503 when it gets SIGUSR2. Usage: instance.mjs NAME SEED POST_LOG
+ * An instance of the `stock` service for the failover benchmark. It appends the body of each POST
+ * to a file, and responds with 503 to all requests after it receives SIGUSR2. Usage: instance.mjs
+ * NAME SEED POST_LOG
  */
 import { appendFileSync } from "node:fs";
 import { createServer } from "node:http";

@@ -1,4 +1,7 @@
-/** Serves HTTP on many loopback ports, and sends their numbers to the parent. Usage: many-ports.mjs COUNT */
+/**
+ * Serves HTTP on COUNT loopback ports, and sends the port numbers to the parent process. Usage:
+ * many-ports.mjs COUNT
+ */
 import { once } from "node:events";
 import { createServer } from "node:http";
 

@@ -15,7 +15,7 @@ const TIMEOUT_MS = 10_000;
 
 type Send = () => Promise<{ text(): Promise<string> }>;
 
-/** @returns for each client, its ratio to bare `fetch` in every round. */
+/** Returns each client's throughput divided by that of bare `fetch`, with one ratio per round. */
 export async function throughputRatios(instanceCount: number): Promise<Map<string, number[]>> {
   const server = fork(join(import.meta.dirname, "many-ports.mjs"), [String(instanceCount)], {
     execArgv: [],
@@ -49,7 +49,10 @@ export async function throughputRatios(instanceCount: number): Promise<Map<strin
   return ratios;
 }
 
-/** Each client pays for collecting its predecessor's garbage, so the order must vary. */
+/**
+ * Returns the items in random order. A client is slowed by the collection of garbage that the
+ * previous client left, so a fixed order would bias the results.
+ */
 function shuffled<Item>(items: readonly Item[]): Item[] {
   const keyed = items.map((item) => ({ item, key: Math.random() }));
   return keyed.sort((left, right) => left.key - right.key).map(({ item }) => item);

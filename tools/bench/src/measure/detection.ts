@@ -1,8 +1,9 @@
 /**
  * Measures failure detection: the time from a fault until every other member has logged the failure.
  *
- * Each subject reuses one cluster for all runs. The cluster settles while the other subjects are
- * measured, and its agents exit with the PID namespace (`run-in-namespace.ts`).
+ * Each of the compared agent variants (subjects) reuses one cluster for all runs, which settles
+ * while the other variants are measured. The clusters are never closed explicitly. Their agents are
+ * killed when the PID namespace created by `run-in-namespace.ts` ends.
  */
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -14,7 +15,10 @@ import { type Measurement, type Turn, wait } from "./measurement.ts";
 
 /** The minimum time between a join and the next fault in the same cluster. */
 const SETTLE_MS = 3_000;
-/** A random delay of up to one default probe interval puts the fault at a random phase. */
+/**
+ * The maximum random delay before a fault. It equals the default probe interval, so that faults
+ * occur at a random point in the probe cycle.
+ */
 const JITTER_MS = 1_000;
 
 export const detectionMeasurements: readonly Measurement[] = [
@@ -38,7 +42,7 @@ function detection(name: FigureName, memberCount: number, signal: NodeJS.Signals
       const cluster = kept?.cluster ?? (await startCluster(turn, memberCount));
       const settledMs = kept === undefined ? 0 : performance.now() - kept.sinceMs;
       await wait(Math.max(0, SETTLE_MS - settledMs) + JITTER_MS * Math.random());
-      // The first member is spared, because restarted members join through it.
+      // Never pick the first member as the victim, because restarted members join through it.
       const victim = cluster.memberAt(1 + (run % (memberCount - 1)));
       const line = new RegExp(`EventMemberFailed: ${victim.agent.node} `);
       const detectedMs = await cluster.untilLogged(line, memberCount - 1, GONE_LIMIT_MS, () =>

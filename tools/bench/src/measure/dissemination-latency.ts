@@ -6,11 +6,11 @@ import { PROPAGATION_TIMEOUT_MS } from "../metric-definitions.ts";
 import { startEventClock } from "./event-latency.ts";
 import { wait, type Measurement } from "./measurement.ts";
 
-/** Time allowed for the join gossip to finish. */
+/** The wait after the cluster has formed, so that gossip about the joins can finish. */
 const SETTLE_MS = 5_000;
 /** Number of initial samples that are discarded as a warm-up. */
 const WARM_UP_COUNT = 2;
-/** The interval of gossip rounds in the profile `lan`. */
+/** The gossip interval of the default `lan` profile. */
 const ROUND_MS = 200;
 const COUNTS = { events: 25, queries: 12, tags: 6 };
 
@@ -44,9 +44,14 @@ export const spreadOf100: Measurement = {
     }),
 };
 
-/** Estimates the run time of `count` samples. `bothS` is the sum of the two programs' latencies. */
-function estimateSeconds(count: number, bothS: number): number {
-  return (count + 3 * WARM_UP_COUNT) * (bothS + (3 * ROUND_MS) / 1_000);
+/**
+ * Estimates how many seconds it takes to collect `count` samples from both our agent and HashiCorp
+ * Serf.
+ *
+ * @param combinedLatencyS - our expected latency plus HashiCorp Serf's, in seconds.
+ */
+function estimateSeconds(count: number, combinedLatencyS: number): number {
+  return (count + 3 * WARM_UP_COUNT) * (combinedLatencyS + (3 * ROUND_MS) / 1_000);
 }
 
 async function oneByOne(
@@ -66,11 +71,11 @@ async function queryMs(cluster: BenchCluster, index: number): Promise<number> {
   const { client } = cluster.memberAt(index);
   const startMs = performance.now();
   const stop = new AbortController();
-  const question = { name: "bench", ack: true, timeoutMs: PROPAGATION_TIMEOUT_MS };
+  const request = { name: "bench", ack: true, timeoutMs: PROPAGATION_TIMEOUT_MS };
   const acked = new Set<string>();
   try {
-    for await (const answer of client.query(question, { signal: stop.signal })) {
-      acked.add(answer.from);
+    for await (const response of client.query(request, { signal: stop.signal })) {
+      acked.add(response.from);
       if (acked.size === cluster.members.length) return performance.now() - startMs;
     }
   } finally {
@@ -79,11 +84,14 @@ async function queryMs(cluster: BenchCluster, index: number): Promise<number> {
   return PROPAGATION_TIMEOUT_MS;
 }
 
-/** Times a tag update. It watches the logs, because coalescing delays member events. */
+/**
+ * Measures the time until a tag update has reached every member. It watches the logs rather than
+ * member events, because coalescing delays those events.
+ */
 function newTagMs(cluster: BenchCluster, index: number): Promise<number> {
   const { agent, client } = cluster.memberAt(index);
-  const mark = new RegExp(`EventMemberUpdate: ${agent.node}\\s`);
-  return cluster.untilLogged(mark, cluster.members.length, PROPAGATION_TIMEOUT_MS, () =>
+  const logLine = new RegExp(`EventMemberUpdate: ${agent.node}\\s`);
+  return cluster.untilLogged(logLine, cluster.members.length, PROPAGATION_TIMEOUT_MS, () =>
     client.updateTags({ set: { round: String(index) } }),
   );
 }

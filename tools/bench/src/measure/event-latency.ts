@@ -10,9 +10,11 @@ export function sendEvent(cluster: BenchCluster, index: number, name: string): P
 }
 
 /**
- * Subscribes to user events on all members, which adds to their CPU usage.
+ * Prepares to measure event latency by subscribing to user events on all members. The subscriptions
+ * increase the agents' CPU usage.
  *
- * @returns a function that sends an event and resolves to its dissemination time in milliseconds.
+ * @returns a function that sends an event and resolves to the milliseconds until every member has
+ *   received it.
  */
 export async function startEventClock(cluster: BenchCluster): Promise<() => Promise<number>> {
   const waiting = new Map<string, (member: number) => void>();

@@ -42,7 +42,11 @@ export class FakeMembers {
     );
   }
 
-  /** @param agentPort - the agent's gossip port on 127.0.0.1. */
+  /**
+   * Opens the UDP socket that the fake members share.
+   *
+   * @param agentPort - the real agent's gossip port on 127.0.0.1.
+   */
   static async open(agentPort: number): Promise<FakeMembers> {
     const socket = createSocket("udp4").bind(0, "127.0.0.1");
     await once(socket, "listening");

@@ -5,7 +5,9 @@ import { wait, type Measurement } from "./measurement.ts";
 
 const MEMBER_COUNT = 9;
 const LEAVER_COUNT = 3;
-/** Enough time for every member to probe all others. */
+/**
+ * The wait before the first leave. It is long enough for every member to probe all other members.
+ */
 const SETTLE_MS = 15_000;
 const PAUSE_MS = 2_000;
 
@@ -20,7 +22,8 @@ export const leave: Measurement = {
       for (let count = MEMBER_COUNT; times.length < LEAVER_COUNT; count -= 1) {
         await wait(scaled(PAUSE_MS));
         const { agent, client } = cluster.memberAt(count - 1);
-        // `count` includes the leaving member, which also logs this line.
+        // `count` is the current cluster size. It includes the leaving member, which also logs its
+        // own leave.
         const line = new RegExp(`EventMemberLeave.*: ${agent.node} `);
         times.push(await cluster.untilLogged(line, count, GONE_LIMIT_MS, () => client.leave()));
       }

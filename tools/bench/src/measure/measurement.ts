@@ -1,4 +1,4 @@
-/** The interface of a measurement. */
+/** The interface that each cluster benchmark (a `Measurement`) implements. */
 import type { Program } from "../../../interop/src/programs.ts";
 import type { FigureName } from "../metric-definitions.ts";
 import type { Subject } from "../results.ts";
@@ -6,28 +6,36 @@ import type { Subject } from "../results.ts";
 /** The samples from one call to `measure`, keyed by metric. */
 export type Figures = Partial<Record<FigureName, readonly number[]>>;
 
-/** Parameters for measuring one subject in one run. */
+/**
+ * The input to one call of `measure`: which agent variant (subject) to measure, and in which run.
+ */
 export interface Turn {
   readonly subject: Subject;
   readonly program: Program;
   /** Zero-based run index. */
   readonly run: number;
-  /** Divides a count or duration by ten with `--short`, and otherwise returns it unchanged. */
+  /**
+   * Shortens a trial run. With `--short`, it divides a count or duration by ten, and otherwise it
+   * returns the amount unchanged.
+   */
   readonly scaled: (amount: number) => number;
 }
 
 export interface Measurement {
   readonly name: string;
-  /** Number of times that each subject is measured. */
+  /** How many times each agent variant in `subjects` is measured. */
   readonly runs: number;
-  /** Estimated duration of one run of all subjects, on two idle cores. */
+  /** Estimated seconds to measure every subject once, on two idle cores. */
   readonly runSeconds: number;
-  /** Defaults to our npm package and HashiCorp Serf. */
+  /** The agent variants to compare. Defaults to our npm package and HashiCorp Serf. */
   readonly subjects?: readonly Subject[];
   measure(turn: Turn): Promise<Figures>;
 }
 
-/** Timeout for each step of a measurement. */
+/**
+ * How long a measurement waits for an agent to start listening, or to complete a batch of RPC
+ * calls.
+ */
 export const waitTimeoutMs = 60_000;
 
 export function wait(ms: number): Promise<void> {

@@ -1,4 +1,4 @@
-/** Measures `members` calls, one at a time, to an agent that knows 16 members. */
+/** Measures the throughput of sequential `members` RPC calls to an agent in a 16-member cluster. */
 import { BenchCluster } from "../bench-cluster.ts";
 import { wait, type Measurement } from "./measurement.ts";
 import { RawRpc, rpcRequest } from "./raw-rpc.ts";
@@ -15,10 +15,11 @@ export const memberCalls: Measurement = {
       await wait(scaled(SETTLE_MS));
       const rpc = await RawRpc.connect(cluster.first.agent.rpcPort);
       const request = rpcRequest("members");
-      const answerBytes = await rpc.answerBytes(request);
+      const responseBytes = await rpc.answerBytes(request);
       const requests = Array.from({ length: scaled(CALL_COUNT) }, () => request);
-      const rate = (): Promise<number> => rpc.rate(requests, answerBytes, 1);
-      // Discard a warm-up batch, because long-running clients see the steady-state rate.
+      const rate = (): Promise<number> => rpc.rate(requests, responseBytes, 1);
+      // Discard the first batch as a warm-up, so that the result is the steady-state rate that a
+      // long-running client would see.
       await rate();
       const calls = [await rate(), await rate()];
       rpc.close();

@@ -7,29 +7,43 @@
 import { connect, type Socket } from "node:net";
 import { waitTimeoutMs } from "./measurement.ts";
 
-/** All requests share a sequence number, so that their responses have a constant length. */
+/**
+ * The `Seq` of every request. Responses echo this number, so a fixed value keeps their length
+ * constant.
+ */
 const sequenceNumber = 1;
 /** A response is considered complete after this long without data. */
 const quietMs = 100;
 
-/** @param body - the encoded map after the header, for commands that have one. */
+/**
+ * Encodes an RPC request as MessagePack.
+ *
+ * @param body - the already encoded request body, for commands that have one.
+ */
 export function rpcRequest(command: string, body: Uint8Array = new Uint8Array(0)): Uint8Array {
-  const header = [0x82, ...text("Command"), ...text(command), ...text("Seq"), sequenceNumber];
+  const header = [0x82, ...fixstr("Command"), ...fixstr(command), ...fixstr("Seq"), sequenceNumber];
   return Uint8Array.from([...header, ...body]);
 }
 
-/** A request for one member by its name. @param name - at most 31 ASCII letters. */
+/**
+ * Encodes a `members-filtered` request that selects one member by name.
+ *
+ * @param name - at most 31 ASCII letters.
+ */
 export function memberRequest(name: string): Uint8Array {
-  const fields = [...text("Tags"), 0x80, ...text("Status"), ...text(""), ...text("Name")];
-  return rpcRequest("members-filtered", Uint8Array.from([0x83, ...fields, ...text(name)]));
+  const fields = [...fixstr("Tags"), 0x80, ...fixstr("Status"), ...fixstr(""), ...fixstr("Name")];
+  return rpcRequest("members-filtered", Uint8Array.from([0x83, ...fields, ...fixstr(name)]));
 }
 
 /** Encodes a string of up to 31 bytes as a MessagePack fixstr. */
-function text(words: string): number[] {
-  return [0xa0 | words.length, ...Buffer.from(words, "latin1")];
+function fixstr(value: string): number[] {
+  return [0xa0 | value.length, ...Buffer.from(value, "latin1")];
 }
 
-/** A connection for requests whose responses have a known length. */
+/**
+ * A TCP connection that counts response bytes instead of parsing them. To measure a rate, the
+ * caller must know the length of the responses.
+ */
 export class RawRpc {
   readonly #socket: Socket;
   #onBytes: (count: number) => void = () => {};
@@ -50,7 +64,10 @@ export class RawRpc {
     });
   }
 
-  /** Connects without a handshake, for other protocols that answer in order, such as HTTP. */
+  /**
+   * Connects without the RPC handshake. Use this to benchmark another protocol whose responses
+   * arrive in request order, such as HTTP/1.1.
+   */
   static async open(port: number): Promise<RawRpc> {
     const connection = new RawRpc(port);
     await new Promise<void>((resolve, reject) => {
@@ -62,7 +79,9 @@ export class RawRpc {
   /** Connects to an agent and performs the RPC handshake. */
   static async connect(port: number): Promise<RawRpc> {
     const rpc = await RawRpc.open(port);
-    await rpc.answerBytes(rpcRequest("handshake", Uint8Array.from([0x81, ...text("Version"), 1])));
+    await rpc.answerBytes(
+      rpcRequest("handshake", Uint8Array.from([0x81, ...fixstr("Version"), 1])),
+    );
     return rpc;
   }
 
@@ -85,13 +104,13 @@ export class RawRpc {
   /**
    * Sends all requests, pipelining up to `inFlight` at a time.
    *
-   * @param answerBytes - length of each response.
+   * @param responseBytes - length of each response.
    * @returns responses per second.
    * @throws {Error} on timeout.
    */
   async rate(
     requests: readonly Uint8Array[],
-    answerBytes: number,
+    responseBytes: number,
     inFlight: number,
   ): Promise<number> {
     let sent = 0;
@@ -104,16 +123,16 @@ export class RawRpc {
     const startMs = performance.now();
     await new Promise<void>((resolve, reject) => {
       const onTimeout = (): void =>
-        reject(new Error(`${received} bytes instead of ${requests.length * answerBytes}`));
+        reject(new Error(`${received} bytes instead of ${requests.length * responseBytes}`));
       const timer = setTimeout(onTimeout, waitTimeoutMs);
       this.#onBytes = (count) => {
-        const answeredBefore = Math.floor(received / answerBytes);
+        const completedBefore = Math.floor(received / responseBytes);
         received += count;
-        const answered = Math.floor(received / answerBytes);
-        if (answered >= requests.length) {
+        const completed = Math.floor(received / responseBytes);
+        if (completed >= requests.length) {
           clearTimeout(timer);
           resolve();
-        } else send(answered - answeredBefore);
+        } else send(completed - completedBefore);
       };
       send(inFlight);
     });

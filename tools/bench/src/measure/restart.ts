@@ -14,14 +14,18 @@ import { wait, type Measurement } from "./measurement.ts";
 
 const names = Array.from({ length: 16 }, (_, index) => `m${index}`);
 /** Time allowed for snapshots to reach disk. HashiCorp Serf flushes every 500 ms. */
-const WRITTEN_MS = 1_500;
-/** Long enough for a push/pull to repair a missed join. */
-const JOIN_LIMIT_MS = 90_000;
+const SNAPSHOT_FLUSH_MS = 1_500;
+/**
+ * Timeout for the initial cluster to converge. It is long enough for a periodic push/pull to
+ * deliver a join that gossip missed.
+ */
+const JOIN_TIMEOUT_MS = 90_000;
 
 export const restart: Measurement = {
   name: "restart",
   runs: 3,
-  // The estimate includes the full timeout, which HashiCorp Serf reaches when it has no seed.
+  // The estimate includes all of `RESTART_LIMIT_MS`, because HashiCorp Serf times out in the
+  // variant without a seed.
   runSeconds: 2 * 7 + 2 * 3 + RESTART_LIMIT_MS / 1_000,
   measure: async ({ program }) => ({
     restart: [await restartMs(program, true)],
@@ -35,9 +39,9 @@ export const restart: Measurement = {
  * @param hasSeed - whether the members restart with `-join` pointing at the first member.
  */
 async function restartMs(program: Program, hasSeed: boolean): Promise<number> {
-  const folder = mkdtempSync(join(tmpdir(), "serf-restart-"));
+  const directory = mkdtempSync(join(tmpdir(), "serf-restart-"));
   const [before, after] = [new AgentGroup(), new AgentGroup()];
-  const snapshotFlags = (node: string): string[] => [`-snapshot=${join(folder, node)}`];
+  const snapshotFlags = (node: string): string[] => [`-snapshot=${join(directory, node)}`];
   try {
     const seed = await before.start(program, { node: "m0", flags: snapshotFlags("m0") });
     const join = `-join=${seed.bind}`;
@@ -46,26 +50,26 @@ async function restartMs(program: Program, hasSeed: boolean): Promise<number> {
         .slice(1)
         .map((node) => before.start(program, { node, flags: [join, ...snapshotFlags(node)] })),
     );
-    await until("all know all", () => [seed, ...others].every(knowsAll), JOIN_LIMIT_MS);
-    await wait(WRITTEN_MS);
+    await until("all know all", () => [seed, ...others].every(knowsAll), JOIN_TIMEOUT_MS);
+    await wait(SNAPSHOT_FLUSH_MS);
     await before.close();
 
     const startMs = performance.now();
-    const again = ({ node, bindPort, rpcPort }: AgentProcess): Promise<AgentProcess> => {
+    const relaunch = ({ node, bindPort, rpcPort }: AgentProcess): Promise<AgentProcess> => {
       const isJoining = hasSeed && node !== "m0";
-      const words = isJoining ? [join, ...snapshotFlags(node)] : snapshotFlags(node);
-      return after.launch(program, { node, flags: words, bindPort, rpcPort });
+      const flags = isJoining ? [join, ...snapshotFlags(node)] : snapshotFlags(node);
+      return after.launch(program, { node, flags: flags, bindPort, rpcPort });
     };
-    const first = await again(seed);
+    const first = await relaunch(seed);
     if (hasSeed) await first.sees("Log data will now stream in");
-    const restarted = [first, ...(await Promise.all(others.map(again)))];
+    const restarted = [first, ...(await Promise.all(others.map(relaunch)))];
     const isOver = (): boolean => performance.now() - startMs > RESTART_LIMIT_MS;
     await until("all know all again", () => restarted.every(knowsAll) || isOver());
     return Math.min(performance.now() - startMs, RESTART_LIMIT_MS);
   } finally {
     await before.close();
     await after.close();
-    rmSync(folder, { recursive: true });
+    rmSync(directory, { recursive: true });
   }
 }
 

@@ -5,11 +5,17 @@ import { sendEvent, startEventClock } from "./event-latency.ts";
 import { wait, type Measurement } from "./measurement.ts";
 
 const MEMBER_COUNT = 16;
-/** Equals the push/pull interval, so that each window includes one push/pull per member. */
+/**
+ * The length of each window in which resource usage is measured. It equals the push/pull interval,
+ * so that each window includes one push/pull per member.
+ */
 const WINDOW_MS = 30_000;
-/** HashiCorp Serf's first push/pull happens between one and two intervals after startup. */
+/**
+ * The wait before the first measurement. It spans two push/pull intervals, because HashiCorp Serf
+ * can take that long to start its periodic push/pulls.
+ */
 const SETTLE_MS = 2 * WINDOW_MS;
-/** Events are timed for this long at each rate. */
+/** How long event latency is measured at each event rate. */
 const TIMED_MS = 6_000;
 
 export const runningCost: Measurement = {
@@ -20,7 +26,7 @@ export const runningCost: Measurement = {
     BenchCluster.during({ program, memberCount: MEMBER_COUNT }, async (cluster) => {
       const windowMs = scaled(WINDOW_MS);
       const sending = (perSecond: number): Promise<unknown> =>
-        steadily(perSecond, windowMs, (index) =>
+        callAtFixedRate(perSecond, windowMs, (index) =>
           sendEvent(cluster, index, `at-${perSecond}-${index}`),
         );
       await wait(scaled(SETTLE_MS));
@@ -38,8 +44,8 @@ export const runningCost: Measurement = {
         "datagrams-at-1": [at1.datagrams],
         "datagrams-at-10": [at10.datagrams],
         "bytes-at-10": [at10.octets / 1_000],
-        "event-at-10": await steadily(10, scaled(TIMED_MS), timeEvent),
-        "event-at-50": await steadily(50, scaled(TIMED_MS), timeEvent),
+        "event-at-10": await callAtFixedRate(10, scaled(TIMED_MS), timeEvent),
+        "event-at-50": await callAtFixedRate(50, scaled(TIMED_MS), timeEvent),
       };
     }),
 };
@@ -63,7 +69,7 @@ async function costOf(
 }
 
 /** Open-loop load: makes calls at a fixed rate without waiting for earlier calls to finish. */
-async function steadily<Result>(
+async function callAtFixedRate<Result>(
   perSecond: number,
   durationMs: number,
   call: (index: number) => Promise<Result>,

@@ -7,7 +7,10 @@ import { residentMib } from "../resource-usage.ts";
 import { type Figures, type Measurement, waitTimeoutMs, type Turn, wait } from "./measurement.ts";
 
 const subjects = ["ours", "reference", "one-file", "node"] as const;
-/** Lets the agent finish starting, so that it does not compete with the command for CPU. */
+/**
+ * The pause before `serf members` is timed. It lets the agent finish starting, so that the agent
+ * does not compete with the command for CPU.
+ */
 const BEFORE_COMMAND_MS = 300;
 /** Idle time before the agent's memory is measured. */
 const IDLE_MS = 5_000;

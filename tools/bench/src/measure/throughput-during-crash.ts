@@ -8,10 +8,15 @@ import { wait, type Measurement } from "./measurement.ts";
 
 const RATES_PER_SECOND = [300, 1_000, 4_000];
 const SENDING_S = 5;
-/** Missing events count as lost after this long without a delivery. */
+/**
+ * Once no event has been delivered for this long, any events that are still missing count as lost.
+ */
 const QUIET_MS = 10_000;
-/** Maximum batch size, because the RPC client limits the number of pending requests. */
-const CALLS_AT_ONCE = 1_000;
+/**
+ * The maximum number of concurrent `userEvent` calls. The RPC client limits the number of pending
+ * requests.
+ */
+const MAX_CONCURRENT_CALLS = 1_000;
 
 export const throughputDuringCrash: Measurement = {
   name: "through-crash",
@@ -41,13 +46,15 @@ export const throughputDuringCrash: Measurement = {
 export interface EventStream {
   readonly perSecond: number;
   readonly count: number;
-  /** Default 100. */
+  /** The payload size of each event, in bytes. Default 100. */
   readonly payloadBytes?: number;
-  /** Index of the member to exclude from the delivery results. */
+  /**
+   * Index of the member that the fault affects. This member is excluded from the delivery results.
+   */
   readonly victim?: number;
-  /** Called after a fifth of the events. */
+  /** Injects the fault. It is called once a fifth of the events have been sent. */
   readonly fault?: () => void;
-  /** How long to wait for the next event, after all were sent. */
+  /** After all events have been sent, stop waiting for them once none has arrived for this long. */
   readonly quietMs: number;
 }
 
@@ -77,7 +84,7 @@ export async function streamEvents(
   for (let sent = 0; sent < count; await wait(5)) {
     const dueCount = Math.min(count, ((performance.now() - startMs) / 1_000) * perSecond);
     const calls: Promise<void>[] = [];
-    for (; sent < dueCount && calls.length < CALLS_AT_ONCE; sent += 1) {
+    for (; sent < dueCount && calls.length < MAX_CONCURRENT_CALLS; sent += 1) {
       if (sent === Math.floor(count / 5)) fault?.();
       calls.push(cluster.first.client.userEvent(String(sent), payload, { coalesce: false }));
     }

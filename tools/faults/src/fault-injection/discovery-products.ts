@@ -12,11 +12,13 @@ import { ourProgram, type Program } from "../../../interop/src/programs.ts";
 import type { CommandLine, Machine } from "./machine.ts";
 import { traefik } from "./traefik.ts";
 
-/** The machines of a site. */
+/** The machines of the load-balanced website that the benchmark injects faults into. */
 export interface Machines {
   readonly webs: readonly Machine[];
   readonly balancer: Machine;
-  /** Consul's server, or a second balancer. */
+  /**
+   * A spare machine. It runs Consul's server, or a second load balancer in scenarios that need one.
+   */
   readonly server: Machine;
 }
 
@@ -24,7 +26,10 @@ export interface Machines {
 export interface CheckedService {
   readonly name: string;
   readonly url: string;
-  /** Sets `fail_open`. Ignored for Consul. */
+  /**
+   * Sets the service's `fail_open` setting, which lets critical instances serve when no instance is
+   * usable. Ignored for Consul.
+   */
   readonly failsOpen?: boolean;
 }
 
@@ -35,21 +40,36 @@ export interface Product {
   readonly domain: string;
   /** Whether the site runs HAProxy, which requires a product that works with `serf render`. */
   readonly hasHaproxy: boolean;
-  /** Whether the site runs Traefik against the load balancer's agent. */
+  /**
+   * Whether the site runs Traefik, which discovers its backends through the agent on the load
+   * balancer.
+   */
   readonly hasTraefik: boolean;
-  /** Starts the agent under the process title `agent`. */
+  /**
+   * Starts the product's agent on the machine. Other `Machine` methods refer to this process as
+   * `agent`.
+   */
   startAgent(machine: Machine): void;
-  /** Starts the supporting processes, which keep running when the agent restarts. */
+  /**
+   * Starts the other processes that the product needs for this machine, such as `serf dns` or
+   * Consul's server. They keep running when the agent restarts.
+   */
   startCompanions(machine: Machine): void;
-  /** Replaces the `web` service and reloads. Omit `services` to restore the default. */
+  /**
+   * Replaces a web server's `web` service definition with `services`, and reloads the
+   * configuration. Omit `services` to restore the default definition.
+   */
   declare(web: Machine, services?: readonly CheckedService[]): void;
-  /** Whether the product needs the fifth machine as a dedicated server. */
+  /** Whether the product needs a dedicated server, which runs on `Machines.server`. */
   readonly hasServer: boolean;
   /** Whether the product supports `serf register` and related commands. */
   readonly canRegister: boolean;
   /** A command that succeeds once the agent accepts requests. */
   readonly probe: CommandLine;
-  /** A command that starts a drain and waits `DRAIN_WAIT_S` for requests in flight. */
+  /**
+   * A command that drains the machine, and then waits `DRAIN_WAIT_S` seconds for requests in flight
+   * to finish.
+   */
   readonly drain: CommandLine;
   readonly endDrain: CommandLine;
 }
@@ -66,12 +86,15 @@ function writeJson(machine: Machine, file: string, value: unknown): void {
 }
 
 /** Builds a command line for our CLI. */
-export function serf(...words: readonly string[]): CommandLine {
+export function serf(...args: readonly string[]): CommandLine {
   const ours = ourProgram();
-  return [ours.executable, ...ours.words, ...words];
+  return [ours.executable, ...ours.words, ...args];
 }
 
-/** The first two web servers are the seeds, as in the recipes. */
+/**
+ * Creates the adapter for our agent or for HashiCorp Serf, depending on `program`. The first two
+ * web servers are the cluster's seeds, as in `examples/recipes`.
+ */
 export function serfProduct(
   program: Program,
   { webs, balancer }: Machines,
@@ -125,7 +148,9 @@ export function serfProduct(
   };
 }
 
-/** One server, and a client on every other machine. */
+/**
+ * Creates the adapter for Consul, with one Consul server and a client agent on every other machine.
+ */
 export function consulProduct(consul: string, { webs, balancer, server }: Machines): Product {
   const start = (machine: Machine, title: string, more: object): void => {
     const config = {
