@@ -19,7 +19,7 @@ const NOTHING_RECOVERED: RecoveredState = {
 };
 
 describe("Reaper (Serf specification §15)", () => {
-  it("erases only members whose timeout is over", () => {
+  it("erases only members whose timeout has expired", () => {
     const parts = new SerfParts({ options: { reconnectTimeoutMs: 6_000 } });
     for (const name of ["old", "middle", "young"]) {
       parts.joined(name).departed(name).advance(5_000);
@@ -65,14 +65,14 @@ describe("Reaper (Serf specification §15)", () => {
   });
 });
 
-/** Runs the reconnect loop for failed members for `roundCount` intervals. */
+/** Starts the loop that reconnects to failed members, and runs it for `roundCount` intervals. */
 function reconnect(parts: SerfParts, roundCount = 1): void {
   startReconnectLoop(parts.context, failedMemberSource(parts.context, parts.membership));
   parts.advance(roundCount * parts.context.options.reconnectIntervalMs);
 }
 
 describe("reconnecting to failed members (Serf specification §15)", () => {
-  it("does nothing while nobody has failed", () => {
+  it("does nothing while no member has failed", () => {
     const parts = new SerfParts().joined("bar");
     reconnect(parts);
     expect(parts.swim.joins).toEqual([]);
@@ -93,7 +93,10 @@ describe("reconnecting to failed members (Serf specification §15)", () => {
 });
 
 describe("a single reconnect round", () => {
-  /** Sets up twelve members, two of them failed, with `draws` as the scripted random numbers. */
+  /**
+   * Creates a member in a cluster of twelve, of which `bar` and `baz` have failed. The member's
+   * random source returns the values in `draws`, in order.
+   */
   function drawing(...draws: number[]): {
     parts: SerfParts;
     attempt: () => (string | undefined)[];
@@ -337,7 +340,7 @@ describe("JoinQueue (Serf specification §6.2)", () => {
     expect(parts.packet()).toMatchObject([{ kind: "join", node: "self" }]);
   });
 
-  it("runs joins one after the other, and ignores old events only if asked to", () => {
+  it("runs joins sequentially, and ignores old events only on request", () => {
     const parts = new SerfParts();
     const joins = new JoinQueue(parts.context, parts.membership, parts.userEvents.localSession);
     joins.join([target], { ignoreOldEvents: true }, 0, () => undefined);
@@ -361,7 +364,7 @@ describe("JoinQueue (Serf specification §6.2)", () => {
   });
 });
 
-/** A fake snapshot whose leave write completes only when the test calls `settled`. */
+/** A fake snapshot that finishes recording a leave only when the test calls `settled`. */
 class LeaveDisk {
   settled: () => void = () => undefined;
 

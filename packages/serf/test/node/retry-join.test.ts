@@ -130,7 +130,7 @@ describe("retryJoin of startSerf", () => {
     },
   );
 
-  it("reads the list about twice per interval in the whole cluster, whatever its size", async () => {
+  it("reads the seed list about twice per interval in the whole cluster, whatever its size", async () => {
     await using network = createTestNetwork();
     let readCount = 0;
     const retryJoin = (): string[] => {

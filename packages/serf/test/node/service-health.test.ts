@@ -30,7 +30,10 @@ async function cluster() {
     serf,
     announce: (options: Partial<AnnounceServiceOptions> = {}) =>
       network.until(announceService(serf, { name: "web", port: 80, ...options })),
-    /** Advances the clock, then formats the service's instances as the client member sees them. */
+    /**
+     * Advances the clock by `waitMs`, then returns the ID and state of each instance of the
+     * service, as the `client` member sees them.
+     */
     seenAfter: async (waitMs: number, name = "web") => {
       await network.advance(waitMs);
       return services
@@ -86,7 +89,7 @@ describe("a health check function", () => {
     expect(warnings).toEqual(['the health check of "web" failed: no database']);
   });
 
-  it("fails while it hangs, passes again afterwards, and ends with its member", async () => {
+  it("fails while it hangs, passes again afterwards, and stops when its member closes", async () => {
     const { announce, seenAfter, serf, network } = await cluster();
     const signals: AbortSignal[] = [];
     let hangs = false;
@@ -213,7 +216,7 @@ describe("several instances", () => {
 
 describe("the tags of a member with a service", () => {
   it.each([{}, { meta: { version: "1" } }])(
-    "can be replaced, and the service %j stays",
+    "can be replaced without removing the service %j",
     async (more) => {
       const { announce, seenAfter, serf, network, client } = await cluster();
       await announce(more);

@@ -35,7 +35,10 @@ const step: fc.Arbitrary<Step> = fc.oneof(
 );
 const steps = fc.array(step, { maxLength: 30 });
 
-/** A model of a fault-free snapshot that records the state after each line. */
+/**
+ * A reference model of a snapshot file on a disk that never fails. `states` holds the state after
+ * each line, so it lists every state that recovery may yield.
+ */
 class ModelFile {
   readonly states: RecoveredSnapshot[] = [];
   readonly #log: SnapshotLog;
@@ -69,7 +72,10 @@ class ModelFile {
 
 interface RunResult {
   readonly model: ModelFile;
-  /** Number of model states that the last successful flush made durable. */
+  /**
+   * The number of entries in `model.states` at the last successful flush. Recovery must not yield a
+   * state older than the last of these entries.
+   */
   readonly safeCount: number;
 }
 

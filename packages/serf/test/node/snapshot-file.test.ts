@@ -112,7 +112,7 @@ describe("SnapshotFile", () => {
     expect(again.recovered.lamportTime).toBe(8n);
   });
 
-  it("records the clock a last time when it is closed, and nothing afterwards", async () => {
+  it("records the final clock value when it is closed, and nothing afterwards", async () => {
     const { file, disk, clock } = await createHarness();
     file.record(joined, 0n);
     await file.close(10n);
@@ -237,7 +237,7 @@ describe("compaction", () => {
 });
 
 describe("a full disk", () => {
-  it("loses nothing acknowledged, and everything is written once there is room", async () => {
+  it("loses no acknowledged data, and everything is written once space is available", async () => {
     const { file, disk, clock, reports } = await createHarness();
     file.record(joined, 3n);
     await file.flush();
@@ -305,7 +305,7 @@ describe("a full disk", () => {
 });
 
 describe("a disk that cannot sync", () => {
-  it("is not trusted again until the file was rewritten", async () => {
+  it("is not trusted again until the file has been rewritten", async () => {
     const { file, disk, reports } = await createHarness();
     disk.faults.add("sync");
     file.record(joined, 0n);

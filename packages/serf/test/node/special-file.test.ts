@@ -49,7 +49,8 @@ describe("a path that is not a regular file", () => {
     await expectRefused("socket");
   });
 
-  // Only root can create device nodes. These tests create copies of /dev/zero and /dev/null.
+  // These tests create their own device nodes with the device numbers of /dev/zero and /dev/null,
+  // which requires root.
   describe.runIf(process.platform === "linux" && process.getuid?.() === 0)("as a device", () => {
     it("is rejected", async () => {
       execFileSync("mknod", [path, "c", "1", "5"]);

@@ -1,4 +1,7 @@
-/** These tests need a build, because worker threads run the built code. */
+/**
+ * Tests queries for a member in a worker thread. These tests need a build, because worker threads
+ * run the built code.
+ */
 import { expect, it, vi } from "vitest";
 import { startSerf } from "@x/serf/node";
 import { startSerfThread } from "@x/serf/thread";
@@ -36,7 +39,8 @@ it("a blocked parent thread does not receive queries that expired in the meantim
       void (event.kind === "query" && names.push(JSON.parse(JSON.stringify(event)).name)),
   });
 
-  // Warm up: each query improves the parent thread's estimate of the worker's clock offset.
+  // The parent thread needs the offset between its clock and the worker's clock to detect expired
+  // queries. Send a few warm-up queries, each of which improves its estimate of that offset.
   for (let count = 1; count <= 5; count += 1) {
     serf.query("prompt", "", { timeoutMs: 30_000 });
     await expect.poll(() => names.length, { timeout: 30_000, interval: 5 }).toBe(count);

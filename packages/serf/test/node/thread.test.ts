@@ -1,4 +1,4 @@
-/** These tests need a build, because worker threads run the built code. */
+/** Tests `startSerfThread`. These tests need a build, because worker threads run the built code. */
 import { describe, expect, it, vi } from "vitest";
 import { payloadText, SerfError, type SerfEvent } from "@x/serf";
 import { startSerf, type QueryAnswer, type StartSerfOptions } from "@x/serf/node";

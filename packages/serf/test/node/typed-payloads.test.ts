@@ -117,7 +117,7 @@ describe("a typed event", () => {
     expect(() => defineEvent("state").send({ userEvent() {} }, value)).toThrow(message);
   });
 
-  it("carries values of another realm, and integers of 64 bits from other languages", async () => {
+  it("carries values from another realm, and 64-bit integers from other languages", async () => {
     const [serf] = await createTestNetwork().startCluster(["web-1"]);
     const state = defineEvent("state");
     const received = state.receive(serf);

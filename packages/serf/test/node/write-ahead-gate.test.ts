@@ -29,7 +29,7 @@ describe("WriteAheadGate", () => {
   beforeEach(() => void vi.useFakeTimers());
   afterEach(() => void vi.useRealTimers());
 
-  it("delivers at once when nothing is to be written", () => {
+  it("delivers immediately if no write is pending", () => {
     const record = new SlowRecord();
     record.isSettled = true;
     const delivered: number[] = [];

@@ -9,7 +9,10 @@ import { MemorySnapshot } from "../support/memory-snapshot.ts";
 import { SerfParts } from "../support/serf-parts.ts";
 
 class Receiver extends SerfParts {
-  /** Receives a direct query for each sequence number. Use 0 for a query without a number. */
+  /**
+   * Receives one direct query for each sequence number in `numbers`. A 0 stands for a query that
+   * has no sequence number.
+   */
   hear(numbers: readonly number[], run = 7, lamportTime = 1n): this {
     for (const number of numbers) {
       this.receive({

@@ -4,7 +4,10 @@ import { QueryFlag, type QueryMessage } from "../../src/wire/message.ts";
 import { encodeTags } from "../../src/wire/tag-codec.ts";
 import { SerfParts } from "../support/serf-parts.ts";
 
-/** Builds a query with a tag filter. The tests pass expressions that match an empty tag. */
+/**
+ * Builds a query that filters on the `role` tag. The members in these tests have no such tag, so
+ * the tests use expressions that match the empty string.
+ */
 function query(id: number, expression: string, flags = 0): QueryMessage {
   return {
     kind: "query",

@@ -10,7 +10,10 @@ import { SerfParts } from "../support/serf-parts.ts";
 const ASKER = swimMember("asker");
 const AGAIN = QueryFlag.ack | QueryFlag.noBroadcast;
 
-/** Creates a member of a `count`-member cluster that always picks almost the maximum jitter. */
+/**
+ * Creates a member in a cluster of `count` members. Its random source is fixed, so that it always
+ * delays replies by almost the maximum jitter.
+ */
 function memberAmong(count: number): SerfParts {
   const member = new SerfParts({ environment: { random: () => 0.999 } }).joined("asker");
   for (let number = 2; number < count; number += 1) member.joined(`web-${number}`);
@@ -41,7 +44,7 @@ function respond(member: SerfParts): void {
   event.respond("0.42");
 }
 
-/** Lists the replies sent since the last call. */
+/** Lists the acks and responses that the member has sent since the previous call. */
 function sentBy({ swim }: SerfParts): string[] {
   return swim.sent.splice(0).map(({ isReliable, payload }) => {
     const message = decodeSerfMessage(payload);
@@ -50,7 +53,7 @@ function sentBy({ swim }: SerfParts): string[] {
   });
 }
 
-describe("replies to a query that many members get", () => {
+describe("replies to a query that many members receive", () => {
   it("are jittered by up to 0.2 ms per member, with the ack first", () => {
     const member = memberAmong(1_000).receive(query());
     respond(member);

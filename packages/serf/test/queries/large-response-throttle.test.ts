@@ -1,6 +1,6 @@
 /**
- * Tests the rate limit on large responses, which must prevent traffic amplification without
- * starving legitimate requesters.
+ * Tests the rate limit on large query responses. It must stop small requests from triggering a
+ * flood of response data (traffic amplification), without starving legitimate requesters.
  */
 import { describe, expect, it } from "vitest";
 import { BYTES_PER_SECOND, MEMBER_BYTES_PER_SECOND } from "../../src/core/response-byte-budget.ts";

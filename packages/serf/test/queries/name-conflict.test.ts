@@ -11,7 +11,10 @@ const HIGHER_STILL = new Uint8Array([16, 0, 0, 1]);
 const LOWER = new Uint8Array([9, 0, 0, 1]);
 const NO_ADDRESS = new Uint8Array([1, 2, 3, 4, 5]);
 
-/** A vote for an address, with an optional non-default port. `undefined` abstains. */
+/**
+ * One voter's response: the address that it knows for the disputed name, optionally with a port
+ * other than the default. `undefined` means that the voter does not know the name.
+ */
 type Ballot =
   | Uint8Array
   | undefined
@@ -35,12 +38,16 @@ class Vote {
     return this;
   }
 
-  /** Casts votes from `a`, `b` and so on. `undefined` means the voter does not know the name. */
+  /** Sends the ballots as responses from the members `a`, `b` and so on, in order. */
   cast(...ballots: readonly Ballot[]): this {
     return this.castBy("abcde", ballots);
   }
 
-  /** @param voters - the voters' single-letter names, concatenated. */
+  /**
+   * Sends the ballots as responses from the given voters, in order.
+   *
+   * @param voters - the voters' single-letter names, concatenated.
+   */
   castBy(voters: string, ballots: readonly Ballot[]): this {
     const query = this.parts.packet().find(({ kind }) => kind === "query");
     if (query?.kind !== "query") throw new Error("no vote is under way");

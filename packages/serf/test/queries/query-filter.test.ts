@@ -64,7 +64,7 @@ describe("QueryFilterMatcher, with an empty cache", () => {
     expect([matches(work), matches(work - 1)]).toEqual([true, false]);
   });
 
-  it("compares names byte for byte, also those that are not UTF-8", () => {
+  it("compares names byte for byte, including names that are not valid UTF-8", () => {
     const writer = new MsgpackWriter();
     writer.writeByte(0);
     writer.writeArrayHeader(1);
@@ -152,7 +152,8 @@ describe("QueryFilterMatcher", () => {
 
     expect(paid("^ab+$", "abb")).toEqual([...compiling, 3 * programSize]);
     expect([paid("^ab+$", "abb"), paid("web", "web")]).toEqual([[], []]);
-    // The matcher recompiles an expression after it has processed 4,096 characters.
+    // The matcher recompiles an expression once it has matched it against 4,096 characters. This
+    // input brings the total to 4,096, so the call after it pays for compilation again.
     expect(paid("^ab+$", "b".repeat(4_093))).toEqual([4_093 * programSize]);
     expect(paid("^ab+$", "abb")).toEqual([...compiling, 3 * programSize]);
   });

@@ -123,7 +123,7 @@ describe("QueryResponder, receiving (Serf specification §10.2)", () => {
     expect(member.packet()).toHaveLength(1);
   });
 
-  it("acks at once if an ack is wanted", () => {
+  it("acks immediately if an ack is requested", () => {
     const member = parts().receive(query({ flags: QueryFlag.ack }));
 
     expect(member.takeSent()).toEqual([
@@ -240,7 +240,7 @@ describe("QueryResponder, responding (Serf specification §10.3)", () => {
 });
 
 describe("QueryResponder, relays (Serf specification §10.4)", () => {
-  it("sends as many relayed copies as asked, to alive members that understand them", () => {
+  it("sends the requested number of relayed copies, through alive members that support relaying", () => {
     const member = parts();
     for (const name of ["a", "b", "c"]) member.joined(name);
     member.joined("dead").departed("dead");
@@ -259,7 +259,7 @@ describe("QueryResponder, relays (Serf specification §10.4)", () => {
     }
   });
 
-  it("does not relay in a cluster too small for it", () => {
+  it("does not relay if the cluster is too small", () => {
     const member = parts().receive(query({ flags: QueryFlag.ack, relayFactor: 3 }));
     expect(member.takeSent()).toHaveLength(1);
   });

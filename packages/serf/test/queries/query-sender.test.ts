@@ -75,7 +75,7 @@ describe("Queries, sending (Serf specification §10.1)", () => {
     expect(parts.queries.defaultTimeoutMs()).toBe(timeoutMs);
   });
 
-  it("queues the query, delivers it to itself, and moves the clock", () => {
+  it("queues the query, delivers it locally, and advances the Lamport clock", () => {
     const parts = withTwoPeers();
     parts.events.length = 0;
 
@@ -111,7 +111,7 @@ describe("Queries, sending (Serf specification §10.1)", () => {
     );
   });
 
-  it("is not supported below version 4", () => {
+  it("is not supported below protocol version 4", () => {
     const parts = withTwoPeers({ options: { protocolVersion: 3 } });
     expect(() => new SentQuery(parts)).toThrow(
       new SerfError("query-unsupported", "Feature not supported"),
@@ -213,7 +213,7 @@ describe("Queries, sending (Serf specification §10.1)", () => {
     );
   });
 
-  it("is an error after shutdown", () => {
+  it("throws after shutdown", () => {
     const parts = withTwoPeers();
     parts.context.state = "shutdown";
 
@@ -326,7 +326,7 @@ describe("Queries, collecting (Serf specification §10.5)", () => {
     expect(requestsAcks(withTwoPeers({ options: { reaskMemberLimit: 0 } }))).toBe(false);
   });
 
-  it("requests a lost ack with a copy that a restarted member filters out", () => {
+  it("requests a lost ack with a retransmission whose filter stops a restarted member from running it", () => {
     const query = new SentQuery(withTwoPeers(), { ack: true, timeoutMs: 1_000 });
     query.respond("bar", "answer");
     const flags = QueryFlag.ack | QueryFlag.noBroadcast;
@@ -536,7 +536,8 @@ describe("Queries, expected responders", () => {
       const names = Array.from({ length: memberCount }, (_, index) => `m${index}`);
       const parts = new SerfParts();
       for (const name of names) parts.joined(name);
-      // The relay factor forces gossip even for a query that names only a few members.
+      // A query that names only a few members would be sent directly. Setting a relay factor forces
+      // it to be gossiped instead.
       const query = new SentQuery(parts, {
         timeoutMs: 1_000,
         filterNodes: names,

@@ -79,8 +79,9 @@ describe("estimateRe2Cost", () => {
         const size = sizeOf(each);
         fc.pre(size !== undefined);
 
-        // Allow six instructions of fixed overhead and a factor of three: each optional repetition
-        // compiles to one extra instruction, and each group to two.
+        // The compiled program may be up to three times the estimate, because each optional
+        // repetition compiles to one extra instruction and each group to two. Another six
+        // instructions are fixed overhead.
         expect(estimateRe2Cost(each) * 3 + 6).toBeGreaterThanOrEqual(size);
       }),
       { numRuns: 500 },

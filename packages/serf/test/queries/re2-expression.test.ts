@@ -42,7 +42,8 @@ describe("compileRe2", () => {
     ["a b_c:d/e@f", "a b_c:d/e@f", true],
   ])("matches a literal on the fast path: %j in %j", (pattern, text, wanted) => {
     expect(compileRe2(pattern).test(text)).toBe(wanted);
-    // Wrapping the pattern in a group bypasses the fast path, to check that the engine agrees.
+    // Check that the RE2 engine gives the same result. Wrapping the pattern in a group bypasses the
+    // fast path for literals.
     expect(compileRe2(`(?:${pattern})`).test(text)).toBe(wanted);
   });
 

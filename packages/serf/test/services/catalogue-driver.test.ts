@@ -8,7 +8,10 @@ import { type Offering, offering } from "../support/service-fixtures.ts";
 
 type Answerer = (question: Uint8Array, member: string) => Uint8Array | undefined;
 
-/** Starts a driver in virtual time. Responses take 10 ms, and `isUp` decides connection tests. */
+/**
+ * Starts a `CatalogueDriver` in virtual time. `respond` supplies the response to each document
+ * request, which arrives after 10 ms. `isUp` supplies the result of each connection test.
+ */
 function start(answer: Answerer, { isDirect = true, isUp = (): boolean => true } = {}) {
   const network = createTestNetwork();
   const { clock } = network;

@@ -100,8 +100,9 @@ class History {
   }
 
   /**
-   * Generates a random instance. Position 0 may get a simple instance with only a name and port.
-   * Long service tags make some documents span several pages.
+   * Generates a random instance for the given position in a member's list of instances. At position
+   * 0, half of the instances have no ID or service tags. Some of the other instances get a long
+   * service tag, so that their service document is fetched in several pages.
    */
   #draw(position: number): Offer {
     const random = this.#random;
@@ -150,7 +151,10 @@ class History {
     return { serf, services };
   }
 
-  /** Retries random joins until the member knows every peer, standing in for `retry_join`. */
+  /**
+   * Joins a random member every second until `serf` knows every peer. This stands in for the
+   * agent's `retry_join` setting.
+   */
   #join(serf: StartedSerf): void {
     if (serf.state !== "alive" || serf.members.length === NAMES.length) return;
     serf.join(this.#random.pick(NAMES)).catch(() => {});

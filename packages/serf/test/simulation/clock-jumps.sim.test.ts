@@ -1,6 +1,6 @@
 /**
- * A member that sends extreme Lamport times must not stop current or future members from exchanging
- * events and queries.
+ * Tests that a member that sends extreme Lamport times cannot stop current or future members from
+ * exchanging events and queries.
  */
 import { expect, it } from "vitest";
 import { MAX_UNCHECKED_TIME, MAX_LAMPORT_TIME, STEP_LIMIT } from "../../src/core/lamport-clock.ts";

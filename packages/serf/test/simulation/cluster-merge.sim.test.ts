@@ -4,7 +4,7 @@ import { Cluster, type ClusterSetup } from "../support/cluster.ts";
 const EAST = ["east-1", "east-2", "east-3"];
 const WEST = ["west-1", "west-2", "west-3"];
 const ALL = [...EAST, ...WEST];
-/** Long enough for several periodic push/pulls. */
+/** A period that is long enough for several periodic push/pulls. */
 const EXCHANGES_MS = 100_000;
 
 function send(cluster: Cluster, sender: string, name: string): void {
@@ -12,7 +12,10 @@ function send(cluster: Cluster, sender: string, name: string): void {
   cluster.simulation.runFor(50);
 }
 
-/** Forms two clusters, sends one event in the east and five in the west, then waits `ageMs`. */
+/**
+ * Forms two separate clusters, `EAST` and `WEST`. Sends one event in the first and five in the
+ * second, then waits `ageMs`.
+ */
 function islands(ageMs: number, setup: Partial<ClusterSetup> = {}): Cluster {
   const cluster = new Cluster({ seed: 1, memberCount: 0, ...setup });
   for (const name of ALL) cluster.add(name);
@@ -57,9 +60,10 @@ describe("when two clusters merge", () => {
     expect(heard(cluster)).toEqual(everybody(["new east", "new west"]));
   });
 
-  it("nobody reports the other side's old events as lost", () => {
+  it("no member reports the other side's old events as lost", () => {
     const cluster = islands(5_000);
-    // Force east-3 to fetch the next event, which reveals that the west has sent earlier events.
+    // Make east-3 miss the gossip about the next event, so that it must fetch the event through
+    // anti-entropy. The response reveals that the west cluster has sent earlier events.
     cluster.simulation.isolate("east-3").forMs(1_500);
     cluster.join("east-2", "west-2");
     cluster.simulation.runFor(100);
@@ -89,7 +93,8 @@ describe("when two clusters merge", () => {
     merge(cluster);
     cluster.simulation.runFor(5_000);
 
-    // The partition is so long that healing needs a reconnect, and the events need a push/pull.
+    // The partition outlasts gossip. Only a reconnect can heal it, and only a push/pull can deliver
+    // the events sent during it.
     cluster.simulation.partition([EAST, WEST]).forMs(150_000);
     send(cluster, "east-3", "apart east");
     send(cluster, "west-3", "apart west");

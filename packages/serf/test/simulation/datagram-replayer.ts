@@ -3,7 +3,7 @@ import type { SeededRandom } from "@x/simulator";
 import type { Datagram } from "@x/swim";
 import type { Cluster } from "../support/cluster.ts";
 
-/** Minimum size of a recorded datagram. Shorter datagrams are mostly pings. */
+/** Datagrams shorter than this are not recorded, because they are mostly pings. */
 const SHORTEST_BYTES = 90;
 const KEPT_COUNT = 400;
 
@@ -19,7 +19,10 @@ export class DatagramReplayer {
     this.#random = random;
   }
 
-  /** Records the datagrams that a member receives, until it restarts. */
+  /**
+   * Starts recording the datagrams that a member receives. Recording stops when the member
+   * restarts.
+   */
   listenTo(name: string): void {
     const core = this.#cluster.core(name);
     const handle = core.handleDatagram.bind(core);

@@ -7,7 +7,10 @@ import { describe, expect, it } from "vitest";
 import { MemorySnapshot } from "../support/memory-snapshot.ts";
 import { StreamingCluster, streamThroughFault } from "./event-stream-scenario.ts";
 
-/** RPC errors have no code, so clients recognise this error by the start of its message. */
+/**
+ * Matches the error for a full event queue. The start of the message must not change: RPC errors
+ * have no code, so clients recognise the error by that text.
+ */
 const NO_ROOM: unknown = expect.stringMatching(/^no room for the event/);
 
 const fromFirst = (): string => "m0";
@@ -31,7 +34,8 @@ describe("every healthy member gets every event once", () => {
     simulation.runFor(1_000);
     simulation.isolate("m3").forMs(4_000);
 
-    // With two senders, both events get the same Lamport time, so neither side sees a gap.
+    // With two senders, both events get the same Lamport time. Neither side can then tell from its
+    // Lamport clock that it has missed an event.
     for (const sender of ["m0", "m3"].slice(0, senderCount)) cluster.send(sender);
 
     expect(cluster.settle(names, 15_000)).toEqual([]);
@@ -62,7 +66,7 @@ describe("every healthy member gets every event once", () => {
 });
 
 describe("the events of one sender keep their order", () => {
-  it.each([6, 3_000])("in a burst of %i, each longer than the one before", (count) => {
+  it.each([6, 3_000])("in a burst of %i events of increasing size", (count) => {
     const cluster = new StreamingCluster({ seed: 1, memberCount: 4 });
 
     for (let index = 0; index < count; index += 1) cluster.send("m1", index % 400);
@@ -84,7 +88,7 @@ describe("the events of one sender keep their order", () => {
     expect(cluster.promise.outOfOrder(cluster.names)).toEqual([]);
   });
 
-  it("while others send too", () => {
+  it("while other members are also sending", () => {
     streamThroughFault({
       seed: 1,
       memberCount: 8,
@@ -212,7 +216,7 @@ describe("a sender above the rate limit", () => {
     expect(cluster.losses).toEqual([`m0 unsent ${acceptedCount}`]);
   });
 
-  it("does not hold up the single event of another member", () => {
+  it("does not delay a single event from another member", () => {
     const cluster = new StreamingCluster({ seed: 1, memberCount: 3 });
     for (let index = 0; index < 3_000; index += 1) cluster.send("m0", 400);
     cluster.simulation.runFor(300);
@@ -263,7 +267,8 @@ it("a standard-gossip peer receives no anti-entropy messages", () => {
 
   cluster.stream(fromFirst, 10, 9_000, 400);
 
-  // Size identifies the messages: events exceed 400 bytes, while digests and requests are smaller.
+  // Every message that m3 received must be an event. Events in this test exceed 400 bytes, whereas
+  // anti-entropy digests and requests are smaller.
   expect(received.length).toBeGreaterThan(80);
   expect(Math.min(...received)).toBeGreaterThan(400);
 });

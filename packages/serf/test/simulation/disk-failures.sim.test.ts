@@ -12,7 +12,10 @@ import { snapshotDifferences } from "./checkers/snapshot-round-trip.ts";
 const campaign = campaignOf("disks that fail", "disk-failures");
 const NAMES = ["m0", "m1", "m2", "m3"];
 const PATH = "snapshot";
-/** The simulation yields at this interval, because the disk's promises run outside virtual time. */
+/**
+ * How much virtual time passes before the simulation yields to the event loop. The in-memory disks
+ * use real promises, which cannot settle while the simulation is running.
+ */
 const TURN_MS = 100;
 const DISK_FAULTS: readonly (Fault | "full" | "hang" | "kill")[] = [
   "append",
@@ -116,13 +119,17 @@ class DiskScenario {
   #crash(name: string, left: MemoryFilesystem): void {
     const cluster = this.#startedCluster();
     cluster.simulation.crash(name, this.#random.pick(["process", "machine"]));
-    // The member restarts on a copy of the disk that has no injected faults.
+    // The member will restart on this copy of its disk, which holds the data that survived the
+    // crash and has no injected faults.
     this.#disks.set(name, left);
     const atMs = cluster.simulation.nowMs + this.#random.pick([500, 4_000, 20_000]);
     this.#restarts.push({ name, atMs });
   }
 
-  /** Sends an event and a query for all snapshots to record, then flushes one random snapshot. */
+  /**
+   * Sends an event and a query, so that every snapshot has something to record. Then flushes the
+   * snapshot of one random member.
+   */
   #generateTraffic(what: string): void {
     const cluster = this.#startedCluster();
     const running = cluster.running();
@@ -131,7 +138,8 @@ class DiskScenario {
       core.userEvent(what, undefined, { coalesce: false }, nowMs);
       core.query(what, undefined, {}, {}, nowMs);
     });
-    // A disk fault rejects the flush. It also produces a report, which `onReport` counts.
+    // The flush is expected to reject if the disk has a fault. The fault also produces a report,
+    // which `onReport` counts.
     this.#file(this.#random.pick(running))
       .flush()
       .catch(() => campaign.count("flushes that failed"));

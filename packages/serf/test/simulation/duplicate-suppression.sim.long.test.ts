@@ -26,7 +26,7 @@ function formed({ seed, isEager, lossRatio }: Setup): WatchedCluster {
     seed,
     memberCount: MEMBER_COUNT,
     network: { latency: { kind: "uniform", minMs: 0.2, maxMs: 2 } },
-    // `Cluster` replaces the placeholder endpoint.
+    // `advertiseEndpoint` is only a placeholder. `Cluster` replaces it with each member's endpoint.
     optionsOf: (name) => ({
       swim: { advertiseEndpoint, eagerGossip: isEager(Number(name.slice(1))) },
     }),
@@ -88,7 +88,8 @@ describe("eager gossip with duplicate suppression", () => {
     const random = measureSeeds({ isEager: none, lossRatio: 0.1 });
     const eager = measureSeeds({ isEager, lossRatio: 0.1 });
 
-    // Allow one extra miss in 480 deliveries. The next push/pull recovers missed events.
+    // Of the 480 deliveries (3 seeds, 10 events, 16 members), eager gossip may miss one more than
+    // standard gossip. The next push/pull recovers missed events.
     expect(eager.missing).toBeLessThanOrEqual(random.missing + 1);
   });
 });

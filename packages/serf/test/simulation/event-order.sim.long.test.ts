@@ -1,5 +1,5 @@
 /**
- * FIFO delivery should add almost no latency, because an event only waits for the previous event
+ * Tests that FIFO delivery adds almost no latency. An event should wait only for the previous event
  * from the same sender.
  */
 import { SeededRandom } from "@x/simulator";
@@ -21,7 +21,8 @@ it.each([
 
   for (let count = 0; count < perSecond * seconds; count += 1) {
     sentMs.set(cluster.send(random.pick(names.slice(0, senderCount)), bytes), simulation.nowMs);
-    // Model independent senders as a Poisson process.
+    // Wait an exponentially distributed time, so that the events form a Poisson process, as they
+    // would with independent senders.
     simulation.runFor((-Math.log(1 - chance()) * 1_000) / perSecond);
   }
 

@@ -27,7 +27,11 @@ export class StreamingCluster extends Cluster {
     return name;
   }
 
-  /** @param nextSender - chooses who sends the next event. */
+  /**
+   * Sends `perSecond` events per second for `forMs`.
+   *
+   * @param nextSender - returns the member that sends the next event.
+   */
   stream(nextSender: () => string, perSecond: number, forMs: number, payloadBytes?: number): void {
     for (let count = 0; count < (perSecond * forMs) / 1_000; count += 1) {
       this.send(nextSender(), payloadBytes);
@@ -59,11 +63,17 @@ interface FaultContext {
   readonly cluster: StreamingCluster;
   /** A member that sends no events. */
   readonly victim: string;
-  /** The member that has sent the most datagrams during the stream. */
+  /**
+   * The member presumed to batch and broadcast everyone's events, because it has sent the most
+   * datagrams since the stream began.
+   */
   readonly collector: string;
 }
 
-/** Faults to inject mid-stream. Each returns the member that it stops permanently, if any. */
+/**
+ * The faults that can be injected during the event stream. Each function returns the name of the
+ * member that it stops permanently, if any.
+ */
 const FAULTS = {
   nothing: () => undefined,
   "a process crashes": ({ cluster, victim }) => crash(cluster, victim, "process"),
@@ -87,7 +97,7 @@ const FAULTS = {
     lose(cluster);
     return crash(cluster, collector, "process");
   },
-} satisfies Record<string, (scene: FaultContext) => string | undefined>;
+} satisfies Record<string, (context: FaultContext) => string | undefined>;
 
 /** The names of the faults that can be injected. */
 export const faults = Object.keys(FAULTS) as (keyof typeof FAULTS)[];
@@ -129,7 +139,8 @@ export function caseOf(seed: number): StreamCase {
 }
 
 /**
- * Runs the scenario.
+ * Streams events for four seconds, injects the fault after the first second, and checks the
+ * deliveries.
  *
  * @throws {Error} if a delivery guarantee is violated.
  */

@@ -55,7 +55,7 @@ function formed(setup: Partial<ClusterSetup> = {}): Cluster {
 }
 
 describe("user events in a simulated cluster", () => {
-  it("reach everybody with their payload, in the order sent", () => {
+  it("reach every member with their payload, in the order sent", () => {
     const cluster = formed();
     for (const name of ["one", "two", "three"]) {
       cluster.call("m1", (core, nowMs) =>

@@ -22,7 +22,10 @@ function formed(
   }).form();
 }
 
-/** Makes a member flap: it receives nothing for 25 s, then recovers for less than `STABLE_MS`. */
+/**
+ * Makes a member flap `times` times. Each time, it receives nothing for 25 s and then recovers for
+ * 20 s, which is too short to count as stable (`STABLE_MS`).
+ */
 function flap(cluster: WatchedCluster, name: string, times: number): void {
   for (let time = 0; time < times; time += 1) {
     cluster.impair({ from: "all", to: [name], lossRatio: 1 }).forMs(25_000);
@@ -51,7 +54,10 @@ function secondHealingMs(seed: number, options: { readonly flapFailureLimit?: nu
   return healingMs;
 }
 
-/** Lists the kinds of member events that `by` received for `about`, except updates. */
+/**
+ * Lists the kinds of the events that the member `by` received about the member `about`, leaving out
+ * `member-update`.
+ */
 function statusEvents(cluster: WatchedCluster, by: string, about: string): readonly string[] {
   return cluster.story(by, about).filter((kind) => kind !== "member-update");
 }
@@ -101,7 +107,8 @@ describe("a flapping member", () => {
 
   it.each(campaign.batches)("is not confused with a repeated partition ($title)", (batch) => {
     campaign.run(batch, (seed) => {
-      // This scenario runs twice per seed, so it uses only every fourth seed.
+      // This scenario needs two simulations per seed, so it saves time by using only every fourth
+      // seed.
       if (seed % 4 !== 0) return;
 
       expect(secondHealingMs(seed, {})).toBe(secondHealingMs(seed, { flapFailureLimit: 0 }));

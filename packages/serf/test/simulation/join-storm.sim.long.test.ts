@@ -2,21 +2,26 @@ import { describe, expect, it } from "vitest";
 import { Cluster, type ClusterSetup } from "../support/cluster.ts";
 
 /**
- * Number of members that join within one second. `JOIN_STORM=400`, which stalls HashiCorp Serf's
- * broadcasts for 20 s, takes several minutes of CPU time.
+ * The number of members that join within one second. Set `JOIN_STORM=400` for a storm of the size
+ * that stalls HashiCorp Serf's broadcasts for 20 s. That run takes several minutes of CPU time.
  */
 const newcomers = Number(process.env["JOIN_STORM"] ?? 60);
 
 const STORM_MS = 1_000;
 
 interface Storm {
-  /** Total number of intents queued at the original members when the event is sent. */
+  /**
+   * The total number of intents in the original members' queues when the test sends its user event.
+   */
   readonly queuedIntents: number;
-  /** Number of members when the event is sent, halfway through the storm. */
+  /** The number of members when the test sends its user event, halfway through the storm. */
   readonly memberCount: number;
   /** Time until all members counted in `memberCount` have received the event. */
   readonly membersHeardMs: number;
-  /** Time until all original members know that m4 is leaving. */
+  /**
+   * The time until all original members know that `m4` is leaving. It starts its leave halfway
+   * through the storm.
+   */
   readonly leaveHeardMs: number;
 }
 

@@ -49,30 +49,34 @@ class DerivedState {
   }
 }
 
-/** Compares what went into the coalescers with what came out. */
+/** Checks the invariant by comparing each member's events before and after coalescing. */
 export class CoalescersLoseNothing {
   readonly #happened = new Map<string, DerivedState>();
   readonly #delivered = new Map<string, DerivedState>();
 
-  /** Records an event before coalescing. */
+  /** Records an event of the member `name` before it enters the coalescers. */
   happened(name: string, event: SerfEvent): void {
     stateOf(this.#happened, name).learn(event);
   }
 
-  /** Records an event delivered after coalescing. */
+  /** Records an event that the coalescers of the member `name` delivered to the application. */
   hear(name: string, event: SerfEvent): void {
     stateOf(this.#delivered, name).learn(event);
   }
 
   /**
-   * Resets a member's records, because a restart discards the events buffered in its coalescers.
+   * Forgets the events recorded for a member that has restarted. A restart discards the events
+   * buffered in the coalescers, which would otherwise be reported as lost.
    */
   restarted(name: string): void {
     this.#happened.delete(name);
     this.#delivered.delete(name);
   }
 
-  /** Lists a member's lost or invented events. Call it after all coalescers have flushed. */
+  /**
+   * Lists the events that a member's coalescers lost, and the events that they delivered although
+   * they never happened. Call this after all coalescers have flushed.
+   */
   missing(name: string): readonly string[] {
     const [happened, delivered] = [stateOf(this.#happened, name), stateOf(this.#delivered, name)];
     const members = [...happened.members]

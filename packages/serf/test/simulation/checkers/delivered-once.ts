@@ -25,7 +25,10 @@ export class DeliveredOnce implements Checker<Serf> {
     return this.#violation;
   }
 
-  /** Number of deliveries observed. Tests use it to rule out a vacuous pass. */
+  /**
+   * The number of deliveries observed. Tests check it so that they cannot pass merely because
+   * nothing was delivered.
+   */
   get deliveryCount(): number {
     return this.#seen.size;
   }

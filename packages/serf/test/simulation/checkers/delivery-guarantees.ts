@@ -1,25 +1,35 @@
 /**
- * Checks a history against the event delivery guarantees in the README. This is a black-box
+ * Checks a simulation run against the event delivery guarantees in the README. This is a black-box
  * checker: it sees only API calls, events, reports and member lists.
  */
 import type { SerfEvent, SerfReport } from "@x/serf";
 import type { SwimReport } from "@x/swim";
 
 /**
- * The name of deliberately identical events. The checker can count them but not tell them apart.
+ * The event name that a scenario uses to send identical events on purpose. The checker can count
+ * these events, but cannot tell them apart.
  */
 export const EQUAL = "invalidate";
 /** How long members retain an event for anti-entropy. */
 const RETENTION_MS = 60_000;
-/** Time that two connected members need to exchange their events. */
+/**
+ * How long two members must be connected before the checker expects them to have exchanged their
+ * events.
+ */
 const EXCHANGE_MS = 8_000;
-/** Maximum time that a sender holds back its events, or spends on the handoff when it leaves. */
+/**
+ * The longest time that a member delays its events while it waits for its first join. A leaving
+ * member has the same limit for handing its events off to a peer.
+ */
 const WAIT_MS = 5_000;
 
 /** A group of members that formed a separate cluster before merging with the main cluster. */
 export interface Island {
   mergedMs: number;
-  /** The member, if any, that has been trying to join the main cluster since it started. */
+  /**
+   * The member of this group, if any, that has been trying to join the main cluster since it
+   * started.
+   */
   head?: Life;
 }
 
@@ -30,8 +40,11 @@ export interface Life {
   readonly receiver: Receiver;
   readonly startMs: number;
   island?: Island;
-  /** Time at which the process first listed a peer. `joinedMs` is when its own join succeeded. */
+  /**
+   * The time at which the process first learnt of a peer, which may be because the peer joined it.
+   */
   metMs: number;
+  /** The time at which the process's own join succeeded. */
   joinedMs: number;
   leaveMs: number;
   endMs: number;
@@ -41,7 +54,10 @@ export interface Life {
   readonly links: Map<Life, { fromMs: number; untilMs: number }[]>;
 }
 
-/** One logical receiver: the successive processes that share a snapshot. */
+/**
+ * A member as a receiver of events across restarts. It consists of the successive processes that
+ * share one snapshot.
+ */
 interface Receiver {
   readonly lives: Life[];
   readonly got: Set<Sent>;
@@ -65,15 +81,19 @@ export class DeliveryGuaranteeChecker {
   /** Coverage counters: how often each situation occurred in the history. */
   readonly counts = new Map<string, number>();
   /**
-   * Whether the cluster has a standard-gossip peer. Such a peer forwards old events, and its copies
-   * have no event ID, so a delivered copy may still be counted as lost.
+   * Whether the cluster has a peer that uses standard gossip, which relaxes some checks. Such a
+   * peer forwards old events to new members. It also forwards events without their event IDs, so a
+   * receiver may deliver an event and still count it as lost.
    */
   hasPlainMember = false;
-  /** Time allowed for exchanging events. Histories with a permanent network fault raise it. */
+  /**
+   * How long two members must be connected before the checker expects them to have exchanged their
+   * events. Runs with a permanent network fault set a longer time.
+   */
   exchangeMs = EXCHANGE_MS;
   /**
-   * Names of the events that the standard-gossip peer received. It forwards them like HashiCorp
-   * Serf.
+   * The names of the events that the standard-gossip peer received. The handoff check skips these
+   * events, because that peer forwards them as HashiCorp Serf would.
    */
   readonly atPlainMember = new Set<string>();
   #queryCount = 0;
@@ -197,7 +217,8 @@ export class DeliveryGuaranteeChecker {
   }
 
   /**
-   * Checks that a member received every event it could reach, and no events from before it joined.
+   * Checks that a member received every event that it had the chance to fetch, and no event that
+   * was sent before it joined.
    */
   #checkDelivery({ receiver, title }: Life, all: readonly Sent[]): void {
     for (const sent of all.filter(({ name }) => name !== EQUAL)) {
@@ -226,14 +247,16 @@ export class DeliveryGuaranteeChecker {
       this.#problems.push(`${title} hands ${unsentCount} events not over, for no reason`);
     }
     this.count(unsentCount > 0 ? "leaves that failed to hand over" : "leaves");
-    // Count only suitable peers as witnesses. A peer that acknowledged the handoff may have stopped
-    // before delivering the events, or may have joined after they were sent.
+    // An event counts as dropped only if some remaining peer should have delivered it. A peer that
+    // acknowledged the handoff does not always qualify: it may have stopped before delivering the
+    // event, or may have joined after the event was sent.
     const witnesses = stayers.filter((other) => other.links.has(life) || isCalm);
     const nowhere = sent.filter(
       (one) =>
         one.name !== EQUAL &&
         !this.atPlainMember.has(one.name) &&
-        // Older events have already been evicted, and the peers report them as lost.
+        // Skip events older than the retention period. The sender has evicted them, so it cannot
+        // hand them off, and its peers report them as lost.
         sentMs(one) + RETENTION_MS > life.endMs &&
         witnesses.some(({ joinedMs }) => joinedMs <= sentMs(one) && isSentToAll(one)) &&
         [...one.holders.keys()].every((holder) => holder === life),
@@ -251,8 +274,10 @@ export class DeliveryGuaranteeChecker {
    * @param company - the members that it is connected to at the end of the history.
    */
   #checkLossCount({ receiver, title }: Life, all: readonly Sent[], company: readonly Life[]): void {
-    // After a sender crashes, the cluster only knows of its events up to the last one that some
-    // member received. A standard-gossip copy has no event ID, so it reveals no earlier events.
+    // A member can report a loss only if the cluster knows that the event exists. This is the case
+    // if some member has received this event or a later one from the same sender. A copy forwarded
+    // by a standard-gossip peer has no event ID and reveals no earlier events, so with such a peer
+    // the sender itself must still be connected.
     const isKnown = ({ index, sender }: Sent): boolean =>
       (!this.hasPlainMember || company.includes(sender)) &&
       company.some(
@@ -284,10 +309,12 @@ export class DeliveryGuaranteeChecker {
   }
 
   /**
-   * Returns whether a missing event is one of two tolerated losses, both of which must be reported.
-   * Either the receiver had the wrong time for a cluster merge, or the reachable peers may have
-   * held only a standard-gossip copy. Such a copy has no event ID to request, and is forwarded for
-   * only 512 Lamport times.
+   * Returns whether the guarantees allow the receiver to miss this event. They do in two cases,
+   * provided that the receiver reported a loss:
+   *
+   * - The receiver had the wrong time for a cluster merge.
+   * - The peers within reach may have held only a copy from a standard-gossip peer. Such a copy has
+   *   no event ID by which to request it, and is forwarded for only 512 Lamport times.
    */
   #isAllowedLoss(receiver: Receiver, sent: Sent): boolean {
     const hasWrongDate =
@@ -313,8 +340,9 @@ export class DeliveryGuaranteeChecker {
   }
 
   /**
-   * Returns whether a partition hid both a cluster merge and the event from the receiver, and the
-   * receiver first met the other cluster during that partition.
+   * Returns whether the receiver may have dated a cluster merge too late because of a partition.
+   * This is the case if the partition hid both the merge and the event from the receiver, and the
+   * receiver first met the other cluster before the partition healed.
    */
   #hasMergedAgain({ lives }: Receiver, sent: Sent): boolean {
     const { island } = sent.sender;
@@ -335,16 +363,19 @@ export class DeliveryGuaranteeChecker {
   }
 
   /**
-   * Returns whether FIFO order is required. A standard-gossip peer can reorder events after a
-   * fault.
+   * Returns whether each sender's events must still arrive in order. With a standard-gossip peer in
+   * the cluster, order is guaranteed only until the first fault.
    */
   #keepsOrder(nowMs: number): boolean {
     return !this.hasPlainMember || this.isCalm(-Infinity, nowMs);
   }
 
   /**
-   * Returns whether the event predates the receiver's join and must not be delivered. Joins near a
-   * fault are exempt, because a new member takes its start offsets from a seed that may be behind.
+   * Returns whether the event was sent before the receiver joined, and therefore must not be
+   * delivered.
+   *
+   * Returns `false` if the join happened close to a fault. A new member learns from its seed where
+   * each sender's new events start, and a seed that is behind may treat old events as new.
    */
   #isOldFor({ lives: [first] }: Receiver, sent: Sent): boolean {
     if (first === undefined || this.hasPlainMember) return false;
@@ -360,7 +391,8 @@ export class DeliveryGuaranteeChecker {
   }
 
   /**
-   * Returns whether the interval overlaps neither a fault nor the recovery period after a fault.
+   * Returns whether the interval is free of faults. The two minutes of recovery after a fault count
+   * as part of the fault.
    */
   isCalm(fromMs: number, untilMs: number): boolean {
     return this.#disturbances.every(
@@ -380,8 +412,11 @@ export class DeliveryGuaranteeChecker {
 }
 
 /**
- * Returns the effective send time. An event from before the sender's first join counts as sent at
- * that join. For the head of an island, the last minute of events counts as sent at the merge.
+ * Returns the time at which the delivery guarantees treat the event as sent.
+ *
+ * An event from before the sender met its first peer counts as sent at that meeting. If the sender
+ * was in a separate cluster while trying to join the main cluster (`Island.head`), its events from
+ * about the last minute before the merge count as sent at the merge.
  */
 function sentMs({ acceptedMs, sender }: Sent): number {
   const leftMs = Math.max(acceptedMs, sender.metMs);
@@ -392,8 +427,9 @@ function sentMs({ acceptedMs, sender }: Sent): number {
 }
 
 /**
- * Returns whether the process belongs to a sender that restarted after more than an hour. Such a
- * process no longer knows when its last events were sent.
+ * Returns whether the process is the same member as `sender`, and that member was down for more
+ * than an hour after `sender` stopped. After such a restart, the member does not know when it sent
+ * its last events.
  */
 function isLateReturn({ receiver }: Life, sender: Life): boolean {
   const next = receiver.lives[receiver.lives.indexOf(sender) + 1];
@@ -412,7 +448,8 @@ function isMeantFor({ lives }: Receiver, sent: Sent): boolean {
 }
 
 /**
- * Returns whether the receiver was connected for `exchangeMs` to a peer that retained the event.
+ * Returns whether the receiver had the chance to fetch the event: it was connected for at least
+ * `exchangeMs` to a peer that held the event throughout that time.
  */
 function isWithinReach({ lives }: Receiver, sent: Sent, exchangeMs: number): boolean {
   return [...sent.holders].some(([holder, gotMs]) =>

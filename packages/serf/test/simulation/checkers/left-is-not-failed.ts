@@ -26,7 +26,10 @@ export class LeftIsNotFailed implements Checker<Serf> {
     }
   }
 
-  /** Clears an observer's records, because a restarted member begins with an empty member list. */
+  /**
+   * Forgets the leaves that the member `name` has seen, because it begins with an empty member list
+   * after a restart.
+   */
   restarted(name: string): void {
     for (const key of this.#left) if (key.startsWith(`${name} about `)) this.#left.delete(key);
   }

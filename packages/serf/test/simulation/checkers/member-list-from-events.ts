@@ -18,7 +18,10 @@ export class MemberListFromEvents {
     this.#lists.delete(name);
   }
 
-  /** Compares the rebuilt list with the real list. Call it after the cluster has settled. */
+  /**
+   * Compares the list rebuilt from a member's events with its actual member list. Call this after
+   * the cluster has settled.
+   */
   differences(core: Serf): readonly string[] {
     const built = textOf([...(this.#lists.get(core.name)?.values() ?? [])]);
     const real = textOf(core.members());

@@ -2,12 +2,14 @@
 import type { Checker } from "@x/simulator";
 import type { Serf } from "@x/serf";
 
-/** Allows for floating-point rounding. */
+/** The margin by which a deadline may exceed the probe interval, for floating-point rounding. */
 const TOLERANCE_MS = 0.001;
 
 /**
- * @param hasDrifted - whether clock drift was injected. Drift disables the check, because deadlines
- * are then not comparable with simulation time.
+ * Creates a checker that fails if a member's next deadline is more than one probe interval away.
+ *
+ * @param hasDrifted - returns whether clock drift was injected. Drift disables the check, because a
+ *   member's deadlines are then not comparable with simulation time.
  */
 export function noLostTimers(hasDrifted: () => boolean): Checker<Serf> {
   return {

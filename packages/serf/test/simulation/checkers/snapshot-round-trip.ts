@@ -5,7 +5,7 @@
  */
 import type { RecoveredState, Serf } from "@x/serf";
 
-/** How often the member clock is written. */
+/** How often a member writes its Lamport clock for membership to the snapshot. */
 export const CLOCK_WRITTEN_EVERY_MS = 500;
 
 /**
@@ -28,7 +28,8 @@ export function snapshotDifferences(
   if (alive.toSorted().join() !== remembered.toSorted().join()) {
     differences.push(`alive ${alive.join()}, remembered ${remembered.join()}`);
   }
-  // Subtract 1 because a clock holds the next time to use, while a snapshot holds the last used.
+  // Subtract 1, because a Lamport clock holds the next time to use, whereas the snapshot holds the
+  // last time used.
   if (recovered.lamportTime < settledMemberTime - 1n) {
     differences.push(`member clock ${settledMemberTime}, remembered ${recovered.lamportTime}`);
   }

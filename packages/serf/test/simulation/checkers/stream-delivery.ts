@@ -4,7 +4,7 @@
  */
 import type { SerfEvent } from "@x/serf";
 
-/** The events of one sender at one receiver. */
+/** What one member has received from one sender. */
 interface Received {
   readonly numbers: Set<number>;
   highest: number;
@@ -17,7 +17,7 @@ export class StreamDeliveryChecker {
   readonly #sentCounts = new Map<string, number>();
   readonly #received = new Map<string, Received>();
 
-  /** The name for the next event of this sender. */
+  /** Registers a new event from `sender` and returns its name, such as `m0 7`. */
   nextName(sender: string): string {
     const number = this.#sentCounts.get(sender) ?? 0;
     this.#sentCounts.set(sender, number + 1);
@@ -35,7 +35,10 @@ export class StreamDeliveryChecker {
     received.highest = Math.max(received.highest, number);
   }
 
-  /** Lists the members that lack events sent by any member of the same group. */
+  /**
+   * Lists the members in `members` that have not received every event sent by the members in that
+   * list.
+   */
   missing(members: readonly string[]): string[] {
     return this.#problems(
       members,

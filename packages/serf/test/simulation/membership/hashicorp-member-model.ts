@@ -45,7 +45,10 @@ interface Entry {
   endpoint: Endpoint;
 }
 
-/** Has the same methods as `Serf`, so that a history can drive either class. */
+/**
+ * A member that behaves like HashiCorp Serf. It has the same methods as `Serf`, so that a scenario
+ * can drive either class.
+ */
 export class HashiCorpMemberModel {
   readonly #name: string;
   readonly #swim: Swim;
@@ -115,7 +118,8 @@ export class HashiCorpMemberModel {
   leave(nowMs: number, settled: () => void): void {
     this.#isLeaving = true;
     const sent = this.#timers.waitFor(nowMs + BROADCAST_TIMEOUT_MS, () => {
-      // These callbacks are not passed the current time, so get it from zero-delay timers.
+      // The completion callbacks do not receive the current time, but timer callbacks do. Each step
+      // therefore continues in a timer that is already due.
       this.#timers.set(nowMs, (sentMs) =>
         this.#swim.leave({ timeoutMs: BROADCAST_TIMEOUT_MS }, sentMs, () =>
           this.#timers.set(sentMs, (leftMs) =>
