@@ -1,4 +1,7 @@
-/** The dashboard of a real cluster, which the gateway serves at `/ui/`. */
+/**
+ * Entry point of the dashboard that the gateway serves at `/ui/`. It shows a real cluster, whereas
+ * `apps/lab` runs the same UI against a simulated cluster.
+ */
 import "./style/index.css";
 import { showPage } from "./page.tsx";
 import { HttpSource } from "./source/http/http-source.ts";

@@ -33,17 +33,22 @@ import { TokenForm } from "./view/token-form.tsx";
 export type { ClusterModel } from "./model/cluster-model.ts";
 export type { MemberView } from "./model/member-view.ts";
 
-/** Extension points for the lab's controls. */
+/**
+ * Extra components that the lab (`apps/lab`) adds to the dashboard to control its simulated
+ * cluster.
+ */
 export interface PageExtras {
-  /** A bar at the top. */
+  /** A bar shown above the dashboard's own top bar. */
   readonly Bar: FunctionComponent;
   /** Bulk actions on the search results, shown next to the search box. */
   readonly FoundActions: FunctionComponent<{ readonly found: readonly MemberView[] }>;
-  /** Further actions for one member, in its panel. */
+  /** Extra actions for a single member, shown in that member's side panel. */
   readonly MemberActions: FunctionComponent<{ readonly member: MemberView }>;
 }
 
-/** Shows a cluster in this element until the page is closed. */
+/**
+ * Renders the dashboard into `root`, and keeps it updated from `source` until the page is closed.
+ */
 export function showPage(root: Element, source: ClusterSource, extras?: PageExtras): void {
   const model = new ClusterModel();
   const { memory } = source;

@@ -1,10 +1,16 @@
-/** Handles the page's events, queries and key operations, as an agent does for its clients. */
+/**
+ * Performs the dashboard's requests (user events, queries, force-leave and key operations) in the
+ * simulated cluster, as a real agent does for its clients.
+ */
 import type { KeyOutcome } from "@x/serf";
 import type { KeyChange, KeyResult } from "@x/dashboard/source";
 import { textOf, type LabCluster } from "./lab-cluster.ts";
 import type { Call, WorkerUpdate } from "./worker-messages.ts";
 
-/** Executes a call. Reports each query ack or response, followed by one result or error. */
+/**
+ * Executes a request from the dashboard and posts exactly one result or error. For a query, each
+ * ack and response is posted before the result.
+ */
 export function handleCall(
   lab: LabCluster,
   id: number,
@@ -38,7 +44,7 @@ function perform(
         core.forceLeave(call.name, { prune: call.prune }, nowMs, done);
       });
     case "ask":
-      return ask(lab, id, call, post);
+      return runQuery(lab, id, call, post);
     case "list-keys":
       return lab.call((core, nowMs) =>
         core.keys.list({}, nowMs, (outcome) =>
@@ -50,14 +56,14 @@ function perform(
   }
 }
 
-function ask(
+function runQuery(
   lab: LabCluster,
   id: number,
   { question }: Extract<Call, { kind: "ask" }>,
   post: (update: WorkerUpdate) => void,
 ): void {
   const { name, nodes, payload, tags, timeoutMs } = question;
-  const heard = new Set<string>();
+  const replied = new Set<string>();
   lab.call((core, nowMs) => {
     let expected: readonly string[] = [];
     const handle = core.query(
@@ -71,16 +77,16 @@ function ask(
       },
       {
         handleAck: (from) => {
-          heard.add(from);
+          replied.add(from);
           post({ kind: "answer", id, answer: { kind: "ack", from } });
         },
         handleResponse: (from, bytes) => {
-          heard.add(from);
+          replied.add(from);
           const answer = { kind: "response", from, payload: textOf(bytes) } as const;
           post({ kind: "answer", id, answer });
         },
         handleEnd: () => {
-          const missing = expected.filter((member) => !heard.has(member));
+          const missing = expected.filter((member) => !replied.has(member));
           post({ kind: "answer", id, answer: { kind: "done", missing } });
           post({ kind: "result", id });
         },

@@ -1,5 +1,6 @@
 /**
- * Grid-based clustering of nearby dots, which reveals data centres without any configuration.
+ * Groups nearby dots on the latency map by grid-based clustering. Each dot is a member, and nearby
+ * members have a low RTT, so the groups reveal data centres without any configuration.
  *
  * A group is labelled with a tag that nearly all of its members have and that is rare elsewhere.
  */
@@ -13,12 +14,15 @@ export interface Box {
 }
 
 export interface DotGroup {
-  /** The part of the map that the dots cover, in pixels from the centre of the plane. */
+  /** The bounding box of the group's dots, in pixels from the origin of the map's plane. */
   readonly area: Box;
   readonly count: number;
-  /** A common tag, such as `dc=paris`; missing if no tag distinguishes these members. */
+  /**
+   * A tag that nearly all members of this group have and that is rare elsewhere, such as
+   * `dc=paris`. `undefined` if there is no such tag.
+   */
   readonly tag: string | undefined;
-  /** Whether the distances of these members are still unknown. */
+  /** True for the separate group of members whose RTTs are not known yet. */
   readonly isWaiting?: boolean;
 }
 
@@ -26,7 +30,8 @@ const MIN_GROUP_SIZE = 5;
 const NEARLY_ALL = 0.95;
 
 /**
- * Finds and labels the groups, largest first.
+ * Finds the groups of nearby dots, largest first, and labels each with a distinguishing tag.
+ * Returns no groups if there are fewer than two.
  *
  * @param reach - the distance in pixels within which members are grouped together.
  */
@@ -59,7 +64,10 @@ function areaOf(group: readonly MemberDot[]): Box {
   return { left, right, top, bottom };
 }
 
-/** Finds the connected components of dots that are within about `reach` pixels of a neighbour. */
+/**
+ * Splits the dots into connected components. Two dots are connected if they are in the same cell or
+ * in adjacent cells of a grid whose cells are `reach` pixels wide.
+ */
 export function nearDots(
   dots: readonly MemberDot[],
   reach: number,

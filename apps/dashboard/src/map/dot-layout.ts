@@ -1,6 +1,6 @@
 /**
- * Lays out and animates the dots that `member-map.ts` draws. Positions are in pixels from the
- * centre of the plane.
+ * Lays out and animates the dots of the latency map, one dot per member. Positions are in pixels
+ * from the origin of the map's plane, so panning does not change them.
  */
 import type { Condition, MemberView } from "../model/member-view.ts";
 import { nearDots } from "./dot-groups.ts";
@@ -9,15 +9,21 @@ import type { Place } from "./latency-plane.ts";
 import type { Size } from "./map-viewport.ts";
 import type { MemberDot } from "./member-dot.ts";
 
-/** Easing factor: the fraction of the distance to the target that remains after 1/60 s. */
+/**
+ * Easing factor: the fraction of a dot's distance from its target that remains after one frame
+ * (1/60 s).
+ */
 const EASING_PER_FRAME = 0.84;
 const ARRIVED_PX = 0.3;
 const COVERED_SHARE = 0.14;
 const SPACING_PX = { least: 1.8, most: 15 };
 const MIN_RADIUS_PX = 1.2;
-/** Only groups with at least this many dots affect the spacing. Smaller groups fit anyway. */
+/**
+ * The dot spacing shrinks to keep groups of at least this many dots from touching each other.
+ * Smaller groups take up little room and are ignored.
+ */
 const LARGE_GROUP_SIZE = 10;
-/** Minimum gap between two groups. */
+/** Minimum gap between two groups of dots. */
 const GROUP_GAP_PX = 14;
 
 export class DotLayout {
@@ -29,15 +35,19 @@ export class DotLayout {
     return this.#dots;
   }
 
-  /** Dot radius in pixels. Dots shrink as the cluster grows, and overlap at the minimum size. */
+  /**
+   * Dot radius in pixels. Dots shrink as the cluster grows. Once they have reached `MIN_RADIUS_PX`,
+   * they stop shrinking and may overlap.
+   */
   get radius(): number {
     return Math.max(MIN_RADIUS_PX, this.#spacing * 0.39);
   }
 
   /**
-   * Updates the conditions, and removes dots of members that are gone.
+   * Synchronises the dots with the member list: adds a dot for each new member, updates the
+   * existing dots and removes the dots of members that are gone.
    *
-   * @returns the members that have just failed.
+   * @returns the dots of the members that have failed since the previous call.
    */
   update(members: ReadonlyMap<string, MemberView>, nowMs: number): readonly MemberDot[] {
     const failed: MemberDot[] = [];
@@ -60,7 +70,9 @@ export class DotLayout {
   }
 
   /**
-   * Computes each dot's target: its member's position at this scale, or the nearest free cell.
+   * Computes the target position that each dot animates towards. This is the member's exact
+   * position at the given scale or, where dots are crowded, the nearest free cell of a hexagonal
+   * grid.
    *
    * @param reach - the distance in pixels within which members are grouped together.
    */
@@ -85,7 +97,10 @@ export class DotLayout {
     });
   }
 
-  /** Returns the width and height in pixels that overlap removal adds to the bounding box. */
+  /**
+   * Returns the width and height in pixels by which the dots' bounding box grew when overlapping
+   * dots were moved apart.
+   */
   roomBeside(): Size {
     const dots = [...this.#dots.values()];
     const beside = (targets: readonly number[], places: readonly number[]): number =>
@@ -103,12 +118,12 @@ export class DotLayout {
   }
 
   /**
-   * Moves every dot a part of the way to its target.
+   * Advances the animation by `elapsedMs`, moving every dot towards its target position.
    *
-   * @returns whether a dot is still moving.
+   * @returns whether any dot is still moving.
    */
-  advance(passedMs: number, skipAnimation: boolean): boolean {
-    const rest = skipAnimation ? 0 : EASING_PER_FRAME ** (passedMs / 16.7);
+  advance(elapsedMs: number, skipAnimation: boolean): boolean {
+    const rest = skipAnimation ? 0 : EASING_PER_FRAME ** (elapsedMs / 16.7);
     let isMoving = false;
     for (const dot of this.#dots.values()) {
       const dx = dot.x - dot.targetX;
@@ -122,7 +137,7 @@ export class DotLayout {
     return isMoving;
   }
 
-  /** The dot at this position, or the nearest one within `reach` pixels. */
+  /** Returns the dot nearest to (`x`, `y`), or `undefined` if none is within `reach` pixels. */
   nearest(x: number, y: number, reach: number): MemberDot | undefined {
     let best: MemberDot | undefined;
     let bestDistance = reach;
@@ -135,7 +150,10 @@ export class DotLayout {
     return best;
   }
 
-  /** The next dot in a direction, for the arrow keys. */
+  /**
+   * Returns the closest dot to `from` in roughly the direction (`dx`, `dy`), for arrow key
+   * navigation.
+   */
   neighbour(from: MemberDot, dx: number, dy: number): MemberDot | undefined {
     let best: MemberDot | undefined;
     let bestCost = Infinity;
@@ -158,7 +176,10 @@ function span(values: readonly number[]): number {
   return Math.max(0, most - least);
 }
 
-/** The order in which dots are drawn. The most important conditions are drawn last, on top. */
+/**
+ * The order in which dots are drawn, by member condition. The most important conditions come last,
+ * so that their dots appear on top.
+ */
 export const drawOrder: readonly Condition[] = [
   "left",
   "alive",
@@ -175,8 +196,8 @@ function spacingFor(memberCount: number, { width, height }: Size): number {
 }
 
 /**
- * Returns the largest dot spacing that keeps groups from touching. Groups that would touch even at
- * the minimum spacing are ignored, because only zooming in can separate them.
+ * Returns the largest dot spacing at which no two groups of dots touch. A pair of groups that would
+ * touch even at the minimum spacing is ignored, because only zooming in can separate the pair.
  */
 function spacingBetween(groups: readonly (readonly MemberDot[])[]): number {
   const discs = groups
@@ -184,7 +205,8 @@ function spacingBetween(groups: readonly (readonly MemberDot[])[]): number {
     .map((group) => ({
       x: mean(group.map(({ placeX }) => placeX)),
       y: mean(group.map(({ placeY }) => placeY)),
-      // Radius of the group's disc on a hexagonal grid with a spacing of one pixel.
+      // The radius of the disc that the group's dots would fill if they were packed on a hexagonal
+      // grid with a spacing of one pixel.
       radius: Math.sqrt((group.length * Math.sqrt(3)) / 2 / Math.PI),
     }));
   let spacing = Infinity;

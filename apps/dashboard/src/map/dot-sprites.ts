@@ -6,7 +6,7 @@
  */
 import type { Condition } from "../model/member-view.ts";
 
-/** The colours from the style sheet. */
+/** The map's colours, read from the style sheet's CSS custom properties. */
 export interface MapColours {
   readonly ink: string;
   readonly soft: string;
@@ -37,7 +37,7 @@ export function readColours(element: Element): MapColours {
 
 export interface Sprite {
   readonly image: HTMLCanvasElement;
-  /** Half the width of the symbol, in CSS pixels. */
+  /** Half the width of the square `image`, in CSS pixels. */
   readonly half: number;
 }
 
@@ -72,7 +72,8 @@ export function makeSprites(
     context.stroke();
   };
   const cross = (context: CanvasRenderingContext2D): void => {
-    // The minimum size keeps a single failure visible among a thousand small dots.
+    // A cross has a minimum size, so that one failed member stays visible among a thousand small
+    // dots.
     const reach = Math.max(2.4, radius * 0.95);
     context.lineCap = "round";
     const strokes = [

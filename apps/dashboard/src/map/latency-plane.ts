@@ -1,10 +1,11 @@
 /**
- * Multidimensional scaling by stress majorization (SMACOF). Positions members on a plane so that
- * their distances approximate their RTTs in milliseconds.
+ * Positions members on a plane so that their distances approximate their RTTs in milliseconds. The
+ * technique is multidimensional scaling by stress majorization (SMACOF).
  *
- * The result is approximate because Vivaldi coordinates have eight dimensions and a height. A few
- * dozen landmarks are placed first and the remaining members relative to them, so thousands of
- * members take only milliseconds. Joins and small coordinate changes do not move existing members.
+ * The result is approximate, because a Vivaldi coordinate has eight dimensions and a height, and
+ * the plane has only two dimensions. A few dozen members are chosen as landmarks and placed first.
+ * Every other member is placed relative to the landmarks only, so laying out thousands of members
+ * takes only milliseconds. Joins and small coordinate changes do not move existing members.
  *
  * Source: de Leeuw, "Applications of convex analysis to multidimensional scaling", 1977.
  */
@@ -12,7 +13,7 @@ import { areCompatible, estimatedRttSeconds, type Coordinate } from "@x/vivaldi"
 import { projectOntoPlane } from "./pca-projection.ts";
 
 export interface Place {
-  /** In milliseconds. */
+  /** The horizontal position. Both `x` and `y` are in milliseconds of RTT. */
   readonly x: number;
   readonly y: number;
 }
@@ -20,11 +21,12 @@ export interface Place {
 const LANDMARK_LIMIT = 48;
 const LANDMARK_ROUNDS = 120;
 const MEMBER_ROUNDS = 200;
-/** Shorter round trips are treated as noise. */
+/** RTTs and position changes below this value are treated as noise. */
 const NOISE_MS = 0.05;
 /**
- * The layout is recomputed when 10% of the distances have changed by this fraction of the median
- * distance. Only 10% are required because a few coordinates converge much later than the rest.
+ * The layout is recomputed when at least 10% of a sample of RTTs have changed by more than this
+ * fraction of the median RTT. The share is as low as 10% because a few coordinates converge much
+ * later than the rest, and their members must still be moved.
  */
 const DRIFT_RATIO = 0.2;
 
@@ -33,7 +35,8 @@ interface Placed extends Place {
 }
 
 /**
- * Minimum interval between layouts. It starts short because a new cluster's RTTs change quickly.
+ * Minimum interval between two full layouts. It doubles after each layout, from `first` up to
+ * `most`. It starts short because a new cluster's RTT estimates change quickly.
  */
 const LAYOUT_INTERVAL_MS = { first: 5_000, most: 60_000 };
 
@@ -48,7 +51,10 @@ export class LatencyPlane {
   }
 
   /**
-   * @param nowMs - decides when members may move again.
+   * Places new members and removes members that are gone. Recomputes the whole layout if most
+   * members are new or if the RTTs have drifted.
+   *
+   * @param nowMs - the current time, used to limit how often drift triggers a new layout.
    * @returns whether a member was placed, moved or removed.
    */
   update(coordinates: ReadonlyMap<string, Coordinate>, nowMs: number): boolean {
@@ -117,19 +123,20 @@ export class LatencyPlane {
 }
 
 /**
- * Finds the rotation, with a reflection if that is better, that moves points nearest to their old
- * places.
+ * Returns the rotation that brings `points` closest to their previous positions. The rotation is
+ * combined with a reflection if that gives a closer fit.
  *
  * Source: the orthogonal Procrustes problem in two dimensions.
  */
 function procrustesAlignment(
   points: readonly Place[],
-  olds: readonly (Place | undefined)[],
+  previous: readonly (Place | undefined)[],
 ): (place: Place) => Place {
-  // Sums of products, for the points unchanged and mirrored at the x axis.
+  // Sum the dot and cross products of the new and previous positions, which give the best rotation
+  // angle. Do this twice: for the points as they are, and for the points mirrored in the x axis.
   let [cosine, sine, mirroredCosine, mirroredSine] = [0, 0, 0, 0];
   points.forEach(({ x, y }, index) => {
-    const old = olds[index];
+    const old = previous[index];
     if (old === undefined) return;
     cosine += x * old.x + y * old.y;
     sine += x * old.y - y * old.x;
@@ -181,8 +188,8 @@ function placeAmong(coordinate: Coordinate, landmarks: readonly Placed[], start?
   const wanted = distancesMs(coordinate, landmarks);
   const nearest = wanted.indexOf(wanted.reduce((one, other) => Math.min(one, other), Infinity));
   const { x, y } = landmarks[nearest] ?? { x: 0, y: 0 };
-  // Start diagonally off the nearest landmark, to avoid being stuck on a line of collinear
-  // landmarks.
+  // Start at a diagonal offset from the nearest landmark. If all landmarks are on one line, a
+  // member that started on that line could never move off it.
   const awayMs = (wanted[nearest] ?? 0) * Math.SQRT1_2;
   let place: Place = start ?? { x: x + awayMs, y: y + awayMs };
   for (let round = 0; round < MEMBER_ROUNDS; round += 1) {

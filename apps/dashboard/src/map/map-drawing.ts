@@ -1,4 +1,7 @@
-/** Draws the map's overlays: member and group labels, RTT rings, the scale bar and pulses. */
+/**
+ * Draws the latency map's overlays: member and group labels, RTT rings, the scale bar, and pulses
+ * (expanding rings that highlight a member failure or a user event).
+ */
 import type { Box, DotGroup } from "./dot-groups.ts";
 import type { MemberDot } from "./member-dot.ts";
 import type { MapColours } from "./dot-sprites.ts";
@@ -8,7 +11,10 @@ import { countText, rttText } from "../model/format-time.ts";
 const FONT = "12px system-ui, sans-serif";
 const LABEL_LIMIT = 40;
 const MAX_LABEL_LENGTH = 24;
-/** Labels avoid every dot up to this cluster size. Above it, they avoid only labelled dots. */
+/**
+ * In clusters up to this size, a name label must not cover any dot. In larger clusters, it only has
+ * to avoid the dots that are themselves to be labelled.
+ */
 const DOTS_AVOIDED = 150;
 const PULSE_MS = 900;
 
@@ -86,8 +92,8 @@ export function drawScale({ context, colours, view, size }: Picture): void {
 }
 
 /**
- * Labels the groups, largest first. A label goes above its group, or below if that space is taken.
- * Labels that would overlap another label are omitted.
+ * Labels the groups of dots, largest first. A label goes above its group, or below if that space is
+ * taken. A label is omitted if it would overlap another label in both positions.
  */
 export function drawGroups(
   { context, colours, view, size }: Picture,
@@ -121,10 +127,13 @@ export function drawGroups(
 
 function groupText({ count, isWaiting, tag }: DotGroup): string {
   if (isWaiting === true) return `${count} with unknown RTT`;
-  return tag === undefined ? countText(count, "member") : `${short(tag)}, ${count}`;
+  return tag === undefined ? countText(count, "member") : `${labelText(tag)}, ${count}`;
 }
 
-/** Labels the dots in priority order, skipping labels that would overlap a dot or another label. */
+/**
+ * Draws a name label for each dot in `named`, which is sorted by priority. Skips labels that would
+ * overlap a dot or another label.
+ */
 export function drawNames(
   { context, colours, view, size }: Picture,
   named: readonly MemberDot[],
@@ -145,7 +154,7 @@ export function drawNames(
   let count = 0;
   for (const dot of named) {
     if (count >= LABEL_LIMIT) return;
-    const text = short(shortNames.get(dot.name) ?? dot.name);
+    const text = labelText(shortNames.get(dot.name) ?? dot.name);
     const place = freePlace(context.measureText(text).width, dot, { view, size, radius }, taken);
     if (place === undefined) continue;
     taken.push(place);
@@ -157,7 +166,9 @@ export function drawNames(
   }
 }
 
-/** A free position for a name: right of the dot, left of it, above or below. */
+/**
+ * Finds a free position for a name label. It tries right of the dot, then left, above and below.
+ */
 function freePlace(
   width: number,
   dot: MemberDot,
@@ -192,7 +203,10 @@ function overlaps(one: Box, other: Box): boolean {
   );
 }
 
-/** Draws text that is readable on top of dots and lines. */
+/**
+ * Draws text with an outline in the background colour, so that it is readable on top of dots and
+ * lines.
+ */
 function drawOutlinedText(
   context: CanvasRenderingContext2D,
   colours: MapColours,
@@ -210,7 +224,7 @@ function drawOutlinedText(
 }
 
 /** Truncates an untrusted string and strips control characters, including bidi overrides. */
-function short(text: string): string {
+function labelText(text: string): string {
   const letters = [...text.replaceAll(/[\p{Cc}\p{Cf}]/gu, "")];
   return letters.length <= MAX_LABEL_LENGTH
     ? letters.join("")

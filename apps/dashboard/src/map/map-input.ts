@@ -1,8 +1,8 @@
 /**
- * Handles mouse, touch and keyboard on the map.
+ * Handles mouse, touch and keyboard input on the latency map.
  *
- * The arrow keys go from member to member, Enter opens one, plus and minus zoom, 0 shows all
- * members.
+ * The arrow keys move from member to member, and Enter opens the current member's details. `+` and
+ * `-` zoom, and `0` fits all members into view.
  */
 import type { MemberMap } from "./member-map.ts";
 

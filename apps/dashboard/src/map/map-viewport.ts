@@ -1,8 +1,8 @@
 /**
- * The visible part of the plane, and its scale. Converts milliseconds to pixels and back.
+ * The pan and zoom state of the latency map. Members are positioned on a plane whose unit is one
+ * millisecond of RTT, and the viewport maps that plane to canvas pixels.
  *
- * The positions of dots are relative to the centre of the plane, so they do not change when the
- * user moves the map.
+ * Dot positions are relative to the origin of the plane, so they do not change when the user pans.
  */
 import type { Place } from "./latency-plane.ts";
 
@@ -12,13 +12,16 @@ export interface Size {
 }
 
 const ZOOM_LIMITS = { least: 0.2, most: 4_000 };
-/** Margin in pixels that leaves room for labels. `xShare` reduces it on narrow screens. */
+/**
+ * The margin around the dots in pixels, which leaves room for labels. On narrow screens, the
+ * horizontal margin is capped at the fraction `xShare` of the width.
+ */
 const MARGIN = { x: 70, xShare: 0.08, y: 42 };
 
 export class MapViewport {
-  /** Pixels per millisecond. */
+  /** The zoom level, in pixels per millisecond of RTT. */
   scale = 1;
-  /** The position of the plane's centre on the map. */
+  /** The canvas position of the plane's origin, in pixels. */
   offsetX = 0;
   offsetY = 0;
   /** Whether the map zooms to fit all members. False once the user has panned or zoomed. */
@@ -27,7 +30,8 @@ export class MapViewport {
   /**
    * Zooms and pans to fit all members.
    *
-   * @param room - the extra width and height in pixels that overlap removal needs.
+   * @param room - the extra width and height in pixels to reserve for dots that were moved apart so
+   *   that they do not overlap.
    */
   fit(
     places: Iterable<Place>,
@@ -69,7 +73,10 @@ export class MapViewport {
   }
 }
 
-/** Returns the largest round duration (1, 2 or 5 times a power of ten) that fits the width. */
+/**
+ * Returns the RTT in milliseconds for a scale bar to show: the largest round number (1, 2 or 5
+ * times a power of ten) whose bar is at most `widthLimit` pixels wide.
+ */
 export function scaleBarMs(pixelsPerMs: number, widthLimit: number): number {
   const limitMs = widthLimit / pixelsPerMs;
   const power = 10 ** Math.floor(Math.log10(limitMs));

@@ -1,10 +1,10 @@
-/** A member on the map. */
+/** The dot that represents a member on the latency map. Positions are in pixels. */
 import type { MemberView } from "../model/member-view.ts";
 
 export interface MemberDot {
   readonly name: string;
   member: MemberView;
-  /** The member's exact position, before overlap removal. */
+  /** The position that the member's RTTs give it, before overlapping dots are moved apart. */
   placeX: number;
   placeY: number;
   x: number;

@@ -1,6 +1,6 @@
 /**
- * The latency map: a canvas on which distance represents RTT. It is redrawn only after a change or
- * during an animation.
+ * The latency map: a canvas with one dot per member, on which the distance between two dots
+ * represents their RTT. It is redrawn only after a change or during an animation.
  *
  * `latency-plane.ts` positions the members and `overlap-removal.ts` separates their dots.
  */
@@ -26,13 +26,19 @@ const FADE_IN_MS = 400;
 /** Every dot is labelled in clusters up to this size. */
 const NAMED_MEMBERS_LIMIT = 40;
 const PULSE_LIMIT = 60;
-/** A new member is not positioned while its relative error exceeds this and twice the median. */
+/**
+ * A network coordinate counts as converged if its error estimate is at most this value, or at most
+ * twice the median error of all members. A new member is not positioned until then.
+ */
 const SETTLED_ERROR = 0.5;
 /** Members within this distance of each other form a group. */
 const GROUP_REACH_PX = 8;
 
 export class MemberMap {
-  /** Whether members are shown in a circle, because no distances are known yet. */
+  /**
+   * Whether the members are arranged in a circle. This is the fallback while too few members have a
+   * usable network coordinate.
+   */
   isCircle = true;
   /** Abbreviated labels, keyed by full member name. */
   shortNames: ReadonlyMap<string, string> = new Map();
@@ -40,7 +46,8 @@ export class MemberMap {
   readonly field = new DotLayout();
   readonly #canvas: HTMLCanvasElement;
   /**
-   * Offscreen cache of everything except pulses, to avoid redrawing thousands of dots per frame.
+   * An offscreen canvas that caches everything except the pulse animations, so that a pulse does
+   * not require redrawing thousands of dots in every frame.
    */
   readonly #cachedLayer = document.createElement("canvas");
   readonly #plane = new LatencyPlane();
@@ -66,7 +73,7 @@ export class MemberMap {
     this.#colours = readColours(canvas);
   }
 
-  /** In CSS pixels. */
+  /** The size of the canvas in CSS pixels. */
   get size(): Size {
     return this.#size;
   }
@@ -78,12 +85,17 @@ export class MemberMap {
   /**
    * Updates the map. Call this after every member change, even if `members` is the same object.
    *
-   * @param clusterMs - the source's clock, used to limit how often the layout is recomputed.
+   * @param clusterMs - the current time on the cluster's clock, which is virtual in a simulation.
+   *   It is used to limit how often the layout is recomputed.
    */
-  show(members: ReadonlyMap<string, MemberView>, own: string | undefined, clusterMs: number): void {
+  show(
+    members: ReadonlyMap<string, MemberView>,
+    localName: string | undefined,
+    clusterMs: number,
+  ): void {
     const nowMs = performance.now();
     this.#members = members;
-    this.#localName = own;
+    this.#localName = localName;
     const failed = this.field.update(members, nowMs);
     for (const dot of failed.slice(0, PULSE_LIMIT)) {
       this.#pulse({ x: dot.x, y: dot.y, reach: 26, colour: "failed", startMs: nowMs });
@@ -99,7 +111,7 @@ export class MemberMap {
     this.redraw();
   }
 
-  /** Starts a pulse at the local member. */
+  /** Animates a ring that expands from the local member, to show that a user event is spreading. */
   spreadFromOwn(): void {
     const dot = this.field.dots.get(this.#localName ?? "");
     if (dot === undefined) return;
@@ -108,7 +120,7 @@ export class MemberMap {
     this.#pulse({ x: dot.x, y: dot.y, reach, colour: "accent", startMs: performance.now() });
   }
 
-  /** Shows all members again. */
+  /** Resets pan and zoom so that all members are in view. */
   fit(): void {
     this.view.isFitted = true;
     this.rearrange();
@@ -142,7 +154,7 @@ export class MemberMap {
     if (this.#frame !== undefined) cancelAnimationFrame(this.#frame);
   }
 
-  /** The member at this position of the canvas. */
+  /** Returns the dot at or near this canvas position, if there is one. */
   at(x: number, y: number): MemberDot | undefined {
     const { offsetX, offsetY } = this.view;
     return this.field.nearest(x - offsetX, y - offsetY, Math.max(12, this.field.radius * 2));
@@ -179,7 +191,10 @@ export class MemberMap {
     return hasMoved || wasCircle;
   }
 
-  /** Excludes coordinates that have not converged, whose dots would wander across the map. */
+  /**
+   * Returns the network coordinates to lay out, by member name. A new member is left out until its
+   * coordinate has converged, because its dot would otherwise wander across the map.
+   */
   #usableCoordinates(): ReadonlyMap<string, Coordinate> {
     const measured = [...this.#members].flatMap(([name, { coordinate }]) =>
       coordinate !== undefined && isMeasured(coordinate) ? [[name, coordinate] as const] : [],
@@ -200,13 +215,15 @@ export class MemberMap {
     const aside = besideAll(this.#places);
     const places = [...this.#places.values(), ...(waiting.length === 0 ? [] : [aside])];
     const placeOf = (name: string): Place => this.#places.get(name) ?? aside;
-    // In a small cluster there is more space between the members of a group.
+    // In a small cluster, the members of a group are further apart on the map, so the distance
+    // within which dots are grouped must be larger.
     const reach = Math.max(GROUP_REACH_PX, 300 / Math.sqrt(dots.length));
     const arrange = (): void => this.field.arrange(placeOf, this.view.scale, this.size, reach);
     if (this.view.isFitted) this.view.fit(places, this.size);
     arrange();
     if (this.view.isFitted) {
-      // Fit again, because overlap removal spreads large groups beyond their exact positions.
+      // Fit again, because moving overlapping dots apart has made large groups wider than the first
+      // fit allowed for.
       this.view.fit(places, this.size, this.field.roomBeside());
       arrange();
     }
@@ -220,13 +237,13 @@ export class MemberMap {
     this.#frame = undefined;
     const { height, width } = this.size;
     if (width === 0 || height === 0) return;
-    const passedMs = Math.min(100, Math.max(1, nowMs - this.#lastFrameMs));
+    const elapsedMs = Math.min(100, Math.max(1, nowMs - this.#lastFrameMs));
     this.#lastFrameMs = nowMs;
     const ratio = devicePixelRatio;
     const size = { width: Math.round(width * ratio), height: Math.round(height * ratio) };
     const context = this.#canvas.getContext("2d");
-    const still = this.#cachedLayer.getContext("2d");
-    if (context === null || still === null) return;
+    const cacheContext = this.#cachedLayer.getContext("2d");
+    if (context === null || cacheContext === null) return;
     if (this.#canvas.width !== size.width || this.#canvas.height !== size.height) {
       Object.assign(this.#canvas, size);
       Object.assign(this.#cachedLayer, size);
@@ -235,9 +252,13 @@ export class MemberMap {
     const { view } = this;
     const picture: Picture = { context, colours: this.#colours, view, size: this.size };
     if (!this.#isCacheValid) {
-      still.setTransform(ratio, 0, 0, ratio, 0, 0);
-      still.clearRect(0, 0, width, height);
-      this.#isCacheValid = !this.#drawCachedLayer({ ...picture, context: still }, passedMs, nowMs);
+      cacheContext.setTransform(ratio, 0, 0, ratio, 0, 0);
+      cacheContext.clearRect(0, 0, width, height);
+      this.#isCacheValid = !this.#drawCachedLayer(
+        { ...picture, context: cacheContext },
+        elapsedMs,
+        nowMs,
+      );
     }
     context.setTransform(ratio, 0, 0, ratio, 0, 0);
     context.clearRect(0, 0, width, height);
@@ -246,14 +267,18 @@ export class MemberMap {
     if (!this.#isCacheValid || this.#pulses.length > 0) this.#nextFrame();
   }
 
-  /** Draws the cached layer. Returns true if an animation needs another frame. */
-  #drawCachedLayer(picture: Picture, passedMs: number, nowMs: number): boolean {
+  /**
+   * Draws everything except the pulse animations onto the offscreen canvas. Returns true if a dot
+   * is still moving or fading in, and so needs another frame.
+   */
+  #drawCachedLayer(picture: Picture, elapsedMs: number, nowMs: number): boolean {
     if (!this.#isArranged) this.#arrange();
-    const isMoving = this.field.advance(passedMs, this.#reducedMotion.matches);
+    const isMoving = this.field.advance(elapsedMs, this.#reducedMotion.matches);
     const chosen = this.field.dots.get(this.#chosen ?? "");
     if (chosen !== undefined && !this.isCircle) drawRings(picture, chosen);
     const isFading = this.#drawDots(picture, nowMs);
-    // Hide the group labels while the RTT rings, which are also labelled, are visible.
+    // Hide the group labels while the RTT rings around the selected member are visible, because the
+    // rings have labels of their own.
     if (chosen === undefined || this.isCircle) drawGroups(picture, this.#groups);
     this.#drawMarks(picture, chosen);
     if (!this.isCircle) drawScale(picture);
@@ -290,7 +315,7 @@ export class MemberMap {
   #drawMarks(picture: Picture, chosen: MemberDot | undefined): void {
     const { context, colours, view } = picture;
     const { radius, dots } = this.field;
-    const own = dots.get(this.#localName ?? "");
+    const local = dots.get(this.#localName ?? "");
     const circle = (dot: MemberDot, distance: number, width: number, colour: string): void => {
       context.strokeStyle = colour;
       context.lineWidth = width;
@@ -298,19 +323,19 @@ export class MemberMap {
       context.arc(dot.x + view.offsetX, dot.y + view.offsetY, radius + distance, 0, 2 * Math.PI);
       context.stroke();
     };
-    if (own !== undefined) circle(own, 3, 1.5, colours.accent);
+    if (local !== undefined) circle(local, 3, 1.5, colours.accent);
     if (chosen !== undefined) circle(chosen, 5, 2.5, colours.ink);
     const all = [...dots.values()];
     const named = all.filter(({ member }) => member.condition === "failed");
     if (named.length > 12) named.length = 0;
-    if (own !== undefined) named.unshift(own);
+    if (local !== undefined) named.unshift(local);
     if (chosen !== undefined) named.unshift(chosen);
     if (all.length <= NAMED_MEMBERS_LIMIT) named.push(...all);
     drawNames(picture, [...new Set(named)], all, { radius, shortNames: this.shortNames });
   }
 }
 
-/** The coordinate of a new member is the origin until it has measured a distance. */
+/** Whether the member has measured an RTT yet. Until it has, its coordinate is at the origin. */
 function isMeasured({ vector }: Coordinate): boolean {
   return vector.some((seconds) => seconds !== 0);
 }

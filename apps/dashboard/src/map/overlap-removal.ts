@@ -1,15 +1,19 @@
 /**
- * Greedy overlap removal: each dot snaps to the nearest free cell of a hexagonal grid.
+ * Moves overlapping dots on the latency map apart. The algorithm is greedy: each dot snaps to the
+ * nearest free cell of a hexagonal grid.
  *
  * Older dots are placed first, so a join does not move existing members. Members in one data centre
  * are a fraction of a millisecond apart, so their dots form a disc.
  */
 
-/** The cells around a cell, nearest first, as columns and rows of a hexagonal grid. */
+/**
+ * The offsets from a cell of the hexagonal grid to itself and to every cell up to 60 cells away,
+ * nearest first. Each offset is a horizontal distance in half cells and a number of rows.
+ */
 const offsets = nearbyCells(60);
 
 export interface Dot {
-  /** In pixels. */
+  /** The horizontal position. Both `x` and `y` are in pixels. */
   readonly x: number;
   readonly y: number;
 }
@@ -26,14 +30,17 @@ export function removeOverlaps(dots: readonly Dot[], spacing: number): readonly 
     const row = Math.round(y / rowHeight);
     return [Math.round(x / spacing - (row & 1) / 2), row];
   };
-  /** How many dots belong in each cell. */
+  /** For each cell, the number of dots whose exact position falls in that cell. */
   const wanted = new Map<number, number>();
   for (const dot of dots) {
     const key = keyOf(...cellOf(dot));
     wanted.set(key, (wanted.get(key) ?? 0) + 1);
   }
   const taken = new Set<number>();
-  /** For each cell, how many of the cells around it are known to be taken. */
+  /**
+   * For each cell, the index in `offsets` at which to resume the search for a free cell nearby. The
+   * cells at earlier indices are known to be taken.
+   */
   const searched = new Map<number, number>();
   return dots.map((dot) => {
     const [column, row] = cellOf(dot);

@@ -1,11 +1,15 @@
 /**
  * Principal component analysis (PCA): projects points onto their two directions of greatest
- * variance. It uses power iteration, which is sufficient for eight dimensions.
+ * variance. The directions are found by power iteration, which is sufficient because network
+ * coordinates have only eight dimensions.
  */
 
 const ROUNDS = 60;
 
-/** @returns x and y of each point, in the same order. */
+/**
+ * Projects the points onto their first two principal components, and returns `[x, y]` for each
+ * point in input order.
+ */
 export function projectOntoPlane(
   points: readonly (readonly number[])[],
 ): readonly (readonly [number, number])[] {
@@ -15,13 +19,16 @@ export function projectOntoPlane(
     mean(points.map((point) => point[axis] ?? 0)),
   );
   const centred = points.map((point) => point.map((value, axis) => value - (means[axis] ?? 0)));
-  const first = direction(centred, dimensions);
-  const rest = centred.map((point) => without(point, first));
-  const second = direction(rest, dimensions);
+  const first = principalComponent(centred, dimensions);
+  const rest = centred.map((point) => removeComponent(point, first));
+  const second = principalComponent(rest, dimensions);
   return centred.map((point) => [dot(point, first), dot(point, second)] as const);
 }
 
-function direction(points: readonly (readonly number[])[], dimensions: number): readonly number[] {
+function principalComponent(
+  points: readonly (readonly number[])[],
+  dimensions: number,
+): readonly number[] {
   // The unnormalised covariance matrix.
   const covariance = Array.from({ length: dimensions }, (_, row) =>
     Array.from({ length: dimensions }, (__, column) =>
@@ -38,7 +45,7 @@ function direction(points: readonly (readonly number[])[], dimensions: number): 
   return current;
 }
 
-function without(point: readonly number[], axis: readonly number[]): readonly number[] {
+function removeComponent(point: readonly number[], axis: readonly number[]): readonly number[] {
   const length = dot(point, axis);
   return point.map((value, index) => value - length * (axis[index] ?? 0));
 }

@@ -36,7 +36,10 @@ const INTERNAL_QUERY = /^(?:serf\.(?:check|confirm|document|instance|version)|_s
 
 const NO_PROTOCOL = { min: 0, max: 0, version: 0 };
 
-/** An entry of the member list, or a missing member from the agent's status. */
+/**
+ * A member as the agent reports it. It comes either from the member list or, with the status
+ * `missing`, from the agent's list of members that it has not seen since it restarted.
+ */
 type Listed = Omit<SourceMember, "status"> & {
   readonly status: SourceMember["status"] | "missing";
 };
@@ -54,11 +57,11 @@ export class ClusterModel implements SourceObserver {
   figures: AgentStats = {};
   services: ServiceList = new ServiceList([], new Map());
   status: AgentStatus = { doubt: "", missing: [], may: { change: true, keys: true, logs: true } };
-  /** Whether a list of members was received. */
+  /** Whether the first member list has arrived. */
   isLoaded = false;
-  /** Increases with every change. */
+  /** A counter that increments on every change to the model. */
   revision = 0;
-  /** Increases with every change of a member. */
+  /** A counter that increments whenever a member is added, changed or removed. */
   memberRevision = 0;
   readonly #members = new Map<string, MemberView>();
   readonly #lastChanges = new Map<string, Change>();
@@ -72,12 +75,18 @@ export class ClusterModel implements SourceObserver {
     alive: 0,
     left: 0,
   };
-  /** Cached because sorting thousands of names takes longer than rendering them. */
+  /**
+   * The member names in sorted order. They are cached because sorting thousands of names takes
+   * longer than rendering them.
+   */
   #names: readonly string[] | undefined;
   #shortNames: ReadonlyMap<string, string> | undefined;
   #sorted: readonly MemberView[] | undefined;
   #coordinates: ReadonlyMap<string, Coordinate> = new Map();
-  /** The baseline for diffing the next service list. Unset while disconnected or incomplete. */
+  /**
+   * The previous service list, against which the next list is diffed to produce timeline entries.
+   * It is `undefined` while the dashboard is disconnected or the agent's list may be incomplete.
+   */
   #comparedServices: readonly ServiceJson[] | undefined;
 
   /** All members by name. */
@@ -92,7 +101,10 @@ export class ClusterModel implements SourceObserver {
     return this.#sorted;
   }
 
-  /** Host names without their domain, keyed by full name. Cached until the set of names changes. */
+  /**
+   * Shortened display names (the host name without its domain), keyed by full member name. The map
+   * is cached until a member is added or removed.
+   */
   get shortNames(): ReadonlyMap<string, string> {
     this.#shortNames ??= shortNamesOf([...this.#members.keys()]);
     return this.#shortNames;
@@ -107,7 +119,10 @@ export class ClusterModel implements SourceObserver {
     return this.figures["agent"]?.["name"];
   }
 
-  /** Calls the listener after every change, perhaps many times per second. */
+  /**
+   * Calls the listener after every change, which can be many times per second. Returns a function
+   * that unsubscribes the listener.
+   */
   subscribe(listener: () => void): () => void {
     this.#listeners.add(listener);
     return () => this.#listeners.delete(listener);
@@ -162,30 +177,31 @@ export class ClusterModel implements SourceObserver {
 
   happened(received: Activity, isPast: boolean): void {
     if (received.kind === "query" && INTERNAL_QUERY.test(received.name)) return;
-    const happening = isPast ? received : this.#withoutStaleSuspicions(received);
-    if (happening === undefined) return;
-    if (!("names" in happening)) {
-      this.timeline.add(happening);
-      if (!isPast && "payload" in happening) this.statsHistory.countMessage(happening.atMs);
+    const activity = isPast ? received : this.#withoutStaleSuspicions(received);
+    if (activity === undefined) return;
+    if (!("names" in activity)) {
+      this.timeline.add(activity);
+      if (!isPast && "payload" in activity) this.statsHistory.countMessage(activity.atMs);
       this.#changed();
       return;
     }
-    for (const part of this.#tagChanges.explain(happening, isPast)) this.timeline.add(part);
-    for (const name of happening.names) {
-      this.#setCondition(name, happening, isPast);
-      if (happening.kind === "member-reap" && !isPast) this.#remove(name);
+    for (const part of this.#tagChanges.explain(activity, isPast)) this.timeline.add(part);
+    for (const name of activity.names) {
+      this.#setCondition(name, activity, isPast);
+      if (activity.kind === "member-reap" && !isPast) this.#remove(name);
     }
     if (!isPast) {
-      for (const record of happening.members ?? []) {
-        if (happening.kind !== "member-reap") this.#mergeListed(record, happening.atMs, true);
+      for (const record of activity.members ?? []) {
+        if (activity.kind !== "member-reap") this.#mergeListed(record, activity.atMs, true);
       }
-      this.statsHistory.countMembers(this.#counts, happening.atMs);
+      this.statsHistory.countMembers(this.#counts, activity.atMs);
     }
     this.#changed();
   }
 
   coordinatesKnown(coordinates: ReadonlyMap<string, Coordinate>): void {
-    // Retain the last coordinate of failed and left members, so that they stay put on the map.
+    // Keep the last known coordinate of members that have failed or left, so that their dots stay
+    // in place on the map.
     const kept = [...this.#coordinates].filter(([name]) => this.#members.has(name));
     this.#coordinates = new Map([...kept, ...coordinates]);
     for (const member of this.#members.values()) this.#put(this.#withCoordinate(member));
@@ -194,7 +210,8 @@ export class ClusterModel implements SourceObserver {
 
   servicesListed(services: readonly ServiceJson[], atMs: number): void {
     const before = this.#comparedServices;
-    // Do not diff an incomplete list: an agent that has not joined knows only its local services.
+    // Do not diff a list that may be incomplete. An agent that has not joined its cluster knows
+    // only its local services, so all other instances would appear to have been removed.
     this.#comparedServices = this.status.doubt === "" ? services : undefined;
     if (before !== undefined && this.#comparedServices !== undefined) {
       for (const change of instanceChanges(before, services, atMs)) this.timeline.add(change);
@@ -208,10 +225,10 @@ export class ClusterModel implements SourceObserver {
     this.#changed();
   }
 
-  statsRead(figures: AgentStats, atMs: number): void {
-    const isRenamed = figures["agent"]?.["name"] !== this.ownName;
-    this.figures = figures;
-    this.statsHistory.read(figures, atMs);
+  statsRead(stats: AgentStats, atMs: number): void {
+    const isRenamed = stats["agent"]?.["name"] !== this.ownName;
+    this.figures = stats;
+    this.statsHistory.read(stats, atMs);
     if (isRenamed)
       for (const member of this.#members.values()) this.#put(this.#withCoordinate(member));
     this.#changed();
@@ -223,15 +240,16 @@ export class ClusterModel implements SourceObserver {
   }
 
   /**
-   * Drops suspicions of members that are not alive, and refutations by members that are not
-   * suspect.
+   * Removes the members to which a suspicion event does not apply: only an alive member can become
+   * suspect, and only a suspect member can refute. Returns `undefined` if no member remains. Other
+   * kinds of event are returned unchanged.
    */
-  #withoutStaleSuspicions(happening: Activity): Activity | undefined {
-    const { kind } = happening;
-    if (kind !== "member-suspected" && kind !== "suspicion-refuted") return happening;
+  #withoutStaleSuspicions(activity: Activity): Activity | undefined {
+    const { kind } = activity;
+    if (kind !== "member-suspected" && kind !== "suspicion-refuted") return activity;
     const before = kind === "member-suspected" ? "alive" : "suspect";
-    const names = happening.names.filter((name) => this.#members.get(name)?.condition === before);
-    return names.length === 0 ? undefined : { ...happening, names };
+    const names = activity.names.filter((name) => this.#members.get(name)?.condition === before);
+    return names.length === 0 ? undefined : { ...activity, names };
   }
 
   #changed(): void {
@@ -240,8 +258,11 @@ export class ClusterModel implements SourceObserver {
   }
 
   /**
-   * Merges an entry of the agent's member list. The list reports suspect members as alive, so an
-   * alive status does not clear a suspicion.
+   * Merges an entry of the agent's member list into the model. The list reports suspect members as
+   * alive, so an alive status does not clear a suspicion.
+   *
+   * @param isExact - whether a change of condition happened at `atMs`, rather than at some unknown
+   *   earlier time.
    */
   #mergeListed(record: Listed, atMs: number, isExact: boolean): void {
     const { name, address, tags, protocol, status } = record;
@@ -257,7 +278,8 @@ export class ClusterModel implements SourceObserver {
     ) {
       return;
     }
-    // The list is newer than the last event, so that event's timestamp no longer applies.
+    // If the listed condition differs from the member's last event, that event is out of date.
+    // Forget the event, so that its timestamp is not reused.
     if (isExact && last?.condition !== condition) this.#lastChanges.delete(name);
     const isKnown = before?.condition === condition;
     const since =
@@ -275,9 +297,10 @@ export class ClusterModel implements SourceObserver {
     if (condition === undefined) return;
     const last = this.#lastChanges.get(name);
     if (last !== undefined && last.atMs > atMs) return;
-    // A suspicion from before the page was opened is over by now.
+    // Ignore suspicions in the replayed history, because they have already been resolved.
     if (condition === "suspect" && isPast) return;
-    // A join always resets the timestamp, because the member was away even if that went undetected.
+    // A join resets the timestamp even if the member is already shown as alive. The join shows that
+    // the member was away, even if nobody detected its absence.
     const isNew = last?.condition !== condition || kind === "member-join";
     if (isNew) this.#lastChanges.set(name, { condition, atMs });
     const member = this.#members.get(name);
@@ -292,8 +315,9 @@ export class ClusterModel implements SourceObserver {
 
   #withCoordinate(member: MemberView): MemberView {
     const coordinate = this.#coordinates.get(member.name);
-    const own = this.ownName === undefined ? undefined : this.#coordinates.get(this.ownName);
-    const estimateMs = member.name === this.ownName ? 0 : rttBetween(own, coordinate);
+    const localCoordinate =
+      this.ownName === undefined ? undefined : this.#coordinates.get(this.ownName);
+    const estimateMs = member.name === this.ownName ? 0 : rttBetween(localCoordinate, coordinate);
     const rttMs = isGone(member) ? undefined : estimateMs;
     if (member.coordinate === coordinate && member.rttMs === rttMs) return member;
     return { ...member, coordinate, rttMs };

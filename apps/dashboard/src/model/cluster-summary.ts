@@ -1,6 +1,7 @@
 /**
- * Summarises the state of the cluster: one sentence, the affected members, since when, and what
- * happened before.
+ * Builds the dashboard's headline, which summarises the cluster's health. A summary has one
+ * sentence, the affected members, the time at which they were affected, and the event that preceded
+ * a failure.
  *
  * The result is data without markup, so that tests can check it and screen readers can read it.
  */
@@ -13,26 +14,37 @@ import { countText, numberText } from "./format-time.ts";
 
 export interface Summary {
   readonly tone: "calm" | "warning" | "failure" | "unknown";
-  /** Ends with a colon if names follow. */
+  /**
+   * The headline text. It ends with a colon if the members in `named` are to be listed after it.
+   */
   readonly sentence: string;
   /** The condition of the members in `named`. */
   readonly condition: MemberView["condition"] | undefined;
-  /** The first few affected members, oldest change first. */
+  /**
+   * The first few unhealthy members, which the headline lists by name. The member that has been
+   * unhealthy for longest comes first.
+   */
   readonly named: readonly MemberView[];
   /** The number of affected members omitted from `named`. */
   readonly unnamedCount: number;
   /**
-   * Whether the affected members changed at about the same time, so that one timestamp is shown.
+   * Whether all affected members entered their condition at about the same time. If so, the
+   * headline shows one timestamp for all of them.
    */
   readonly isTogether: boolean;
   readonly sharedTag: SharedTag | undefined;
   /** A possible cause: the last user event or member change before the first failure. */
   readonly before: TimelineEntry | undefined;
-  /** For a healthy cluster, the last failure or the start of the failure-free period. */
+  /**
+   * Set only if the cluster is healthy. It holds the most recent failure or, if none is known, the
+   * time since which there has been no failure.
+   */
   readonly quiet: Quiet | undefined;
 }
 
-/** A tag that all affected members have and most healthy members lack. */
+/**
+ * A tag that all unhealthy members have and most healthy members lack. It hints at a common cause.
+ */
 export interface SharedTag {
   /** The tag, such as `dc=paris`. */
   readonly text: string;
@@ -80,9 +92,9 @@ export function summaryOf(model: ClusterModel): Summary {
   const { counts, isLoaded, memberList } = model;
   if (!isLoaded) return { tone: "unknown", sentence: "Connecting …", ...NONE_AFFECTED };
   const total = memberList.length - counts.left;
-  const trouble = UNHEALTHY_CONDITIONS.find(({ condition }) => counts[condition] > 0);
-  if (trouble !== undefined) {
-    const { condition, many, one, tone } = trouble;
+  const unhealthy = UNHEALTHY_CONDITIONS.find(({ condition }) => counts[condition] > 0);
+  if (unhealthy !== undefined) {
+    const { condition, many, one, tone } = unhealthy;
     const affected = inCondition(memberList, condition);
     const verb = affected.length === 1 ? one : many;
     return {
@@ -147,9 +159,10 @@ export function serviceFactsOf(model: ClusterModel): readonly ServiceFact[] {
   const services = knownServices(model);
   const [worst] = services;
   if (worst === undefined) return [];
-  const facts = [...outagesOf(services), ...degradationsOf(services)];
-  // Do not report "all up" from an incomplete list, which could lack an entire service.
-  if (facts.length > 0 || counts.missing > 0 || status.doubt !== "") return facts;
+  const statuses = [...outagesOf(services), ...degradationsOf(services)];
+  // Do not claim that all services are up while the list may be incomplete, because an entire
+  // service could be missing from the list.
+  if (statuses.length > 0 || counts.missing > 0 || status.doubt !== "") return statuses;
   const { length } = services;
   const all = length === 2 ? "Both services are" : `All ${numberText(length)} services are`;
   const sentence = `${length === 1 ? `${worst.name} is` : all} up.`;
@@ -157,15 +170,16 @@ export function serviceFactsOf(model: ClusterModel): readonly ServiceFact[] {
 }
 
 /**
- * Returns the status sentences, most severe first. The first becomes the headline. If there is a
- * problem, healthy statuses are omitted so that they are not mistaken for an all-clear.
+ * Returns the status sentences for services and members. If there is a problem, only the sentences
+ * about problems are returned, most severe first, so that a healthy sentence is not mistaken for an
+ * all-clear. The first sentence becomes the headline.
  */
 export function factsOf(model: ClusterModel): readonly (Summary | ServiceFact)[] {
-  const rank = (fact: Summary | ServiceFact): number =>
-    "isOutage" in fact && fact.isOutage ? -1 : TONE_ORDER.indexOf(fact.tone);
-  const facts = [...serviceFactsOf(model), summaryOf(model)];
-  const troubles = facts.filter(({ tone }) => tone !== "calm");
-  return troubles.length === 0 ? facts : troubles.sort((one, other) => rank(one) - rank(other));
+  const rank = (item: Summary | ServiceFact): number =>
+    "isOutage" in item && item.isOutage ? -1 : TONE_ORDER.indexOf(item.tone);
+  const statuses = [...serviceFactsOf(model), summaryOf(model)];
+  const problems = statuses.filter(({ tone }) => tone !== "calm");
+  return problems.length === 0 ? statuses : problems.sort((one, other) => rank(one) - rank(other));
 }
 
 /** Returns the document title, which makes problems visible in a background tab. */
@@ -185,25 +199,31 @@ export function titleOf(model: ClusterModel): string {
   return counts.alive > 0 ? `${counts.alive} alive – Serf` : "Serf";
 }
 
-/** Ignores a list in the `unknown` state, whose missing instances would look like an outage. */
+/**
+ * Returns the services to summarise. Returns none while the service list is in the `unknown` state,
+ * because instances that the agent has not heard of yet would look like an outage.
+ */
 function knownServices({ services, status }: ClusterModel): readonly ServiceView[] {
   return status.isListUnknown === true ? [] : services.all;
 }
 
-/** Describes the services that have no usable instance, with one sentence per kind of fallback. */
+/**
+ * Describes the services that have no usable instance. There is one sentence for services with no
+ * fallback, and one for each kind of last-resort fallback in use.
+ */
 function outagesOf(services: readonly ServiceView[]): readonly ServiceFact[] {
   return [undefined, ...LAST_RESORTS].flatMap((lastResort) => {
     const affected = services.filter(
       (each) => each.usableCount === 0 && each.lastResort === lastResort,
     );
     if (affected.length === 0) return [];
-    const fact = `${subjectOf(affected, { one: "has", many: "have" })} no usable instance`;
+    const outage = `${subjectOf(affected, { one: "has", many: "have" })} no usable instance`;
     return lastResort === undefined
-      ? { tone: "failure", isOutage: true, sentence: `${fact}.` }
+      ? { tone: "failure", isOutage: true, sentence: `${outage}.` }
       : {
           tone: "warning",
           isOutage: true,
-          sentence: `${fact}, so requests go to ${requestTargets[lastResort].who}.`,
+          sentence: `${outage}, so requests go to ${requestTargets[lastResort].who}.`,
         };
   });
 }
@@ -220,7 +240,10 @@ function degradationsOf(services: readonly ServiceView[]): readonly ServiceFact[
   return [{ tone: "warning", isOutage: false, sentence }];
 }
 
-/** Whether this agent may be partitioned, because it cannot reach a majority of the members. */
+/**
+ * Whether this agent may be partitioned from the rest of the cluster. This is assumed if some
+ * members have failed and the alive members are not a majority.
+ */
 function mayBePartitioned({ alive, failed, suspect }: ClusterModel["counts"]): boolean {
   return failed > 0 && failed + suspect >= alive;
 }

@@ -6,7 +6,7 @@ const HOUR_MS = 60 * MINUTE_MS;
 const DAY_MS = 24 * HOUR_MS;
 
 /**
- * A duration with one unit.
+ * Formats a duration in a single unit (seconds, minutes, hours or days), rounding down.
  *
  * @example durationText(250_000); // => "4 min"
  */
@@ -18,10 +18,14 @@ export function durationText(ms: number): string {
   return `${Math.floor(ms / DAY_MS)} days`;
 }
 
-/** @example agoText(0, 12_000); // => "12 s ago" */
+/**
+ * Formats how long before `nowMs` the time `atMs` was.
+ *
+ * @example agoText(0, 12_000); // => "12 s ago"
+ */
 export function agoText(atMs: number, nowMs: number): string {
-  const passedMs = nowMs - atMs;
-  return passedMs < 2 * SECOND_MS ? "just now" : `${durationText(passedMs)} ago`;
+  const elapsedMs = nowMs - atMs;
+  return elapsedMs < 2 * SECOND_MS ? "just now" : `${durationText(elapsedMs)} ago`;
 }
 
 /** Formats a date and time in the browser's time zone, with seconds. */
@@ -32,18 +36,22 @@ export function clockText(atMs: number): string {
   return `${day} ${two(date.getHours())}:${two(date.getMinutes())}:${two(date.getSeconds())}`;
 }
 
-/** The time of the day, with the date if it is not today. */
+/** Formats the time of day, preceded by the date if that is not today. */
 export function shortClockText(atMs: number, nowMs: number): string {
   const text = clockText(atMs);
   return text.slice(0, 10) === clockText(nowMs).slice(0, 10) ? text.slice(11) : text;
 }
 
-/** @example countText(2_000, "member"); // => "2,000 members" */
+/**
+ * Formats a count followed by a noun, which is pluralised unless the count is 1.
+ *
+ * @example countText(2_000, "member"); // => "2,000 members"
+ */
 export function countText(count: number, noun: string): string {
   return `${numberText(count)} ${noun}${count === 1 ? "" : "s"}`;
 }
 
-/** Reused because constructing a formatter costs more than formatting a number. */
+/** A shared formatter, because constructing a formatter costs more than formatting a number. */
 const numberFormat = new Intl.NumberFormat("en-US");
 
 export function numberText(value: number): string {

@@ -1,6 +1,6 @@
 /**
- * Diffs consecutive service lists to show deployments in the timeline. Member events are not enough
- * for this, because their tags do not contain instance IDs.
+ * Diffs consecutive service lists to show deployments in the timeline. Member events cannot be used
+ * for this, because they carry only the member's tags, and tags do not contain instance IDs.
  */
 import { type ServiceJson, shownState } from "@x/serf/services";
 import type { MemberActivity } from "../source/cluster-source.ts";
@@ -10,14 +10,21 @@ import { numberText } from "./format-time.ts";
 /** Maximum number of instances listed per member in a timeline entry. */
 const NAMED_LIMIT = 4;
 
-/** An operation on an instance (`instances-changed`) or a health change (`member-update`). */
+/**
+ * A change to one service instance. The kind is `instances-changed` if the instance was added,
+ * removed or moved, or if its drain started or ended. It is `member-update` if the instance's
+ * health changed.
+ */
 interface Change {
   readonly kind: "instances-changed" | "member-update";
   readonly member: string;
   readonly text: string;
 }
 
-/** Diffs two service lists. Members with identical changes share one event. */
+/**
+ * Diffs two service lists and returns the differences as timeline events. Members with identical
+ * changes are grouped into one event.
+ */
 export function instanceChanges(
   before: readonly ServiceJson[],
   after: readonly ServiceJson[],
@@ -41,7 +48,11 @@ export function instanceChanges(
   }));
 }
 
-/** Ignores changes caused by a member failing, leaving or rejoining, which have separate events. */
+/**
+ * Describes how an instance differs between two service lists. Changes caused by its member
+ * failing, leaving or rejoining are ignored, because the timeline already has member events for
+ * those.
+ */
 function changeOf(
   old: InstanceView | undefined,
   now: InstanceView | undefined,

@@ -1,8 +1,8 @@
 /**
  * Zero-downtime key rotation: install the new key, make it primary, then remove the old keys.
  *
- * The rotation stops if any member fails a step. Stopping is safe because members can decrypt with
- * any key in their keyring.
+ * The rotation stops if any member fails a step. Stopping halfway is safe: members can decrypt with
+ * any key in their keyring, and no member encrypts with the new key until all members have it.
  */
 import type { ClusterSource, KeyChange, KeyResult } from "../source/cluster-source.ts";
 import { countText } from "./format-time.ts";
@@ -32,7 +32,8 @@ export const newRotation: Rotation = {
 };
 
 /**
- * Carries out the remaining steps. To continue after a stop, call it again with the last state.
+ * Runs the steps of a key rotation that are not done yet. To resume a rotation that has stopped,
+ * call this again with its last state as `from`.
  *
  * @param onProgress - called with each new state.
  */
@@ -59,13 +60,16 @@ export async function rotateKey(
   }
 }
 
-/** Retries while responses are missing, which is safe because key operations are idempotent. */
-async function withRetries(ask: () => Promise<KeyResult>): Promise<KeyResult> {
-  let result = await ask();
+/**
+ * Runs a key operation, and retries it if some members did not respond and none reported an error.
+ * Retrying is safe because key operations are idempotent.
+ */
+async function withRetries(operation: () => Promise<KeyResult>): Promise<KeyResult> {
+  let result = await operation();
   for (let count = 1; count < MAX_ATTEMPTS; count += 1) {
     const { errorCount, memberCount, responseCount } = result;
     if (errorCount > 0 || responseCount >= memberCount) return result;
-    result = await ask();
+    result = await operation();
   }
   return result;
 }
@@ -98,16 +102,20 @@ function stopFor({
 }: KeyResult): Stop | undefined {
   if (error === undefined) return undefined;
   const silent = memberCount - responseCount;
-  const fault =
+  const message =
     errorCount > 0
       ? `${countText(errorCount, "member")} returned an error`
       : silent > 0
         ? `${countText(silent, "member")} did not respond`
         : error;
-  return { fault: `${fault}.`, messages };
+  return { fault: `${message}.`, messages };
 }
 
-/** Verifies a step against the key listing instead of trusting the members' responses. */
+/**
+ * Uses the cluster's key listing to verify that every member has installed the new key or made it
+ * primary, instead of trusting the members' responses to that step. Returns a reason to stop the
+ * rotation if not.
+ */
 function missingKey(listed: KeyResult, change: KeyChange, key: string): Stop | undefined {
   const stop = stopFor(listed);
   if (stop !== undefined) return stop;
@@ -118,7 +126,7 @@ function missingKey(listed: KeyResult, change: KeyChange, key: string): Stop | u
   return { fault: `${countText(without, "member")} ${without === 1 ? "does" : "do"} ${verb}.` };
 }
 
-/** A random key for AES-256, as from `serf keygen`. */
+/** Generates a random base64-encoded AES-256 key, like `serf keygen`. */
 export function generateKey(): string {
   const bytes = crypto.getRandomValues(new Uint8Array(32));
   return btoa(String.fromCharCode(...bytes));

@@ -1,16 +1,22 @@
 /** Decides whether RTTs vary enough for the latency map to be useful. */
 import type { MemberView } from "./member-view.ts";
 
-/** Smaller RTT differences are treated as noise within a single data centre. */
+/**
+ * The highest and lowest RTT must differ by at least this much. A smaller difference is treated as
+ * noise within a single data centre.
+ */
 const FAR_MS = 5;
 /** A coordinate counts as converged when its relative error is below this value. */
 const SETTLED_ERROR = 0.5;
-/** This fraction of the highest RTTs is ignored, because overloaded machines also look distant. */
+/**
+ * The fraction of members, those with the highest RTTs, to ignore as outliers. An overloaded
+ * machine responds slowly, and so looks distant even if it is nearby.
+ */
 const OUTLIER_SHARE = 0.05;
 
 /**
- * Checks whether the RTTs from this agent vary significantly. Uniformly high RTTs do not count,
- * because every member looks distant to an agent that has just started.
+ * Whether the RTTs from this agent to the other members differ significantly from each other. High
+ * RTTs alone are not enough, because every member looks distant to an agent that has just started.
  */
 export function areSpreadOut(members: readonly MemberView[]): boolean {
   const distances = members

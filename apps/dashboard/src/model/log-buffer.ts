@@ -1,4 +1,4 @@
-/** The last lines of the agent's log. */
+/** A bounded buffer of the most recent lines of the agent's log. */
 
 export const LOG_LEVELS = ["INFO", "WARN", "ERR"] as const;
 export type LogLevel = (typeof LOG_LEVELS)[number];
@@ -17,7 +17,8 @@ export class LogBuffer {
   #nextId = 1;
 
   add(text: string): void {
-    // Match only the first bracketed word, since later brackets may be member-supplied text.
+    // Take the log level from the first bracketed word only. Later brackets may be part of text
+    // supplied by another member.
     const [, word] = /^[^[]*\[(\w+)\]/.exec(text) ?? [];
     const level = word === "ERR" || word === "ERROR" ? "ERR" : word === "WARN" ? "WARN" : "INFO";
     this.#lines.push({ id: this.#nextId, level, text });
@@ -25,7 +26,7 @@ export class LogBuffer {
     if (this.#lines.length > LOG_LIMIT) this.#lines.shift();
   }
 
-  /** A copy of the lines, the newest first. */
+  /** Returns a copy of the lines, newest first. */
   newestFirst(): readonly LogLine[] {
     return this.#lines.toReversed();
   }

@@ -1,10 +1,13 @@
 /**
- * The search for members: `role:web failed 10.0.3`.
+ * Implements the member search box. An example search is `role:web failed 10.0.3`.
  *
- * A member must match all words. `service:NAME` selects the members with that service, and
- * `service:NAME:STATE` those on which it has that state. `key:text` and `key=text` search in a tag,
- * the name of a condition selects that condition, and all other words are searched in names,
- * addresses, tags and the ids of instances. Upper and lower case are the same.
+ * A member must match every word, and matching is case-insensitive:
+ *
+ * - `service:NAME` matches members that have an instance of that service.
+ * - `service:NAME:STATE` also requires the instance to be in that state.
+ * - `key:text` or `key=text` matches members whose tag `key` contains `text`.
+ * - A condition such as `failed` matches members in that condition.
+ * - Any other word is searched for in names, addresses, tag values and instance IDs.
  */
 import { shownState } from "@x/serf/services";
 import { CONDITIONS, type MemberView } from "./member-view.ts";

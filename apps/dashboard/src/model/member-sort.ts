@@ -13,14 +13,17 @@ type Compare = (one: MemberView, other: MemberView) => number;
 const COMPARE: Readonly<Record<SortKey, Compare>> = {
   condition: (one, other) =>
     CONDITIONS.indexOf(one.condition) - CONDITIONS.indexOf(other.condition),
-  // The input is already sorted by name.
+  // The input is already sorted by name and the sort is stable, so no comparison is needed.
   name: () => 0,
   since: (one, other) => other.sinceMs - one.sinceMs,
   address: (one, other) => byName(one.address, other.address),
   rtt: (one, other) => (one.rttMs ?? Infinity) - (other.rttMs ?? Infinity) || 0,
 };
 
-/** Stably sorts members. The input must be sorted by name, which then breaks ties. */
+/**
+ * Sorts members with a stable sort. The input must already be sorted by name, so that members that
+ * compare equal stay in name order.
+ */
 export function sortMembers(members: readonly MemberView[], order: Order): readonly MemberView[] {
   const compare = COMPARE[order.key];
   if (!order.isReversed) return members.toSorted(compare);
@@ -29,20 +32,20 @@ export function sortMembers(members: readonly MemberView[], order: Order): reado
 }
 
 /**
- * The current members in the order of an older list, so that rows do not move while the user reads
- * them. New members are at the end.
+ * Returns the current members in the order of a previous list of names, so that rows do not move
+ * while the user reads them. New members go at the end.
  */
 export function inOldOrder(
   members: readonly MemberView[],
   old: readonly string[],
 ): readonly MemberView[] {
-  const left = new Map(members.map((member) => [member.name, member]));
+  const remaining = new Map(members.map((member) => [member.name, member]));
   const kept: MemberView[] = [];
   for (const name of old) {
-    const member = left.get(name);
+    const member = remaining.get(name);
     if (member === undefined) continue;
     kept.push(member);
-    left.delete(name);
+    remaining.delete(name);
   }
-  return [...kept, ...left.values()];
+  return [...kept, ...remaining.values()];
 }

@@ -1,9 +1,10 @@
-/** A member as the page shows it. */
+/** The view model of a member: the data that the dashboard displays for it. */
 import type { Coordinate } from "@x/vivaldi";
 import type { SourceMember } from "../source/cluster-source.ts";
 
 /**
- * A member's displayed status. `missing` means that it has not been seen since the agent restarted.
+ * A member's status as the dashboard displays it. `missing` means that the agent knew the member
+ * before the agent restarted, and has not seen it since.
  */
 export type Condition = "failed" | "missing" | "suspect" | "leaving" | "alive" | "left";
 
@@ -25,14 +26,20 @@ export interface MemberView {
   readonly protocol: SourceMember["protocol"];
   readonly condition: Condition;
   readonly sinceMs: number;
-  /** False if the member was already in this condition when the page was opened. */
+  /**
+   * Whether `sinceMs` is the actual time at which the member entered its condition. If false, it is
+   * only the time at which the dashboard first saw the member in that condition.
+   */
   readonly isSinceExact: boolean;
   readonly coordinate: Coordinate | undefined;
-  /** Estimated RTT from the local member in milliseconds. Unset if failed, missing or left. */
+  /**
+   * Estimated RTT from the local member in milliseconds. `undefined` if either coordinate is
+   * unknown, or if the member has failed, is missing or has left.
+   */
   readonly rttMs: number | undefined;
 }
 
-/** Whether the member is no longer part of the cluster, on purpose or not. */
+/** Whether the member has failed, is missing or has left. */
 export function isGone({ condition }: Pick<MemberView, "condition">): boolean {
   return condition === "failed" || condition === "missing" || condition === "left";
 }

@@ -1,6 +1,6 @@
 /**
  * Aggregates the acks and responses of a query and tracks which members have not replied. Identical
- * responses are grouped so that 2,000 of them fit on a phone.
+ * responses are grouped, so that the results from 2,000 members fit on a phone screen.
  */
 import type { Answer, Question } from "../source/cluster-source.ts";
 import { byName, type MemberView } from "./member-view.ts";
@@ -14,12 +14,12 @@ export class QueryTally {
   isDone = false;
   readonly #expected: ReadonlySet<string>;
   readonly #acknowledged = new Set<string>();
-  readonly #answered = new Set<string>();
+  readonly #responded = new Set<string>();
   readonly #groups = new Map<string, string[]>();
   #missing: readonly string[] | undefined;
 
-  constructor(question: Question, members: Iterable<MemberView>) {
-    this.#expected = new Set(expectedNames(question, members));
+  constructor(query: Question, members: Iterable<MemberView>) {
+    this.#expected = new Set(expectedNames(query, members));
   }
 
   get expectedCount(): number {
@@ -31,14 +31,14 @@ export class QueryTally {
   }
 
   get answeredCount(): number {
-    return this.#answered.size;
+    return this.#responded.size;
   }
 
   /** The targeted members that sent neither an ack nor a response. */
   get missing(): readonly string[] {
     if (this.#missing !== undefined) return this.#missing;
     return [...this.#expected]
-      .filter((name) => !this.#acknowledged.has(name) && !this.#answered.has(name))
+      .filter((name) => !this.#acknowledged.has(name) && !this.#responded.has(name))
       .toSorted(byName);
   }
 
@@ -49,31 +49,32 @@ export class QueryTally {
       .toSorted((one, other) => other.names.length - one.names.length);
   }
 
-  add(answer: Answer): void {
-    if (answer.kind === "done") {
+  add(reply: Answer): void {
+    if (reply.kind === "done") {
       this.isDone = true;
-      this.#missing = answer.missing;
+      this.#missing = reply.missing;
       return;
     }
-    if (answer.kind === "ack") {
-      this.#acknowledged.add(answer.from);
+    if (reply.kind === "ack") {
+      this.#acknowledged.add(reply.from);
       return;
     }
-    this.#answered.add(answer.from);
-    const group = this.#groups.get(answer.payload);
-    if (group === undefined) this.#groups.set(answer.payload, [answer.from]);
-    else group.push(answer.from);
+    this.#responded.add(reply.from);
+    const group = this.#groups.get(reply.payload);
+    if (group === undefined) this.#groups.set(reply.payload, [reply.from]);
+    else group.push(reply.from);
   }
 }
 
 /**
- * Predicts which members the query targets. Returns an empty array if JavaScript cannot compile a
- * tag filter. The agent still reports the missing members when the query ends.
+ * Predicts which members the query targets. Returns an empty array if a tag filter is not a valid
+ * JavaScript regular expression. In that case, the agent still reports which members did not reply
+ * when the query ends.
  */
-function expectedNames(question: Question, members: Iterable<MemberView>): readonly string[] {
-  const names = new Set(question.nodes);
+function expectedNames(query: Question, members: Iterable<MemberView>): readonly string[] {
+  const names = new Set(query.nodes);
   const tests: (readonly [string, RegExp])[] = [];
-  for (const [key, source] of Object.entries(question.tags)) {
+  for (const [key, source] of Object.entries(query.tags)) {
     try {
       tests.push([key, new RegExp(source)]);
     } catch {

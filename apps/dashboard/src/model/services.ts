@@ -13,15 +13,17 @@ export type InstanceView = InstanceJson & { readonly service: string };
 export type DisplayState = ReturnType<typeof shownState>;
 
 /**
+ * The overall health of a service.
+ *
  * - `down`: no instance receives traffic.
- * - `last-resort`: traffic falls back to instances that are not usable.
- * - `degraded`: some instances are critical, held or failed.
+ * - `last-resort`: no instance is usable, so traffic falls back to unusable instances.
+ * - `degraded`: some instances are critical, held by flap damping, or on a failed member.
  */
 export type ServiceHealth = "down" | "last-resort" | "degraded" | "healthy";
 
 export interface ServiceView {
   readonly name: string;
-  /** Excludes the instances of members that have left. */
+  /** The service's instances, except for those on members that have left. */
   readonly instances: readonly InstanceView[];
   readonly usableCount: number;
   readonly lastResort: LastResort | undefined;
@@ -30,7 +32,10 @@ export interface ServiceView {
   readonly notPassing: readonly InstanceView[];
 }
 
-/** Wording for each fallback: which instances receive the traffic, and why they may still work. */
+/**
+ * The wording for each kind of last-resort fallback. `who` describes the unusable instances that
+ * receive the traffic, and `why` explains why they may still work.
+ */
 export const requestTargets: Readonly<
   Record<LastResort, { readonly who: string; readonly why: string }>
 > = {
@@ -46,8 +51,13 @@ export const requestTargets: Readonly<
 };
 
 const HEALTH_ORDER: readonly ServiceHealth[] = ["down", "last-resort", "degraded", "healthy"];
-const FAULTS: readonly DisplayState[] = ["critical", "held", "failed"];
-const STATE_ORDER: readonly DisplayState[] = [...FAULTS, "warning", "draining", "standby"];
+const UNHEALTHY_STATES: readonly DisplayState[] = ["critical", "held", "failed"];
+const STATE_ORDER: readonly DisplayState[] = [
+  ...UNHEALTHY_STATES,
+  "warning",
+  "draining",
+  "standby",
+];
 /** Maximum number of instances that a service card lists in full. */
 export const NAMED_LIMIT = 4;
 
@@ -59,7 +69,10 @@ export class ServiceList {
   readonly #detailed: ReadonlyMap<string, ServiceJson>;
   readonly #byMember = new Map<string, InstanceView[]>();
 
-  /** @param detailed - fetched check outputs and drain details, keyed by service name. */
+  /**
+   * @param detailed - separately fetched copies of services that include health check outputs and
+   *   drain details, keyed by service name.
+   */
   constructor(listed: readonly ServiceJson[], detailed: ReadonlyMap<string, ServiceJson>) {
     this.#listed = listed;
     this.#detailed = detailed;
@@ -75,12 +88,16 @@ export class ServiceList {
     this.all = views.filter(({ instances }) => instances.length > 0).sort(byUrgency);
   }
 
-  /** The instances of one member. */
+  /** Returns the service instances that run on the named member. */
   on(member: string): readonly InstanceView[] {
     return this.#byMember.get(member) ?? [];
   }
 
-  /** Returns a copy with a new list, dropping fetched details that no instance needs any more. */
+  /**
+   * Returns a snapshot of a new service list. The fetched details of a service (health check
+   * outputs and drain details) are carried over only if it still has an instance that is warning,
+   * critical or draining.
+   */
   withList(listed: readonly ServiceJson[]): ServiceList {
     const kept = listed.filter(({ instances }) => instances.some(hasDetails));
     const names = new Set(kept.map(({ name }) => name));
@@ -92,7 +109,10 @@ export class ServiceList {
   }
 }
 
-/** Whether the instance's state has a check output or drain details to fetch. */
+/**
+ * Whether the instance is in a state for which details can be fetched: the output of a health
+ * check, or information about a drain.
+ */
 export function hasDetails({ state }: InstanceJson): boolean {
   return state === "warning" || state === "critical" || state === "draining";
 }
@@ -105,8 +125,9 @@ export interface ServiceProblems {
 }
 
 /**
- * Selects the non-passing instances for a card. If there are too many, one is chosen per state, so
- * that a mass failure cannot hide a drain or a check's output.
+ * Selects the non-passing instances to list on a service's card. If there are more than
+ * `NAMED_LIMIT`, the card lists one instance per state and counts the rest. This way, a mass
+ * failure cannot crowd out a drain or the output of a health check.
  */
 export function problemsOf({ notPassing }: ServiceView): ServiceProblems {
   if (notPassing.length <= NAMED_LIMIT) return { named: notPassing, unnamed: [] };
@@ -114,7 +135,8 @@ export function problemsOf({ notPassing }: ServiceView): ServiceProblems {
     notPassing.filter((each) => shownState(each) === state),
   );
   return {
-    // List both instances of a pair, since "and 1 more" would take the same space.
+    // If exactly two instances share a state, list both, since "and 1 more" would take the same
+    // space.
     named: groups.flatMap((group) => (group.length === 2 ? group : group.slice(0, 1))),
     unnamed: groups.flatMap(([first, ...others]) =>
       first !== undefined && others.length > 1
@@ -124,7 +146,10 @@ export function problemsOf({ notPassing }: ServiceView): ServiceProblems {
   };
 }
 
-/** Returns a member's tags, except for tags that are already displayed as service instances. */
+/**
+ * Returns a member's tags, except for those that are already displayed as service instances. The
+ * `role` tag is left out too, because it can announce a service.
+ */
 export function otherTags(
   { tags }: MemberView,
   instances: readonly InstanceView[],
@@ -150,7 +175,10 @@ export function instanceKey({ name, id }: InstanceJson): string {
   return JSON.stringify([name, id]);
 }
 
-/** Merges fetched details into each instance, unless its state has changed since the fetch. */
+/**
+ * Merges the separately fetched health check outputs and drain details into a service's instances.
+ * An instance whose state has changed since the fetch gets no details, because they are stale.
+ */
 function withDetails(listed: ServiceJson, detailed: ServiceJson | undefined): InstanceView[] {
   const details = new Map(detailed?.instances.map((each) => [instanceKey(each), each]));
   return listed.instances.map((instance) => {
@@ -166,7 +194,7 @@ function viewOf(service: ServiceJson, all: readonly InstanceView[]): ServiceView
   const notPassing = instances
     .filter(({ state }) => state !== "passing")
     .sort((one, other) => urgency(one) - urgency(other) || byName(one.name, other.name));
-  const isDegraded = notPassing.some((instance) => FAULTS.includes(shownState(instance)));
+  const isDegraded = notPassing.some((instance) => UNHEALTHY_STATES.includes(shownState(instance)));
   let health: ServiceHealth = isDegraded ? "degraded" : "healthy";
   if (usableCount === 0) health = lastResort === undefined ? "down" : "last-resort";
   return { name, instances, usableCount, lastResort, health, notPassing };

@@ -36,9 +36,9 @@ const FROM_AGENT: Partial<Record<StatName, string>> = {
 };
 
 interface Sample {
-  /** Seconds since 1970. */
+  /** The time of the sample, as Unix time in seconds. */
   readonly second: number;
-  /** An empty object marks the start of a gap in the data. */
+  /** The value of each statistic. An empty object marks the start of a gap in the data. */
   readonly figures: Partial<Record<StatName, number>>;
 }
 
@@ -47,12 +47,12 @@ export class StatsHistory {
   #latest: Sample["figures"] = {};
   #messageTimes: number[] = [];
 
-  /** Seconds since 1970, in increasing order. */
+  /** The time of each sample as Unix time in seconds, in increasing order. */
   get times(): number[] {
     return this.#samples.map(({ second }) => second);
   }
 
-  /** The time of the newest sample. */
+  /** The time of the newest sample, as Unix time in seconds. */
   get lastSecond(): number | undefined {
     return this.#samples.at(-1)?.second;
   }
@@ -75,8 +75,8 @@ export class StatsHistory {
     this.#messageTimes.push(atMs);
   }
 
-  read(figures: AgentStats, atMs: number): void {
-    const serf = figures["serf"] ?? {};
+  read(stats: AgentStats, atMs: number): void {
+    const serf = stats["serf"] ?? {};
     for (const [name, key] of Object.entries(FROM_AGENT)) {
       const value = Number(serf[key]);
       if (serf[key] !== undefined && Number.isFinite(value)) {
@@ -114,7 +114,7 @@ export class StatsHistory {
     this.interrupt();
   }
 
-  /** For each second only the last sample is kept. */
+  /** Records the latest values as a sample, replacing any earlier sample from the same second. */
   #sample(atMs: number): void {
     const second = Math.floor(atMs / 1_000);
     const last = this.lastSecond ?? -Infinity;

@@ -1,8 +1,10 @@
 /**
- * Diffs tags to describe member-update events, which carry only the new tags.
+ * Works out what a member-update event changed. The event carries only the member's new tags, so
+ * this module diffs them against the previous tags.
  *
- * Live service changes come from `instance-changes.ts`. Service changes from before the page was
- * opened can only be reconstructed from tags.
+ * While the page is open, changes to services are described by `instance-changes.ts` instead.
+ * Service changes from before the page was opened can only be reconstructed from tags, so they are
+ * described here.
  */
 import { instancesOf, shownState } from "@x/serf/services";
 import { isDrainTag, readDocumentTag } from "@x/services/internal";
@@ -12,10 +14,12 @@ import { isServiceTag } from "./services.ts";
 type Tags = SourceMember["tags"];
 
 export class TagChanges {
-  /** The tags of each member at its last event. */
+  /** Each member's tags as of its most recent event. */
   readonly #lastEventTags = new Map<string, Tags>();
   /**
-   * Each member's tags when first listed. Later lists are ignored, as they can be ahead of events.
+   * Each member's tags from the first member list that included it. They are the baseline for
+   * diffing the member's first live event. Later lists are ignored, because they may already
+   * contain a change whose event has not arrived yet.
    */
   readonly #listed = new Map<string, Tags>();
 
@@ -29,13 +33,14 @@ export class TagChanges {
   }
 
   /**
-   * Splits a member-update into one event per distinct change, and returns other events as is. Must
-   * be called for every member event, oldest first.
+   * Adds a description of what changed to a member-update event. If its members changed in
+   * different ways, the event is split into one event per distinct change. Other events are
+   * returned unchanged. This must be called for every member event, oldest first.
    *
    * @param isPast - whether the event is older than the first member list.
    */
-  explain(happening: MemberActivity, isPast: boolean): readonly MemberActivity[] {
-    const { atMs, kind, members = [] } = happening;
+  explain(activity: MemberActivity, isPast: boolean): readonly MemberActivity[] {
+    const { atMs, kind, members = [] } = activity;
     const byDetail = new Map<string | undefined, string[]>();
     for (const { name, tags } of members) {
       const before = this.#lastEventTags.get(name) ?? (isPast ? undefined : this.#listed.get(name));
@@ -47,29 +52,34 @@ export class TagChanges {
       names.push(name);
       byDetail.set(detail, names);
     }
-    if (kind !== "member-update" || members.length === 0) return [happening];
+    if (kind !== "member-update" || members.length === 0) return [activity];
     return Array.from(byDetail, ([detail, names]) => ({ kind, atMs, names, detail }));
   }
 }
 
-/** Whether the detail of an update says that a service has become critical. */
+/** Whether the description of a member-update event says that a service has become critical. */
 export function mentionsCritical(detail: string | undefined): boolean {
   return detail?.includes(" is critical") === true;
 }
 
-/** Describes a tag change. Returns "" to hide the change, or `undefined` if the tags are equal. */
+/**
+ * Describes a change of tags. Returns `undefined` if the tags are equal, or `""` if the change
+ * should be left out of the timeline.
+ */
 function updateText(before: Tags, after: Tags, isPast: boolean): string | undefined {
   const all = { ...before, ...after };
   const changed = Object.entries(all).filter(([key]) => before[key] !== after[key]);
   if (changed.length === 0) return undefined;
   const hasServices = Object.entries(all).some(([key, value]) => isServiceTag(key, value));
-  // Omit the values, so that changing the same tag on many members yields one timeline entry.
+  // List only the names of the changed tags. Members that set the same tag to different values then
+  // get the same description and share one timeline entry.
   const keys = changed
     .filter(([key, value]) => !isServiceTag(key, value) && !(hasServices && isDrainTag(key)))
     .map(([key]) => key);
   const tagText = `a change of the tag${keys.length === 1 ? "" : "s"} ${keys.join(", ")}`;
   const serviceText = serviceChange(before, after);
-  // Also report live check changes during a drain, because the service list does not show them.
+  // Live service changes are normally reported by diffing the service list. The exception is a
+  // change of health during a drain, which that list shows only as `draining`.
   const shouldReport = isPast || serviceText.includes(" and draining");
   return (shouldReport && serviceText) || (keys.length === 0 ? "" : tagText);
 }
@@ -84,13 +94,18 @@ function serviceChange(before: Tags, after: Tags): string {
   return changes.join(", ") || documentChange(before, after, services);
 }
 
-/** Describes changes to instances without a port tag, for which tags reveal only the state. */
+/**
+ * Describes changes to the instances in a member's service document. The tags hold only the
+ * document's hash and each instance's state, so the description cannot name the instances.
+ */
 function documentChange(before: Tags, after: Tags, services: readonly string[]): string {
   const [old, now] = [readDocumentTag(before), readDocumentTag(after)];
-  // The names are only a hint, since the instance's service may have no port tag.
+  // List the services that have a port tag, but only as a hint: the changed instance may belong to
+  // a service without a port tag.
   const hint =
     services.length === 0 || services.length > 3 ? "" : ` (services: ${services.join(", ")})`;
-  // States are encoded by position, so they are comparable only within the same document.
+  // The tag lists the states in the order of the document's instances, so two lists of states can
+  // be compared only if the document's hash is unchanged.
   if (old?.hash !== now?.hash) return `added or removed instances${hint}`;
   const states = new Set(now?.states.filter((state, index) => state !== old?.states[index]));
   const changes = [...states].map((state) => `an instance is ${state ?? "gone"}`);

@@ -1,4 +1,4 @@
-/** Describes events in words, for the timeline, for copies and for screen readers. */
+/** Converts timeline entries to text, for display, the clipboard and screen readers. */
 import type { KeyActivity, MemberActivityKind } from "../source/cluster-source.ts";
 import { countText } from "./format-time.ts";
 import type { TimelineEntry } from "./timeline.ts";

@@ -31,7 +31,7 @@ export type TimelineEntry =
       readonly atMs: number;
       readonly name: string;
       readonly payload: string;
-      /** The number of identical events within one second. */
+      /** How many identical events, received within one second, were coalesced into this entry. */
       readonly count: number;
     }
   | {
@@ -47,9 +47,12 @@ export type TimelineEntry =
 export const TIMELINE_LIMIT = 1_000;
 /** The number of recent entries that a new event may be coalesced with. */
 const LOOK_BACK = 16;
-/** Approximate time needed to detect all members of a simultaneous failure. */
+/** When several members fail at once, the approximate time that it takes to detect all of them. */
 const INCIDENT_MS = 30_000;
-/** Coalescing window for each kind of entry. Other kinds use one second. */
+/**
+ * How long after an entry's timestamp further events can be coalesced into it, by kind of entry.
+ * Kinds that are not listed use one second.
+ */
 const COALESCE_MS: Partial<Record<TimelineEntry["kind"], number>> = {
   "member-suspected": INCIDENT_MS,
   "suspicion-refuted": INCIDENT_MS,
@@ -66,7 +69,8 @@ const REPLACES: Partial<Record<MemberActivityKind, MemberActivityKind>> = {
   "member-partition-healed": "member-join",
 };
 /**
- * Maximum age of a superseded entry. It covers a suspicion and the delay in reporting a partition.
+ * An event supersedes only entries that are at most this much older. The window is long enough to
+ * cover a suspicion, and the agent's delay in reporting a partition.
  */
 const REPLACES_MS = 120_000;
 
@@ -81,19 +85,19 @@ export class Timeline {
 
   add(received: Activity): void {
     const entries = [...this.#entries];
-    const happening = "names" in received ? replaceEarlier(entries, received) : received;
-    const at = insertionIndex(entries, happening.atMs);
-    const index = mergeTargetIndex(entries, at, happening);
+    const activity = "names" in received ? replaceEarlier(entries, received) : received;
+    const at = insertionIndex(entries, activity.atMs);
+    const index = mergeTargetIndex(entries, at, activity);
     const mergeTarget = entries[index];
     if (mergeTarget === undefined) {
-      entries.splice(at, 0, entryOf(happening, this.#nextId));
+      entries.splice(at, 0, entryOf(activity, this.#nextId));
       this.#nextId += 1;
-    } else entries[index] = joined(mergeTarget, happening);
+    } else entries[index] = coalesced(mergeTarget, activity);
     if (entries.length > TIMELINE_LIMIT) entries.shift();
     this.#entries = entries;
   }
 
-  /** The events of one member, the oldest first. */
+  /** Returns the entries that involve the named member, oldest first. */
   of(name: string): readonly TimelineEntry[] {
     return this.#entries.filter((entry) => "names" in entry && entry.names.includes(name));
   }
@@ -102,26 +106,32 @@ export class Timeline {
 /**
  * Removes an event's members from the entries that the event supersedes.
  *
- * @returns the event to display. Partitions and heals are backdated to the first superseded entry.
+ * @returns the event to display. A partition or partition-healed event is backdated to the earliest
+ *   entry that it supersedes.
  */
-function replaceEarlier(entries: TimelineEntry[], happening: MemberActivity): MemberActivity {
-  const { kind } = happening;
+function replaceEarlier(entries: TimelineEntry[], activity: MemberActivity): MemberActivity {
+  const { kind } = activity;
   const replaced = REPLACES[kind];
-  if (replaced === undefined) return happening;
+  if (replaced === undefined) return activity;
   const isPartition = kind === "member-partition" || kind === "member-partition-healed";
-  // Only the last entry of each member is replaced: earlier ones belong to earlier incidents.
-  const open = new Set(happening.names);
-  let { atMs } = happening;
-  for (let index = insertionIndex(entries, atMs) - 1; index >= 0 && open.size > 0; index -= 1) {
+  // For each member, replace only the most recent matching entry. Older entries belong to earlier
+  // incidents.
+  const unmatched = new Set(activity.names);
+  let { atMs } = activity;
+  for (
+    let index = insertionIndex(entries, atMs) - 1;
+    index >= 0 && unmatched.size > 0;
+    index -= 1
+  ) {
     const entry = entries[index];
-    if (entry === undefined || happening.atMs - entry.atMs > REPLACES_MS) break;
+    if (entry === undefined || activity.atMs - entry.atMs > REPLACES_MS) break;
     if (entry.kind !== replaced) continue;
-    const names = entry.names.filter((name) => !open.delete(name));
+    const names = entry.names.filter((name) => !unmatched.delete(name));
     if (names.length === entry.names.length) continue;
     entries.splice(index, 1, ...(names.length > 0 ? [{ ...entry, names }] : []));
     if (isPartition) atMs = entry.atMs;
   }
-  return { ...happening, atMs };
+  return { ...activity, atMs };
 }
 
 /** Returns the insertion index that keeps the entries in chronological order. */
@@ -131,34 +141,37 @@ function insertionIndex(entries: readonly TimelineEntry[], atMs: number): number
   return at;
 }
 
-/** @returns the index of the entry that the event belongs to; -1 if there is none. */
+/**
+ * Returns the index of the entry that the event should be coalesced into, or -1 if there is none.
+ */
 function mergeTargetIndex(
   entries: readonly TimelineEntry[],
   at: number,
-  happening: Activity,
+  activity: Activity,
 ): number {
   for (let index = at - 1; index >= Math.max(0, at - LOOK_BACK); index -= 1) {
     const entry = entries[index];
     if (entry === undefined) break;
-    const isRecent = happening.atMs - entry.atMs <= (COALESCE_MS[entry.kind] ?? 1_000);
-    if (isRecent && belongsTo(entry, happening)) return index;
+    const isRecent = activity.atMs - entry.atMs <= (COALESCE_MS[entry.kind] ?? 1_000);
+    if (isRecent && belongsTo(entry, activity)) return index;
     // Never coalesce across another event for the same member, which would reorder its history.
-    if ("names" in entry && "names" in happening && shareMembers(entry, happening)) break;
+    if ("names" in entry && "names" in activity && shareMembers(entry, activity)) break;
   }
   return -1;
 }
 
-function belongsTo(entry: TimelineEntry, happening: Activity): boolean {
-  if ("payload" in entry && "payload" in happening) {
-    const { kind, name, payload } = happening;
+function belongsTo(entry: TimelineEntry, activity: Activity): boolean {
+  if ("payload" in entry && "payload" in activity) {
+    const { kind, name, payload } = activity;
     return entry.kind === kind && entry.name === name && entry.payload === payload;
   }
-  if (!("names" in entry) || !("names" in happening)) return entry.kind === happening.kind;
-  // Some failures or rejoins are detected only after the partition or heal was reported.
+  if (!("names" in entry) || !("names" in activity)) return entry.kind === activity.kind;
+  // A failure or rejoin may be detected only after the agent has reported the partition or its
+  // healing. Add such a late event to the partition's entry.
   const isLate =
     (entry.kind === "member-partition" || entry.kind === "member-partition-healed") &&
-    REPLACES[entry.kind] === happening.kind;
-  return isLate || (entry.kind === happening.kind && entry.detail === happening.detail);
+    REPLACES[entry.kind] === activity.kind;
+  return isLate || (entry.kind === activity.kind && entry.detail === activity.detail);
 }
 
 function shareMembers(entry: MemberEntry, { names }: MemberActivity): boolean {
@@ -166,27 +179,28 @@ function shareMembers(entry: MemberEntry, { names }: MemberActivity): boolean {
   return entry.names.some((name) => changed.has(name));
 }
 
-function entryOf(happening: Activity, id: number): TimelineEntry {
-  if (happening.kind === "gap") return { id, ...happening };
-  const { atMs } = happening;
-  if (happening.kind === "key") return { id, kind: "key", atMs, steps: [happening.step] };
-  if (!("names" in happening)) return { id, ...happening, count: 1 };
-  const { detail, kind, names } = happening;
+function entryOf(activity: Activity, id: number): TimelineEntry {
+  if (activity.kind === "gap") return { id, ...activity };
+  const { atMs } = activity;
+  if (activity.kind === "key") return { id, kind: "key", atMs, steps: [activity.step] };
+  if (!("names" in activity)) return { id, ...activity, count: 1 };
+  const { detail, kind, names } = activity;
   return { id, kind, atMs, names, detail };
 }
 
-function joined(entry: TimelineEntry, happening: Activity): TimelineEntry {
+function coalesced(entry: TimelineEntry, activity: Activity): TimelineEntry {
   if ("names" in entry) {
-    if (!("names" in happening)) return entry;
-    return { ...entry, names: [...new Set([...entry.names, ...happening.names])] };
+    if (!("names" in activity)) return entry;
+    return { ...entry, names: [...new Set([...entry.names, ...activity.names])] };
   }
   if (entry.kind === "key") {
-    if (happening.kind !== "key") return entry;
-    const { step } = happening;
-    // The agent logs a step before logging its failure, so a failure replaces the previous step.
+    if (activity.kind !== "key") return entry;
+    const { step } = activity;
+    // The agent logs a key operation on receipt, and logs an error afterwards if the operation
+    // fails. `refused` therefore replaces the step before it.
     const before = step === "refused" ? entry.steps.slice(0, -1) : entry.steps;
     return { ...entry, steps: [...new Set([...before, step])] };
   }
-  const more = happening.kind === "gap" ? happening.count : 1;
+  const more = activity.kind === "gap" ? activity.count : 1;
   return { ...entry, count: entry.count + more };
 }

@@ -2,8 +2,8 @@
  * The interface through which the page gets its data: from an agent over HTTP, or from a simulation
  * in the browser.
  *
- * Times are milliseconds since 1970 by the source's clock. In a simulation this clock may run
- * faster or slower than real time.
+ * All times are Unix times in milliseconds, read from the source's clock. In a simulation this
+ * clock may run faster or slower than real time.
  */
 import type { ServiceJson } from "@x/serf/services";
 import type { Coordinate } from "@x/vivaldi";
@@ -14,14 +14,14 @@ export type MemberStatus = "alive" | "leaving" | "left" | "failed" | "none";
 /** A member, with the fields of `serf members -format=json`. */
 export interface SourceMember {
   readonly name: string;
-  /** IP address and port, as in commands. */
+  /** The member's IP address and port, formatted as the CLI prints them. */
   readonly address: string;
   readonly status: MemberStatus;
   readonly tags: Readonly<Record<string, string>>;
   readonly protocol: { readonly min: number; readonly max: number; readonly version: number };
 }
 
-/** The kinds of changes that a member can have. The first five are the agent's events. */
+/** The kinds of member event. The first five are Serf's standard member events. */
 export type MemberActivityKind =
   | "member-join"
   | "member-leave"
@@ -34,20 +34,26 @@ export type MemberActivityKind =
   /** Many members failed or recovered together, which suggests a network partition. */
   | "member-partition"
   | "member-partition-healed"
-  /** The member added, drained or removed instances. The dashboard derives this event. */
+  /**
+   * The member added, drained or removed service instances. The agent does not send this event: the
+   * dashboard derives it by diffing service lists.
+   */
   | "instances-changed";
 
 export interface MemberActivity {
   readonly kind: MemberActivityKind;
   readonly atMs: number;
   readonly names: readonly string[];
-  /** The members after the change, if the source knows them. */
+  /** The full records of the members in `names` after the change, if the source knows them. */
   readonly members?: readonly SourceMember[];
   /** What has changed, such as "web is critical", or "added web" for `instances-changed`. */
   readonly detail?: string | undefined;
 }
 
-/** A key operation that the agent received. `refused` means that the previous operation failed. */
+/**
+ * A keyring operation that the agent received. The step `refused` means that the agent could not
+ * carry out the preceding operation.
+ */
 export interface KeyActivity {
   readonly kind: "key";
   readonly atMs: number;
@@ -62,7 +68,7 @@ export interface MessageActivity {
   readonly payload: string;
 }
 
-/** Some events were lost. `count` says how many; 0 if unknown. */
+/** Marks a point at which events were lost. `count` is the number lost, or 0 if that is unknown. */
 export interface ActivityGap {
   readonly kind: "gap";
   readonly atMs: number;
@@ -71,12 +77,12 @@ export interface ActivityGap {
 
 export type Activity = MemberActivity | MessageActivity | KeyActivity | ActivityGap;
 
-/** Statistics of the agent, in groups, as from `serf info -format=json`. */
+/** The agent's statistics by section and then by name, as printed by `serf info -format=json`. */
 export type AgentStats = Readonly<Record<string, Readonly<Record<string, string>>>>;
 
-/** The completeness of the agent's member list, and the permissions of the user's token. */
+/** Describes whether the agent's member list is complete, and what the user's token permits. */
 export interface AgentStatus {
-  /** Why the list may be incomplete; empty if it can be trusted. */
+  /** Why the member list may be incomplete, or an empty string if it can be trusted. */
   readonly doubt: string;
   /** Whether the service list is in the `unknown` state (docs/details/gateway.md#list-states). */
   readonly isListUnknown?: boolean;
@@ -85,19 +91,19 @@ export interface AgentStatus {
   readonly may: { readonly change: boolean; readonly keys: boolean; readonly logs: boolean };
 }
 
-/** Whether the page shows live data. */
+/** The state of the dashboard's connection to its source. */
 export type Connection =
   | { readonly kind: "connecting" }
   | { readonly kind: "live" }
   /**
-   * `sinceMs`: when the last data arrived; `undefined` if there was none since the page was opened.
-   * `reason` is a sentence that says what to do.
+   * The source is unreachable. `sinceMs` is when data last arrived, or `undefined` if none has
+   * arrived since the page was opened. `reason` is a sentence that tells the user what to do.
    */
   | { readonly kind: "lost"; readonly sinceMs: number | undefined; readonly reason: string }
-  /** The agent needs a token. */
+  /** The agent requires a token. `wasRefused` is true if it rejected the token that was sent. */
   | { readonly kind: "locked"; readonly wasRefused: boolean };
 
-/** Receives all data from the source. */
+/** The callbacks through which a `ClusterSource` delivers its data. */
 export interface SourceObserver {
   connectionChanged(connection: Connection): void;
   /** Replaces the member list, which includes members of every status. */
@@ -105,15 +111,15 @@ export interface SourceObserver {
   /** Replaces the service list, which does not include check outputs. */
   servicesListed(services: readonly ServiceJson[], atMs: number): void;
   /** Reports an event. `isPast` marks replayed history, which does not change a member's status. */
-  happened(happening: Activity, isPast: boolean): void;
+  happened(activity: Activity, isPast: boolean): void;
   coordinatesKnown(coordinates: ReadonlyMap<string, Coordinate>): void;
-  statsRead(figures: AgentStats, atMs: number): void;
+  statsRead(stats: AgentStats, atMs: number): void;
   statusRead(status: AgentStatus, atMs: number): void;
   /** Reports one line of the agent's log. Lines arrive oldest first. */
   logged(line: string): void;
 }
 
-/** A query to the members. */
+/** The parameters of a Serf query. */
 export interface Question {
   readonly name: string;
   readonly payload: string;
@@ -127,7 +133,7 @@ export interface Question {
 export type Answer =
   | { readonly kind: "ack"; readonly from: string }
   | { readonly kind: "response"; readonly from: string; readonly payload: string }
-  /** `missing`: the members that did not answer, if the source knows them. */
+  /** The query has ended. `missing` lists the members that did not respond, if that is known. */
   | { readonly kind: "done"; readonly missing: readonly string[] | undefined };
 
 /** The result of a key operation. */
@@ -136,17 +142,17 @@ export interface KeyResult {
   readonly memberCount: number;
   readonly responseCount: number;
   readonly errorCount: number;
-  /** For each key, how many members have it. Only filled when keys are listed. */
+  /** For each key, how many members have it. Empty unless this is the result of listing keys. */
   readonly keys: Readonly<Record<string, number>>;
   /** For each key, how many members encrypt with it; absent if the source does not know. */
   readonly primaryKeys: Readonly<Record<string, number>> | undefined;
-  /** The errors and messages of members, by name. */
+  /** The error or message that each member returned, keyed by member name. */
   readonly messages: Readonly<Record<string, string>>;
   /** A summary of the error; absent if there was none. */
   readonly error?: string;
 }
 
-/** A problem of the cluster. */
+/** A problem that `serf doctor` found in the cluster. */
 export interface Finding {
   readonly problem: string;
   /** The observation that shows the problem. */
@@ -164,23 +170,32 @@ export interface Diagnosis {
 
 export type KeyChange = "install" | "use" | "remove";
 
-/** A cluster that the dashboard can display and control. Errors have user-facing messages. */
+/**
+ * A cluster that the dashboard can display and control. The messages of the errors that its methods
+ * throw are suitable for showing to the user.
+ */
 export interface ClusterSource {
-  /** Persists the charts across page reloads. Absent for simulations, which restart on reload. */
+  /**
+   * Storage that preserves the chart data across page reloads. Absent for simulations, which
+   * restart on reload.
+   */
   readonly memory?: { read(): string | undefined; write(text: string): void };
   /** Subscribes an observer and returns a function that unsubscribes it. */
   watch(observer: SourceObserver): () => void;
   /** The current time of the source's clock. */
   nowMs(): number;
-  /** Passes the token that the user has typed. */
+  /** Supplies the API token that the user entered after the connection became `locked`. */
   unlock?(key: string): void;
   sendEvent(event: {
     readonly name: string;
     readonly payload: string;
     readonly coalesce: boolean;
   }): Promise<void>;
-  /** Sends a query and reports each ack and response, then `done`, unless `signal` aborts first. */
-  ask(question: Question, onAnswer: (answer: Answer) => void, signal: AbortSignal): Promise<void>;
+  /**
+   * Sends a query and calls the callback for each ack and response. The last call has the kind
+   * `done`, unless `signal` aborts first.
+   */
+  ask(query: Question, onReply: (reply: Answer) => void, signal: AbortSignal): Promise<void>;
   forceLeave(name: string, options: { readonly prune: boolean }): Promise<void>;
   /** Starts or ends a drain of the local member, a local service or a local instance. */
   drain?(change: {
@@ -189,9 +204,9 @@ export interface ClusterSource {
     readonly id?: string | undefined;
     readonly reason?: string;
   }): Promise<void>;
-  /** Fetches a service's check outputs and drain times from its members. */
+  /** Fetches a service's health check outputs and drain times from the members that run it. */
   serviceDetails?(service: string, signal: AbortSignal): Promise<ServiceJson>;
-  /** Runs the doctor, which takes a few seconds. Not available in simulations. */
+  /** Runs the checks of `serf doctor`, which takes a few seconds. Not available in simulations. */
   examine?(): Promise<Diagnosis>;
   listKeys(): Promise<KeyResult>;
   changeKey(change: KeyChange, key: string): Promise<KeyResult>;

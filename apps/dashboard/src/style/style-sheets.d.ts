@@ -1,2 +1,2 @@
-/** The build bundles style sheets with the page. */
+/** Lets TypeScript accept imports of CSS files, which the build bundles with the dashboard. */
 declare module "*.css";

@@ -1,4 +1,6 @@
-/** The state of an action: not started, running, done or failed. */
+/**
+ * Tracks the progress of an asynchronous action that the user started, such as sending an event.
+ */
 import { useState } from "preact/hooks";
 
 export type ActionState =
@@ -7,7 +9,10 @@ export type ActionState =
   | { readonly kind: "done"; readonly text: string }
   | { readonly kind: "failed"; readonly text: string };
 
-/** @returns the state, and a function that runs an action and stores its result. */
+/**
+ * A hook that returns the current action state, and a function that runs an action and stores its
+ * outcome in that state. The action resolves to the message to show on success.
+ */
 export function useAction(): readonly [
   ActionState,
   (action: () => Promise<string>) => Promise<void>,

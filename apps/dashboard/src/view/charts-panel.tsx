@@ -1,4 +1,4 @@
-/** Charts of the statistics: members, queues, health. */
+/** Time series charts of member counts, the event rate, broadcast queues and the health score. */
 import type { ComponentChild } from "preact";
 import { useEffect, useRef } from "preact/hooks";
 import uPlot from "uplot";
@@ -9,7 +9,7 @@ import { clockText, numberText } from "../model/format-time.ts";
 interface Line {
   readonly figure: StatName;
   readonly label: string;
-  /** A colour from the style sheet. */
+  /** The name of the CSS custom property that holds the line's colour, without the leading `--`. */
   readonly colour: string;
   readonly isDashed?: boolean;
   /** Custom formatter that replaces the number and label in the legend. */
@@ -53,7 +53,10 @@ const CHARTS: readonly Chart[] = [
 ];
 
 const HEIGHT_PX = 120;
-/** Tick intervals for the time axis, fine-grained so that narrow charts get several labels. */
+/**
+ * The allowed tick intervals for the time axis, in seconds. They are closely spaced so that even a
+ * narrow chart gets several labels.
+ */
 const TIME_STEPS_S = [
   1, 2, 5, 10, 20, 30, 60, 120, 180, 300, 600, 900, 1_800, 3_600, 7_200, 21_600,
 ];
@@ -135,7 +138,7 @@ function Value(props: { readonly line: Line; readonly value: number | undefined 
   );
 }
 
-/** The agent's health score. Source: Lifeguard §IV-A. */
+/** Formats the agent's local health score, where 0 is healthy. Source: Lifeguard §IV-A. */
 function healthScoreText(score: number): string {
   return score === 0 ? "0 (healthy)" : `${score} of 7`;
 }

@@ -30,7 +30,7 @@ const SHAPES: Readonly<Record<Condition, ComponentChild>> = {
   left: <circle cx="8" cy="8" r="2.5" fill="currentColor" />,
 };
 
-/** The same symbol as on the map. */
+/** Renders the icon for a member's condition, in the style of the symbols on the latency map. */
 export function ConditionIcon({ condition }: { readonly condition: Condition }): ComponentChild {
   return (
     <svg class={`sign sign-${condition}`} viewBox="0 0 16 16" aria-hidden="true">

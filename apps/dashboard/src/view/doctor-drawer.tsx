@@ -1,4 +1,6 @@
-/** Shows the problems of the cluster, with the evidence and a command that solves each. */
+/**
+ * Runs the checks of `serf doctor`, and lists each problem with its evidence and a suggested fix.
+ */
 import type { ComponentChild } from "preact";
 import { useEffect, useState } from "preact/hooks";
 import { countText } from "../model/format-time.ts";
@@ -57,7 +59,7 @@ export function DoctorDrawer({ source, close }: DoctorDrawerProps): ComponentChi
   );
 }
 
-/** Renders a fix command, with its trailing shell comment on a separate line. */
+/** Renders the command that fixes a problem. A trailing shell comment goes on a separate line. */
 function Remedy({ fix }: { readonly fix: string }): ComponentChild {
   const [command, ...comment] = fix.split(" # ");
   return (

@@ -1,8 +1,8 @@
-/** A panel at the side of the page. Esc closes it, and the focus returns to where it was. */
+/** A side panel. When it closes, the focus returns to the element that had it before. */
 import type { ComponentChild, ComponentChildren } from "preact";
 import { useLayoutEffect, useRef } from "preact/hooks";
 
-/** Selector for the member table's focusable row. */
+/** CSS selector for the one row of the member table that is in the tab order. */
 export const LIST_ENTRY = '[data-row][tabindex="0"]';
 
 export interface DrawerProps {
@@ -23,7 +23,8 @@ export function Drawer({ title, close, isWide = false, children }: DrawerProps):
     (first ?? heading.current)?.focus();
     return () => {
       const isThere = opener instanceof HTMLElement && opener.isConnected;
-      // The opener may be unmounted, for example when a failure has re-sorted the member table.
+      // Fall back to the member table if the element that opened the drawer is gone. This can
+      // happen when a member fails and the table is re-sorted.
       const next = isThere ? opener : document.querySelector<HTMLElement>(LIST_ENTRY);
       next?.focus();
     };

@@ -1,4 +1,4 @@
-/** Sends an event to all members. */
+/** The side panel for sending a user event to all members. */
 import type { ComponentChild } from "preact";
 import { useState } from "preact/hooks";
 import type { ClusterModel } from "../model/cluster-model.ts";

@@ -25,7 +25,7 @@ export interface HeadlineProps {
 export function Headline({ model, nowMs, open, filter }: HeadlineProps): ComponentChild {
   const facts = factsOf(model);
   const summary = facts.find((fact) => "named" in fact);
-  const allText = facts.map(plain).join(" ");
+  const allText = facts.map(plainText).join(" ");
   const { connection } = model;
   if (connection.kind === "lost") {
     return (
@@ -175,7 +175,10 @@ function QuietLine({
   );
 }
 
-/** Shows what may have caused the problem. */
+/**
+ * Shows hints about the cause of a problem: a tag that the affected members share, and the change
+ * that preceded the failure.
+ */
 function Context({ summary }: { readonly summary: Summary }): ComponentChild {
   const { before, named, sharedTag } = summary;
   const [first] = named;
@@ -213,7 +216,7 @@ function Subject({ entry }: { readonly entry: TimelineEntry }): ComponentChild {
 }
 
 /** Formats a status as plain text, for screen readers and the disconnected view. */
-function plain(fact: Summary | ServiceFact): string {
+function plainText(fact: Summary | ServiceFact): string {
   if (!("named" in fact)) return fact.sentence;
   const { named, sentence, unnamedCount } = fact;
   const names = named.map(({ name }) => name).join(", ");

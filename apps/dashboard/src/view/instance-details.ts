@@ -1,30 +1,37 @@
-/** Fetches check outputs and drain times on demand, because members do not gossip them. */
+/** Fetches health check outputs and drain times on demand, because members do not gossip them. */
 import { useEffect } from "preact/hooks";
 import type { ClusterModel } from "../model/cluster-model.ts";
 import { hasDetails, instanceKey, type InstanceView } from "../model/services.ts";
 import type { ClusterSource } from "../source/cluster-source.ts";
 
-/** Each fetch queries the cluster, so polling backs off while nothing changes. */
+/**
+ * Exponential backoff between polls, which restarts when an instance changes state. Polling backs
+ * off because each fetch sends a query to the cluster.
+ */
 const PAUSE_MS = { first: 300, most: 30_000, growth: 5 };
 
-/** Keeps the details of these instances in the model current. */
+/**
+ * A hook that polls for the health check outputs and drain details of these instances, and stores
+ * them in the model.
+ */
 export function useInstanceDetails(
   { model, source }: { readonly model: ClusterModel; readonly source: ClusterSource },
   instances: readonly InstanceView[],
 ): void {
-  const asked = instances.filter(hasDetails);
-  // Sort the effect key, so that merely reordering the instances does not restart polling.
-  const key = asked
+  const withDetails = instances.filter(hasDetails);
+  // Polling restarts whenever this key changes. Sort its parts, so that merely reordering the
+  // instances does not change the key.
+  const key = withDetails
     .map((each) => [each.service, instanceKey(each), each.state, each.reason].join())
     .toSorted()
     .join();
   useEffect(() => {
-    if (asked.length === 0) return undefined;
+    if (withDetails.length === 0) return undefined;
     const stop = new AbortController();
     const { signal } = stop;
     const fetchAll = async (): Promise<void> => {
       // Fetch sequentially, because browsers allow only six connections per server.
-      for (const service of new Set(asked.map((instance) => instance.service))) {
+      for (const service of new Set(withDetails.map((instance) => instance.service))) {
         // Ignore errors: the details are optional, and the headline reports a lost connection.
         const found = await source.serviceDetails?.(service, signal).catch(() => undefined);
         if (signal.aborted) return;

@@ -20,7 +20,10 @@ export const stateIcons: Readonly<Record<DisplayState, Condition>> = {
 
 export interface InstanceStateProps {
   readonly instance: InstanceView;
-  /** Shown before the state. */
+  /**
+   * Text to show before the state, such as the service name. With a label, the word "passing" is
+   * omitted.
+   */
   readonly label?: string;
 }
 

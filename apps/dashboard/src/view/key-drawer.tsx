@@ -36,14 +36,14 @@ export interface KeyDrawerProps {
 
 export function KeyDrawer({ model, source, close }: KeyDrawerProps): ComponentChild {
   const [listed, setListed] = useState<KeyResult>();
-  const [fault, setFault] = useState("");
+  const [errorText, setErrorText] = useState("");
   const isEncrypted = model.figures["serf"]?.["encrypted"] !== "false";
   const list = async (): Promise<void> => {
     try {
-      setFault("");
+      setErrorText("");
       setListed(await source.listKeys());
     } catch (error) {
-      setFault(messageOf(error));
+      setErrorText(messageOf(error));
     }
   };
   useEffect(() => {
@@ -64,16 +64,16 @@ export function KeyDrawer({ model, source, close }: KeyDrawerProps): ComponentCh
   }
   return (
     <Drawer title="Encryption keys" close={close}>
-      {fault !== "" && (
+      {errorText !== "" && (
         <p class="note note-failed" role="alert">
-          {fault}{" "}
+          {errorText}{" "}
           <button type="button" onClick={() => void list()}>
             Try again
           </button>
         </p>
       )}
       {listed === undefined ? (
-        fault === "" && <p class="soft">Listing the keys of all members …</p>
+        errorText === "" && <p class="soft">Listing the keys of all members …</p>
       ) : (
         <KeyList listed={listed} />
       )}
@@ -218,7 +218,7 @@ function Absent({ model }: { readonly model: ClusterModel }): ComponentChild {
   );
 }
 
-/** The beginning of a key: enough to distinguish keys, but useless for an attacker. */
+/** Truncates a key for display. The prefix is enough to tell keys apart without revealing them. */
 function shortKey(key: string): string {
   return `${key.slice(0, 8)}…`;
 }

@@ -25,12 +25,14 @@ export function listenToKeys({ setSide, setSearch, searchBox }: KeyTargets): () 
     const { target } = event;
     if (event.key === "Escape") {
       if (document.querySelector(".drawer") !== null) {
-        // Blur now, so that the closing drawer's fields do not receive further keystrokes.
+        // Remove the focus immediately, so that the drawer's fields receive no further keystrokes
+        // while the drawer is closing.
         if (target instanceof HTMLElement) target.blur();
         return setSide(undefined);
       }
       setSearch("");
-      // Blur the search box to re-enable the shortcuts.
+      // Remove the focus from the search box, because the shortcuts are disabled inside form
+      // fields.
       searchBox.current?.blur();
       return;
     }

@@ -1,4 +1,4 @@
-/** The agent's log, the newest line first. */
+/** The side panel that shows the agent's log, newest line first. */
 import type { ComponentChild } from "preact";
 import { useState } from "preact/hooks";
 import type { ClusterModel } from "../model/cluster-model.ts";

@@ -98,7 +98,10 @@ export function MapPanel({ model, source, chosen, open, hide }: MapPanelProps): 
   );
 }
 
-/** Syncs the map with the model at most once per frame, and starts a pulse on a user event. */
+/**
+ * Updates the map from the model, at most once per animation frame, and animates an expanding ring
+ * for each new user event. Returns a function that stops the updates.
+ */
 function follow(
   model: ClusterModel,
   source: ClusterSource,
@@ -106,16 +109,16 @@ function follow(
   shown: () => void,
 ): () => void {
   let revision = -1;
-  let own: string | undefined;
+  let localName: string | undefined;
   let lastEventId = model.timeline.entries.at(-1)?.id ?? 0;
   let frame: number | undefined;
   const update = (): void => {
     frame = undefined;
-    if (revision !== model.memberRevision || own !== model.ownName) {
+    if (revision !== model.memberRevision || localName !== model.ownName) {
       revision = model.memberRevision;
-      own = model.ownName;
+      localName = model.ownName;
       map.shortNames = model.shortNames;
-      map.show(model.members, own, source.nowMs());
+      map.show(model.members, localName, source.nowMs());
       shown();
     }
     const last = model.timeline.entries.at(-1);

@@ -1,4 +1,4 @@
-/** Shows one member: its condition, history, tags and nearest members, and actions. */
+/** The side panel for one member: its condition, history, tags, nearest members and actions. */
 import type { ComponentChild } from "preact";
 import { useMemo, useState } from "preact/hooks";
 import type { ClusterModel } from "../model/cluster-model.ts";
@@ -24,7 +24,7 @@ export interface MemberDrawerProps {
   readonly nowMs: number;
   readonly open: (name: string) => void;
   readonly close: () => void;
-  /** Extra actions supplied by the lab. */
+  /** Extra actions that the cluster simulator in `apps/lab` adds for this member. */
   readonly more?: ComponentChild;
 }
 
@@ -157,7 +157,10 @@ function Nearest({
   );
 }
 
-/** Offers force-leave for failed and missing members only, since a live member would refute it. */
+/**
+ * The force-leave button. It is offered only for failed and missing members, because a live member
+ * would refute the claim that it has left.
+ */
 function ForceLeave({
   member,
   source,

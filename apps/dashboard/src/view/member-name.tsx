@@ -1,4 +1,7 @@
-/** Abbreviated member names. The tooltip and the member drawer show the full name. */
+/**
+ * Components that show member names. A long host name is abbreviated, with the full name in a
+ * tooltip.
+ */
 import { createContext, type ComponentChild, type Context } from "preact";
 import { useContext } from "preact/hooks";
 import { countText } from "../model/format-time.ts";
@@ -19,7 +22,7 @@ export interface MemberLinkProps {
   readonly open: (name: string) => void;
 }
 
-/** A name that opens the member's panel. */
+/** Renders a member's name as a link that opens the member's side panel. */
 export function MemberLink({ name, open }: MemberLinkProps): ComponentChild {
   return (
     <button type="button" class="link" onClick={() => open(name)}>
@@ -28,7 +31,7 @@ export function MemberLink({ name, open }: MemberLinkProps): ComponentChild {
   );
 }
 
-/** Links to the first few members, followed by a count of the rest. */
+/** Renders links to the first few members, followed by a count of the rest. */
 export function MemberLinks(props: {
   readonly names: readonly string[];
   readonly open: MemberLinkProps["open"];

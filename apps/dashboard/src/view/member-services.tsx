@@ -85,10 +85,12 @@ function DrainForm({ member, model, source, instances }: DrainFormProps): Compon
       return "The drain has ended.";
     });
   };
-  // Prefer the service list's tags: the member list may be out of sync with the instance states.
+  // Read the member's tags from the service list if possible. The member list is fetched
+  // separately, so its drain tags may disagree with the instance states shown here.
   const tags = instances[0]?.tags ?? member.tags;
   const isDrained = drainReason(tags) !== undefined;
-  // If an instance's service has no drain tag, the instance was drained by ID.
+  // Collect the drains of single services and instances, each of which gets its own button. If a
+  // draining instance has no drain tag for its service or member, it was drained by instance ID.
   const otherDrains = new Map(
     instances
       .filter(({ state }) => state === "draining")

@@ -1,9 +1,9 @@
 /**
  * The sortable member table.
  *
- * Short lists wrap to show all tags. Long lists use virtual scrolling with single-line rows, so
- * they stay fast with thousands of members. The order is frozen while the table is hovered or
- * focused.
+ * In a short list, rows wrap to show all tags. Long lists use virtual scrolling with single-line
+ * rows, so they stay fast with thousands of members. The row order is frozen while the table is
+ * hovered or focused, so that rows do not move under the user.
  */
 import type { ComponentChild } from "preact";
 import { useContext, useEffect, useRef, useState } from "preact/hooks";
@@ -24,7 +24,7 @@ import { TimeAgo } from "./time-ago.tsx";
 const ROW_PX = 36;
 const OVERSCAN_ROWS = 8;
 const SHORT_LIST_LIMIT = 100;
-/** Maximum number of instances per row. The member drawer shows the full list. */
+/** Maximum number of service instances shown in a row. The member's side panel lists them all. */
 const INSTANCE_LIMIT = 12;
 
 const COLUMNS: readonly { readonly key: SortKey | undefined; readonly title: string }[] = [
@@ -175,7 +175,8 @@ function columnLengths(
 }
 
 /**
- * Spacer for off-screen rows. It has no `colspan`, which would restore columns hidden on phones.
+ * An empty row that stands in for the off-screen rows during virtual scrolling. Its cell has no
+ * `colspan`, because that would bring back the columns that are hidden on phones.
  */
 function Space({ rows }: { readonly rows: number }): ComponentChild {
   return (

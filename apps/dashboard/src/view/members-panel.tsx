@@ -21,7 +21,7 @@ export interface MembersPanelProps {
   readonly open: (name: string) => void;
   /** Opens the map. `undefined` if the map is already visible. */
   readonly showMap: (() => void) | undefined;
-  /** Bulk actions on the search results, supplied by the lab. */
+  /** Bulk actions on the search results, which the cluster simulator in `apps/lab` adds. */
   readonly more: ComponentChild;
 }
 

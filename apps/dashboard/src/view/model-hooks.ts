@@ -26,7 +26,7 @@ export function useModel(model: ClusterModel): number {
   return revision;
 }
 
-/** The source's time, updated every half second. */
+/** Returns the current time on the source's clock, and re-renders every half second. */
 export function useNow(source: ClusterSource): number {
   const [nowMs, setNowMs] = useState(source.nowMs());
   useEffect(() => {

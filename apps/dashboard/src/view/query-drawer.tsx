@@ -24,45 +24,45 @@ export function QueryDrawer({ model, source, close }: QueryDrawerProps): Compone
   const [nodes, setNodes] = useState("");
   const [tag, setTag] = useState("");
   const [tally, setTally] = useState<QueryTally>();
-  const [fault, setFault] = useState("");
-  const [, setAnswerCount] = useState(0);
+  const [errorText, setErrorText] = useState("");
+  const [, setReplyCount] = useState(0);
   const stop = useRef<AbortController | undefined>(undefined);
   useEffect(() => () => stop.current?.abort(), []);
 
-  const ask = (event: Event): void => {
+  const send = (event: Event): void => {
     event.preventDefault();
     if (tag.trim() !== "" && !tag.includes("=")) {
-      setFault("The tag filter must be key=regex, such as role=web.");
+      setErrorText("The tag filter must be key=regex, such as role=web.");
       return;
     }
-    const question = questionOf({ name, payload, nodes, tag });
-    const next = new QueryTally(question, model.members.values());
+    const query = queryOf({ name, payload, nodes, tag });
+    const next = new QueryTally(query, model.members.values());
     const abort = new AbortController();
     stop.current?.abort();
     stop.current = abort;
     setTally(next);
-    setFault("");
+    setErrorText("");
     source
       .ask(
-        question,
-        (answer) => {
-          next.add(answer);
-          setAnswerCount((count) => count + 1);
+        query,
+        (reply) => {
+          next.add(reply);
+          setReplyCount((count) => count + 1);
         },
         abort.signal,
       )
       .catch((error: unknown) => {
-        if (!abort.signal.aborted) setFault(messageOf(error));
+        if (!abort.signal.aborted) setErrorText(messageOf(error));
       })
       .finally(() => {
         next.isDone = true;
-        setAnswerCount((count) => count + 1);
+        setReplyCount((count) => count + 1);
       });
   };
   const isRunning = tally !== undefined && !tally.isDone;
   return (
     <Drawer title="Query" close={close}>
-      <form onSubmit={ask}>
+      <form onSubmit={send}>
         <p class="soft">Members respond if they have a handler for the query.</p>
         <label>
           Name
@@ -102,9 +102,9 @@ export function QueryDrawer({ model, source, close }: QueryDrawerProps): Compone
           {isRunning ? "Send again" : "Send query"}
         </button>
       </form>
-      {fault !== "" && (
+      {errorText !== "" && (
         <p class="note note-failed" role="alert">
-          {fault}
+          {errorText}
         </p>
       )}
       {tally !== undefined && <Result tally={tally} />}
@@ -114,12 +114,12 @@ export function QueryDrawer({ model, source, close }: QueryDrawerProps): Compone
 
 function Result({ tally }: { readonly tally: QueryTally }): ComponentChild {
   const { acknowledgedCount, answeredCount, expectedCount, groups, isDone, missing } = tally;
-  const heard = Math.max(acknowledgedCount, answeredCount);
+  const repliedCount = Math.max(acknowledgedCount, answeredCount);
   return (
     <section class="result" aria-label="Responses">
       <progress
         max={Math.max(1, expectedCount)}
-        value={Math.min(heard, expectedCount)}
+        value={Math.min(repliedCount, expectedCount)}
         aria-label="Members that replied"
       />
       <p role="status">
@@ -141,7 +141,7 @@ function Result({ tally }: { readonly tally: QueryTally }): ComponentChild {
       )}
       <ol class="answers">
         {groups.slice(0, GROUPS_SHOWN).map((group) => (
-          <AnswerLine key={group.payload} group={group} />
+          <ResponseLine key={group.payload} group={group} />
         ))}
       </ol>
       {groups.length > GROUPS_SHOWN && (
@@ -151,7 +151,7 @@ function Result({ tally }: { readonly tally: QueryTally }): ComponentChild {
   );
 }
 
-function AnswerLine({ group }: { readonly group: AnswerGroup }): ComponentChild {
+function ResponseLine({ group }: { readonly group: AnswerGroup }): ComponentChild {
   return (
     <li>
       <pre>
@@ -179,7 +179,7 @@ function Names({ names }: { readonly names: readonly string[] }): ComponentChild
   );
 }
 
-function questionOf(form: {
+function queryOf(form: {
   readonly name: string;
   readonly payload: string;
   readonly nodes: string;

@@ -1,4 +1,4 @@
-/** Service cards, which show the number of usable instances and any problems. */
+/** Shows one card per service, with the number of usable instances and any problems. */
 import { shownState } from "@x/serf/services";
 import type { ComponentChild } from "preact";
 import { useState } from "preact/hooks";
@@ -19,7 +19,10 @@ import { MemberLink, MemberLinks } from "./member-name.tsx";
 const CARDS_SHOWN = 8;
 /** A card with problems also lists its passing instances if there are at most this many. */
 const ACTIVE_LIMIT = 2;
-/** The bar has one segment per instance up to this count, and one segment per state above it. */
+/**
+ * A card's stacked bar has one segment per instance if the service has at most this many instances.
+ * Otherwise it has one segment per state.
+ */
 const PIECES_LIMIT = 24;
 
 export interface ServicesPanelProps {

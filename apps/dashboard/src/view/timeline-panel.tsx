@@ -1,4 +1,4 @@
-/** The events of the cluster, the newest first. The user can pause the list and scroll back. */
+/** The timeline of cluster events, newest first. The user can pause it and scroll back. */
 import type { ComponentChild } from "preact";
 import { useState } from "preact/hooks";
 import type { ClusterModel } from "../model/cluster-model.ts";
@@ -19,10 +19,10 @@ export interface TimelinePanelProps {
 
 export function TimelinePanel({ model, nowMs, open }: TimelinePanelProps): ComponentChild {
   const { entries } = model.timeline;
-  const [held, setHeld] = useState<readonly TimelineEntry[]>();
+  const [paused, setPaused] = useState<readonly TimelineEntry[]>();
   const [length, setLength] = useState(PAGE_LENGTH);
-  const shown = held ?? entries;
-  const newerCount = held === undefined ? 0 : countNewer(entries, held);
+  const shown = paused ?? entries;
+  const newerCount = paused === undefined ? 0 : countNewer(entries, paused);
   return (
     <section class="panel timeline-panel" aria-labelledby="timeline-title">
       <div class="panel-head">
@@ -32,10 +32,10 @@ export function TimelinePanel({ model, nowMs, open }: TimelinePanelProps): Compo
             type="button"
             class="pause"
             aria-keyshortcuts="p"
-            aria-pressed={held !== undefined}
-            onClick={() => setHeld(held === undefined ? entries : undefined)}
+            aria-pressed={paused !== undefined}
+            onClick={() => setPaused(paused === undefined ? entries : undefined)}
           >
-            {held === undefined
+            {paused === undefined
               ? "Pause"
               : newerCount > 0
                 ? `Resume (${newerCount} new)`
@@ -69,8 +69,8 @@ export function TimelinePanel({ model, nowMs, open }: TimelinePanelProps): Compo
   );
 }
 
-function countNewer(entries: readonly TimelineEntry[], held: readonly TimelineEntry[]): number {
-  const lastId = held.reduce((last, { id }) => Math.max(last, id), 0);
+function countNewer(entries: readonly TimelineEntry[], paused: readonly TimelineEntry[]): number {
+  const lastId = paused.reduce((last, { id }) => Math.max(last, id), 0);
   return entries.filter(({ id }) => id > lastId).length;
 }
 

@@ -1,4 +1,4 @@
-/** Asks for a token, which is stored until the tab is closed. */
+/** The form that asks for the agent's API token. The token is stored until the tab is closed. */
 import type { ComponentChild } from "preact";
 import { useState } from "preact/hooks";
 

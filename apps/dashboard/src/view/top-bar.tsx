@@ -14,10 +14,10 @@ const LABELS: Readonly<Record<PanelKind, string>> = {
   help: "?",
 };
 
-/** The panels that work with this source and this token. */
+/** Returns the side panels that the source supports and that the user's token permits. */
 export function usablePanels(model: ClusterModel, source: ClusterSource): readonly PanelKind[] {
   const { may } = model.status;
-  // A simulation has neither a doctor nor a log.
+  // Only a real agent implements `examine`. A simulation has no `serf doctor` checks and no log.
   const isAgent = source.examine !== undefined;
   const isUsable: Readonly<Record<PanelKind, boolean>> = {
     event: may.change,

@@ -1,6 +1,7 @@
 /**
- * HTTP client for the gateway that served the page. Errors have user-facing messages. URLs are
- * relative, so that the dashboard works under any path of a reverse proxy.
+ * HTTP client for the gateway that served the page. The messages of its errors are suitable for
+ * showing to the user. URLs are relative, so that the dashboard works under any path of a reverse
+ * proxy.
  */
 
 /** A gateway request that was rejected or failed. `message` tells the user what to do. */
@@ -21,9 +22,9 @@ export class GatewayFault extends Error {
 export interface RequestOptions {
   readonly body?: unknown;
   readonly signal?: AbortSignal;
-  /** For streams: the id of the last record that was received. */
+  /** The ID of the last record received, sent as `Last-Event-ID` to resume a stream. */
   readonly lastRecordId?: number;
-  /** Called when a stream opens with no stored records to replay. */
+  /** Called when a stream opens and the gateway has no past records to replay. */
   readonly caughtUp?: () => void;
 }
 
@@ -33,11 +34,13 @@ const REQUEST_MS = 30_000;
 const SKEW_TOLERANCE_MS = 2_000;
 
 export class GatewayClient {
-  /** The token. It is only stored for this tab. */
+  /** The bearer token sent with every request. It is stored only for this browser tab. */
   key: string | undefined;
   /** How far the gateway's clock is ahead of the browser's. Skew under two seconds counts as 0. */
   clockOffsetMs = 0;
-  /** The server's name in error messages, since users do not know the term "gateway". */
+  /**
+   * What error messages call the server. They avoid the word "gateway", which users may not know.
+   */
   serverName = "The agent";
   readonly #base: URL;
 
@@ -95,8 +98,8 @@ export class GatewayClient {
     );
     this.#compareClocks(response.headers.get("date"));
     if (response.ok) return response;
-    const fault = parseError(response.status, await this.#wrapNetworkError(response.text()));
-    if (fault !== undefined) throw fault;
+    const gatewayError = parseError(response.status, await this.#wrapNetworkError(response.text()));
+    if (gatewayError !== undefined) throw gatewayError;
     const { status, statusText } = response;
     if (PROXY_STATUSES.has(status)) throw this.#unreachableError();
     throw new GatewayFault(
@@ -105,7 +108,10 @@ export class GatewayClient {
     );
   }
 
-  /** Replaces browser-specific network errors, which can occur mid-response, with one message. */
+  /**
+   * Replaces a network error, whose wording differs between browsers, with a "not responding"
+   * error. Reads of the body need this too, because the connection can fail mid-response.
+   */
   #wrapNetworkError<Part>(part: Promise<Part>): Promise<Part> {
     return part.catch((error: unknown) => {
       throw this.#unreachableError(error);
@@ -117,9 +123,12 @@ export class GatewayClient {
     return new GatewayFault(0, text, undefined, cause);
   }
 
-  /** Estimates clock skew from the `Date` header, because records carry the gateway's time. */
+  /**
+   * Estimates the skew between the gateway's clock and the browser's from the `Date` header.
+   * Records are timestamped by the gateway, so their ages would be wrong without this correction.
+   */
   #compareClocks(date: string | null): void {
-    // The header is truncated to whole seconds, so add half a second.
+    // The header is truncated to whole seconds, so add half a second to cancel the average error.
     const offsetMs = Date.parse(date ?? "") + 500 - Date.now();
     if (Number.isNaN(offsetMs)) return;
     if (Math.abs(offsetMs) < SKEW_TOLERANCE_MS) this.clockOffsetMs = 0;
@@ -128,7 +137,11 @@ export class GatewayClient {
   }
 }
 
-/** @throws {GatewayFault} for anything but JSON, such as the login page of a proxy. */
+/**
+ * Parses a response body or a stream record as JSON.
+ *
+ * @throws {GatewayFault} if the text is not JSON, for example because it is a proxy's login page.
+ */
 function parsed(text: string): unknown {
   try {
     return JSON.parse(text);
@@ -151,7 +164,10 @@ function parseError(status: number, text: string): GatewayFault | undefined {
   return undefined;
 }
 
-/** Encodes a token as UTF-8 with one character per byte, as header values require. */
+/**
+ * Encodes a token as UTF-8 and returns a string with one character per byte, because `fetch`
+ * accepts only Latin-1 characters in header values.
+ */
 function latin1(text: string): string {
   return String.fromCharCode(...new TextEncoder().encode(text));
 }

@@ -1,8 +1,8 @@
 /**
- * Converts the gateway's JSON to the types of the page.
+ * Converts the gateway's JSON responses to the dashboard's types.
  *
- * Fields that are missing or have another type become empty, so that the page works with older and
- * newer gateways.
+ * A field that is missing or has an unexpected type gets an empty value instead of causing an
+ * error, so that the dashboard works with older and newer gateways.
  */
 import type { ServiceJson } from "@x/serf/services";
 import type { Coordinate } from "@x/vivaldi";
@@ -33,32 +33,32 @@ const MEMBER_EVENTS: readonly string[] = [
   "member-partition-healed",
 ];
 
-export function readMembers(answer: unknown): readonly SourceMember[] {
-  return listOf(fieldsOf(answer)["members"]).map(readMember);
+export function readMembers(response: unknown): readonly SourceMember[] {
+  return listOf(fieldsOf(response)["members"]).map(readMember);
 }
 
-export function readStats(answer: unknown): AgentStats {
+export function readStats(response: unknown): AgentStats {
   return Object.fromEntries(
-    Object.entries(fieldsOf(answer)).map(([group, figures]) => [group, textsOf(figures)]),
+    Object.entries(fieldsOf(response)).map(([group, stats]) => [group, stringsOf(stats)]),
   );
 }
 
-/** The status of the agent, and whether the gateway reaches it. */
+/** The agent's status, and whether the gateway can reach the agent. */
 export interface GatewayStatus extends AgentStatus {
   /** Why the agent is unreachable, or `undefined` if it is reachable. */
   readonly fault: string | undefined;
-  /** False for `serf ui`. */
+  /** Whether the gateway runs in the agent's process. False if `serf ui` serves the dashboard. */
   readonly isInsideAgent: boolean;
 }
 
-export function readStatus(answer: unknown): GatewayStatus {
-  const fields = fieldsOf(answer);
+export function readStatus(response: unknown): GatewayStatus {
+  const fields = fieldsOf(response);
   const [agent, may] = [fieldsOf(fields["agent"]), fieldsOf(fields["may"])];
   return {
     fault: agent["answers"] === false ? textOf(agent["fault"]) : undefined,
     isInsideAgent: agent["isInside"] !== false,
-    // `reason` is set while the agent is not ready, and `doubt` once it stops waiting for its
-    // cluster.
+    // Either field explains why the member list may be incomplete. The gateway sets `reason` while
+    // the agent is not ready, and `doubt` once the agent has stopped waiting to reach its cluster.
     doubt: textOf(fields["reason"]) || textOf(fields["doubt"]),
     isListUnknown: fieldsOf(fields["list"])["state"] === "unknown",
     missing: listOf(fields["missing"]).map(readMember),
@@ -70,14 +70,17 @@ export function readStatus(answer: unknown): GatewayStatus {
   };
 }
 
-/** Reads services without validation, since the gateway and the page are the same version. */
-export function readServices(answer: unknown): readonly ServiceJson[] {
-  return listOf(fieldsOf(answer)["services"]) as readonly ServiceJson[];
+/**
+ * Reads the service list without validating its entries. The gateway itself serves the dashboard,
+ * so both are the same version.
+ */
+export function readServices(response: unknown): readonly ServiceJson[] {
+  return listOf(fieldsOf(response)["services"]) as readonly ServiceJson[];
 }
 
-export function readCoordinates(answer: unknown): ReadonlyMap<string, Coordinate> {
+export function readCoordinates(response: unknown): ReadonlyMap<string, Coordinate> {
   const coordinates = new Map<string, Coordinate>();
-  for (const item of listOf(fieldsOf(answer)["coordinates"])) {
+  for (const item of listOf(fieldsOf(response)["coordinates"])) {
     const fields = fieldsOf(item);
     coordinates.set(textOf(fields["name"]), {
       vector: listOf(fields["vector"]).map(numberOf),
@@ -89,13 +92,13 @@ export function readCoordinates(answer: unknown): ReadonlyMap<string, Coordinate
   return coordinates;
 }
 
-/** The id of a record, from which a stream can be continued. */
+/** Returns the ID of a stream record, which can be used to resume the stream after that record. */
 export function recordId(record: unknown): number | undefined {
   const { id } = fieldsOf(record);
   return typeof id === "number" ? id : undefined;
 }
 
-/** @returns `undefined` for kinds of records that this page does not know. */
+/** Converts a record from the event stream. Returns `undefined` for an unknown kind of event. */
 export function readHappening(record: unknown, defaultMs: number): Activity | undefined {
   const fields = fieldsOf(record);
   const kind = textOf(fields["event"]);
@@ -130,8 +133,8 @@ export function readAnswer(record: unknown): Answer | undefined {
   }
 }
 
-export function readDiagnosis(answer: unknown): Diagnosis {
-  const fields = fieldsOf(answer);
+export function readDiagnosis(response: unknown): Diagnosis {
+  const fields = fieldsOf(response);
   const findings = listOf(fields["findings"]).map((item) => {
     const { problem, evidence, fix } = fieldsOf(item);
     return { problem: textOf(problem), evidence: textOf(evidence), fix: textOf(fix) };
@@ -139,8 +142,8 @@ export function readDiagnosis(answer: unknown): Diagnosis {
   return { findings, unchecked: listOf(fields["unchecked"]).map(textOf) };
 }
 
-export function readKeyResult(answer: unknown): KeyResult {
-  const fields = fieldsOf(answer);
+export function readKeyResult(response: unknown): KeyResult {
+  const fields = fieldsOf(response);
   const error = textOf(fields["error"]) || textOf(fields["detail"]);
   const { primaryKeys } = fields;
   return {
@@ -149,7 +152,7 @@ export function readKeyResult(answer: unknown): KeyResult {
     errorCount: numberOf(fields["errors"]),
     keys: countsOf(fields["keys"]),
     primaryKeys: primaryKeys === undefined ? undefined : countsOf(primaryKeys),
-    messages: textsOf(fields["messages"]),
+    messages: stringsOf(fields["messages"]),
     ...(error !== "" && { error }),
   };
 }
@@ -162,7 +165,7 @@ function readMember(item: unknown): SourceMember {
     name: textOf(fields["name"]),
     address: textOf(fields["addr"]),
     status: STATUSES.includes(status) ? (status as MemberStatus) : "none",
-    tags: textsOf(fields["tags"]),
+    tags: stringsOf(fields["tags"]),
     protocol: {
       min: numberOf(protocol["min"]),
       max: numberOf(protocol["max"]),
@@ -176,7 +179,9 @@ function payloadOf(fields: Fields): string {
   return base64 === "" ? textOf(fields["payload"]) : `base64:${base64}`;
 }
 
-/** Parses a time in ISO 8601. */
+/**
+ * Parses an ISO 8601 timestamp as Unix time in milliseconds. Returns `undefined` if it is invalid.
+ */
 export function timeOf(value: unknown): number | undefined {
   const timeMs = typeof value === "string" ? Date.parse(value) : NaN;
   return Number.isNaN(timeMs) ? undefined : timeMs;
@@ -198,7 +203,7 @@ function listOf(value: unknown): readonly unknown[] {
   return Array.isArray(value) ? value : [];
 }
 
-function textsOf(value: unknown): Readonly<Record<string, string>> {
+function stringsOf(value: unknown): Readonly<Record<string, string>> {
   return Object.fromEntries(
     Object.entries(fieldsOf(value)).map(([key, text]) => [key, textOf(text)]),
   );

@@ -34,11 +34,15 @@ import { sleep } from "./sleep.ts";
 import { SuspicionTracker } from "./suspicion-tracker.ts";
 
 /**
- * Subscribes to all events. `*` does not cover the extension events, so they are listed by name.
+ * The path of the stream of all events. The `*` filter covers only Serf's standard events, so the
+ * partition and suspicion events are listed by name.
  */
 const EVENTS_PATH =
   "v1/events?filter=*,member-partition,member-partition-healed,member-suspected,suspicion-refuted";
-/** The doctor's timeout is long because it retries unresponsive members. */
+/**
+ * Timeout for running the checks of `serf doctor`. It is long because the checks retry members that
+ * do not respond.
+ */
 const DOCTOR_TIMEOUT_MS = 120_000;
 const RECONNECTS = "The dashboard reconnects automatically.";
 const KEY_ITEM = "serf-rpc-key";
@@ -47,23 +51,33 @@ const STATS_EVERY_MS = 3_000;
 /** Timeout for a status poll, after which the agent is considered hung. */
 const STATUS_TIMEOUT_MS = 10_000;
 const MEMBERS_EVERY_MS = 30_000;
-/** In a new cluster coordinates change quickly. Later it is enough to read them once a minute. */
+/**
+ * Polling intervals for network coordinates, which change quickly in a new cluster. `first` applies
+ * for `younger` milliseconds after connecting, and `later` applies after that.
+ */
 const COORDINATES_EVERY_MS = { first: 5_000, later: 60_000, younger: 60_000 };
 const RETRY_MS = { first: 500, most: 10_000 };
-/** Delay before refetching the member list after an event, in case another event was lost. */
+/**
+ * Delay before refetching the member list after an event. The refetch corrects the dashboard's view
+ * in case other events were lost.
+ */
 const LIST_AFTER_EVENT_MS = 1_000;
-/** Events and log lines from more than this long before connecting are treated as history. */
+/**
+ * An event or log line counts as replayed history if its timestamp is more than this long before
+ * the dashboard connected.
+ */
 const PAST_MS = 2_000;
 
 export class HttpSource implements ClusterSource {
   readonly memory: NonNullable<ClusterSource["memory"]>;
   readonly #client: GatewayClient;
   readonly #storage: Storage;
-  /** The path of each stream, with the id of its last record. */
+  /** The ID of the last record received on each stream, keyed by the stream's path. */
   readonly #lastRecordIds = new Map<string, number>();
   #lastEventMs: number | undefined;
   /**
-   * Whether the agent emits suspicion events, which makes parsing them from its log unnecessary.
+   * Whether a `member-suspected` event has arrived on the event stream. If so, the agent supports
+   * these events, and suspicions need not be inferred from its log.
    */
   #hasSuspicionEvents = false;
   #wake: (() => void) | undefined;
@@ -75,7 +89,8 @@ export class HttpSource implements ClusterSource {
     this.#client = new GatewayClient(base);
     this.#storage = storage;
     this.#client.key = storage.getItem(KEY_ITEM) ?? undefined;
-    // Include the path in the key, because dashboards behind the same proxy share their storage.
+    // Include the URL path in the storage key. Dashboards behind the same proxy have the same
+    // origin and so share their storage, and would otherwise overwrite each other's charts.
     const item = `${CHARTS_ITEM} ${base.pathname}`;
     this.memory = {
       read: () => storage.getItem(item) ?? undefined,
@@ -109,11 +124,11 @@ export class HttpSource implements ClusterSource {
   }
 
   async ask(
-    question: Question,
+    query: Question,
     listener: (answer: Answer) => void,
     signal: AbortSignal,
   ): Promise<void> {
-    const { name, payload, nodes, tags, timeoutMs } = question;
+    const { name, payload, nodes, tags, timeoutMs } = query;
     const body = {
       name,
       payload,
@@ -123,8 +138,8 @@ export class HttpSource implements ClusterSource {
       ...(timeoutMs !== undefined && { timeout: `${timeoutMs}ms` }),
     };
     await this.#client.stream("POST", "v1/queries", { body, signal }, (record) => {
-      const answer = readAnswer(record);
-      if (answer !== undefined) listener(answer);
+      const response = readAnswer(record);
+      if (response !== undefined) listener(response);
     });
   }
 
@@ -161,7 +176,10 @@ export class HttpSource implements ClusterSource {
     return this.#keys("POST", `v1/keys/${change}`, { key });
   }
 
-  /** Runs a key operation. A total failure is an HTTP error, but its body is still a key result. */
+  /**
+   * Runs a key operation. If the gateway responds with an HTTP error whose body is a key result,
+   * that result is returned instead of throwing, so that the members' errors can be shown.
+   */
   async #keys(method: string, path: string, body?: unknown): Promise<KeyResult> {
     try {
       return readKeyResult(await this.#client.json(method, path, { body }));
@@ -174,7 +192,9 @@ export class HttpSource implements ClusterSource {
   }
 
   /**
-   * The main loop: polls the agent's statistics and derives the connection state from the result.
+   * The main loop. It polls the agent's status and statistics, and derives the connection state
+   * from the outcome. It also starts the other pollers and the streams on connecting, and stops
+   * them when the connection is lost.
    */
   async #pollLoop(observer: SourceObserver, signal: AbortSignal): Promise<void> {
     let lastContactMs: number | undefined;
@@ -210,7 +230,7 @@ export class HttpSource implements ClusterSource {
       } catch (error) {
         live?.abort();
         live = undefined;
-        const { message, status } = asFault(error);
+        const { message, status } = asGatewayError(error);
         if (status === 401) {
           const wasRefused = this.#client.key !== undefined;
           observer.connectionChanged({ kind: "locked", wasRefused });
@@ -234,18 +254,19 @@ export class HttpSource implements ClusterSource {
   /**
    * Reads the agent's status and statistics.
    *
-   * @throws {GatewayFault} 401 if the token is missing or wrong, 503 if the agent does not answer.
+   * @throws {GatewayFault} 401 if the token is missing or wrong, 503 if the agent does not respond.
    */
   async #pollStatus(observer: SourceObserver): Promise<AgentStatus> {
     const signal = AbortSignal.timeout(STATUS_TIMEOUT_MS);
     const status = readStatus(await this.#client.json("GET", "v1/status", { signal }));
     this.#client.serverName = status.isInsideAgent ? "The agent" : "The serf ui process";
-    // Stop if the agent is down, because the gateway would return stale statistics.
+    // Fail before fetching the statistics if the agent is down, because the gateway would return
+    // stale values.
     if (status.fault !== undefined) {
       throw new GatewayFault(503, `The agent is not responding: ${status.fault}.`);
     }
-    const figures = readStats(await this.#client.json("GET", "v1/agent", { signal }));
-    observer.statsRead(figures, this.nowMs());
+    const stats = readStats(await this.#client.json("GET", "v1/agent", { signal }));
+    observer.statsRead(stats, this.nowMs());
     return status;
   }
 
@@ -269,7 +290,10 @@ export class HttpSource implements ClusterSource {
     return readServices(await this.#client.json("GET", "v1/services"));
   }
 
-  /** Polls the member list. The returned function schedules an early poll. */
+  /**
+   * Polls the member list periodically. Returns a function that schedules an extra poll in one
+   * second.
+   */
   #listMembers(observer: SourceObserver, signal: AbortSignal): () => void {
     let soon: ReturnType<typeof setTimeout> | undefined;
     const list = async (): Promise<void> => {
@@ -291,9 +315,9 @@ export class HttpSource implements ClusterSource {
   async #followCoordinates(observer: SourceObserver, signal: AbortSignal): Promise<void> {
     const startMs = Date.now();
     while (!signal.aborted) {
-      const answer = await this.#client.json("GET", "v1/coordinates").catch(() => undefined);
+      const response = await this.#client.json("GET", "v1/coordinates").catch(() => undefined);
       if (signal.aborted) return;
-      if (answer !== undefined) observer.coordinatesKnown(readCoordinates(answer));
+      if (response !== undefined) observer.coordinatesKnown(readCoordinates(response));
       const isYoung = Date.now() - startMs < COORDINATES_EVERY_MS.younger;
       await sleep(isYoung ? COORDINATES_EVERY_MS.first : COORDINATES_EVERY_MS.later, signal);
     }
@@ -309,27 +333,32 @@ export class HttpSource implements ClusterSource {
     await this.#followStream(EVENTS_PATH, { signal, caughtUp }, (record) => {
       const timeMs = timeOf(fieldsOf(record)["time"]);
       if (timeMs !== undefined) log.eventsBegin(timeMs);
-      // A gap record without a timestamp takes the time of the previous event.
-      const happening = readHappening(record, this.#lastEventMs ?? startMs);
-      if (happening?.kind === "member-suspected") this.#hasSuspicionEvents = true;
-      // Ignore an initial gap, which only covers events evicted before the page was opened.
-      if (happening === undefined || (happening.kind === "gap" && this.#lastEventMs === undefined))
+      // A `gap` record, which reports lost events, may have no timestamp. It then takes the time of
+      // the previous event.
+      const activity = readHappening(record, this.#lastEventMs ?? startMs);
+      if (activity?.kind === "member-suspected") this.#hasSuspicionEvents = true;
+      // Ignore a gap before the first event. It only means that the gateway had already evicted
+      // older events when the page was opened.
+      if (activity === undefined || (activity.kind === "gap" && this.#lastEventMs === undefined))
         return;
-      this.#lastEventMs = happening.atMs;
-      const isPast = happening.atMs < startMs - PAST_MS;
-      observer.happened(happening, isPast);
-      if (!isPast && happening.kind !== "user" && happening.kind !== "query") this.#relist?.();
+      this.#lastEventMs = activity.atMs;
+      const isPast = activity.atMs < startMs - PAST_MS;
+      observer.happened(activity, isPast);
+      if (!isPast && activity.kind !== "user" && activity.kind !== "query") this.#relist?.();
     });
   }
 
-  /** Streams the log, which is the only source of suspicions for a HashiCorp Serf agent. */
+  /**
+   * Streams the agent's log. A HashiCorp Serf agent emits no suspicion events, so for such an agent
+   * suspicions are inferred from the log.
+   */
   async #followLog(observer: SourceObserver, log: LogReader, signal: AbortSignal): Promise<void> {
     const suspicions = new SuspicionTracker(observer, signal);
     const startMs = this.nowMs();
     await this.#followStream("v1/logs", { signal }, (record) => {
-      const happening = log.read(record);
-      if (happening?.kind !== "member-suspected" || this.#hasSuspicionEvents) return;
-      if (happening.atMs > startMs - PAST_MS) suspicions.add(happening);
+      const activity = log.read(record);
+      if (activity?.kind !== "member-suspected" || this.#hasSuspicionEvents) return;
+      if (activity.atMs > startMs - PAST_MS) suspicions.add(activity);
     });
   }
 
@@ -342,7 +371,8 @@ export class HttpSource implements ClusterSource {
     const { signal } = request;
     let retryMs = RETRY_MS.first;
     while (!signal.aborted) {
-      // The id 0 requests all stored records.
+      // On the first connection, the ID 0 asks the gateway to replay all records that it has
+      // stored.
       const options = { ...request, lastRecordId: this.#lastRecordIds.get(path) ?? 0 };
       const read = (record: unknown): void => {
         const id = recordId(record);
@@ -357,7 +387,7 @@ export class HttpSource implements ClusterSource {
     }
   }
 
-  /** Waits, but ends early if the user has typed a token. */
+  /** Waits between two polls. Resolves early if the user enters a token. */
   async #pause(ms: number, signal: AbortSignal): Promise<void> {
     const woken = new AbortController();
     this.#wake = () => woken.abort();
@@ -366,7 +396,7 @@ export class HttpSource implements ClusterSource {
   }
 }
 
-function asFault(error: unknown): GatewayFault {
+function asGatewayError(error: unknown): GatewayFault {
   if (error instanceof GatewayFault) return error;
   return new GatewayFault(0, `The dashboard could not process a response (${String(error)}).`);
 }

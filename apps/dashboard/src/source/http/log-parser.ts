@@ -1,6 +1,6 @@
 /**
- * Parses the agent's log for suspicions, key operations and history that predates the stored
- * events.
+ * Parses the agent's log lines into events. The log provides suspicions, key operations, and events
+ * older than those that the gateway has stored.
  *
  * An agent replays its last 512 lines to each new log subscriber. This implementation and HashiCorp
  * Serf log member events in the same format.
@@ -36,7 +36,8 @@ export function readLogLine(line: string, timeMs?: number): Activity | undefined
     /^serf: (EventMember\w+)( \(forced\))?: (.*)$/s.exec(text) ?? [];
   const kind = Object.hasOwn(MEMBER_LINES, event) ? MEMBER_LINES[event] : undefined;
   if (kind !== undefined) {
-    // The address is at the end, except in lines that only have a name.
+    // The member's name is followed by its address, which must be removed. The exceptions are
+    // update lines and reap lines without "(forced)", which contain only the name.
     const isBare = forced === undefined && (kind === "member-update" || kind === "member-reap");
     return { kind, atMs, names: [isBare ? about : about.replace(/ \S+$/, "")] };
   }

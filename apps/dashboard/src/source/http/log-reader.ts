@@ -9,20 +9,27 @@ import { fieldsOf, textOf, timeOf } from "./gateway-records.ts";
 import { readLogLine } from "./log-parser.ts";
 import { SuspicionDeduplicator } from "./suspicion-deduplicator.ts";
 
-/** Twice the number of lines that an agent replays. */
+/**
+ * How many recent lines are remembered in order to detect duplicates. This is twice the 512 lines
+ * that an agent replays to a new log subscriber.
+ */
 const KNOWN_LIMIT = 1_024;
 /**
- * Maximum time by which a log line can precede its event. Log timestamps are truncated to seconds,
- * and agents coalesce member events for up to three seconds.
+ * Maximum time by which a log line's timestamp can precede that of the corresponding event, for
+ * member events and for user events and queries (`message`). Log timestamps are truncated to
+ * seconds, and agents delay member events by up to three seconds to coalesce them.
  */
 const EARLIER_MS = { member: 5_000, message: 2_000 };
 
 export class LogReader {
   readonly #observer: SourceObserver;
   readonly #suspicions = new SuspicionDeduplicator();
-  /** Recent lines, oldest first, used to detect replays. */
+  /** Recent lines, oldest first, used to recognise lines that the agent sends a second time. */
   readonly #known = new Set<string>();
-  /** Set after a gap, when the agent replays its most recent lines. */
+  /**
+   * Whether the next lines may be duplicates. After a gap in the log stream, the agent replays its
+   * most recent lines.
+   */
   #mayRepeat = false;
   #eventsSinceMs: number | undefined;
   /** Events parsed from the log, buffered until `#eventsSinceMs` is known. */
@@ -32,10 +39,13 @@ export class LogReader {
     this.#observer = observer;
   }
 
-  /** Records when the event stream starts. Later calls are ignored, as reconnects resume by ID. */
+  /**
+   * Records the time from which the event stream covers the cluster's history. Only the first call
+   * counts, because a reconnected stream resumes where it left off.
+   */
   eventsBegin(atMs: number): void {
     this.#eventsSinceMs ??= atMs;
-    for (const happening of this.#waiting.splice(0)) this.#backfill(happening);
+    for (const activity of this.#waiting.splice(0)) this.#backfill(activity);
   }
 
   /** Handles a `/v1/logs` record. Returns the event that a new line describes, if there is one. */
@@ -50,9 +60,9 @@ export class LogReader {
     this.#mayRepeat = false;
     this.#remember(line);
     this.#observer.logged(line);
-    const happening = readLogLine(line, timeOf(fields["time"]));
-    if (happening && this.#suspicions.isNew(happening)) this.#backfill(happening);
-    return happening;
+    const activity = readLogLine(line, timeOf(fields["time"]));
+    if (activity && this.#suspicions.isNew(activity)) this.#backfill(activity);
+    return activity;
   }
 
   #remember(line: string): void {
@@ -61,14 +71,14 @@ export class LogReader {
     if (this.#known.size > KNOWN_LIMIT) this.#known.delete(oldest);
   }
 
-  #backfill(happening: Activity): void {
-    const earlierMs = "names" in happening ? EARLIER_MS.member : EARLIER_MS.message;
+  #backfill(activity: Activity): void {
+    const earlierMs = "names" in activity ? EARLIER_MS.member : EARLIER_MS.message;
     // Key operations appear only in the log.
-    if (happening.kind === "key") this.#observer.happened(happening, true);
+    if (activity.kind === "key") this.#observer.happened(activity, true);
     else if (this.#eventsSinceMs === undefined) {
-      if (this.#waiting.length < KNOWN_LIMIT) this.#waiting.push(happening);
-    } else if (happening.atMs < this.#eventsSinceMs - earlierMs) {
-      this.#observer.happened(happening, true);
+      if (this.#waiting.length < KNOWN_LIMIT) this.#waiting.push(activity);
+    } else if (activity.atMs < this.#eventsSinceMs - earlierMs) {
+      this.#observer.happened(activity, true);
     }
   }
 }

@@ -1,8 +1,8 @@
 /**
- * Polls the service list with exponential backoff, which is reset by each event.
+ * Polls the service list with exponential backoff. Each member event resets the backoff.
  *
- * One fetch per event is not enough: service documents and connection test results arrive slightly
- * later and emit no event themselves.
+ * A single fetch after each event would miss changes. The agent learns service documents and the
+ * results of connection tests slightly after the event, and emits no further event for them.
  */
 import type { ServiceJson } from "@x/serf/services";
 import { sleep } from "./sleep.ts";
@@ -11,7 +11,10 @@ const PAUSE_MS = { first: 200, growth: 3, most: 30_000, inDoubt: 5_000 };
 /** Extra delay per instance, so that large lists are polled less often. */
 const PAUSE_PER_INSTANCE_MS = 0.2;
 
-/** Polls until the signal is aborted. Returns a function to call after each event. */
+/**
+ * Polls the service list until `signal` aborts. Returns a function that resets the backoff, which
+ * should be called after each member event.
+ */
 export function followServices(
   read: () => Promise<readonly ServiceJson[]>,
   onList: (services: readonly ServiceJson[]) => void,
@@ -27,7 +30,8 @@ export function followServices(
       // Ignore connection errors here, because `HttpSource` reports them.
       const services = await read().catch(() => undefined);
       if (services !== undefined && !signal.aborted) onList(services);
-      // Poll sooner after a failed request, or during a fallback, which can end without an event.
+      // Poll sooner after a failed request. Also poll sooner while a service is falling back to
+      // unusable instances, because the fallback can end without an event.
       if (services?.some((each) => each.last_resort) ?? true) pauseMs = Math.min(pauseMs, inDoubt);
       const instanceCount = services?.reduce((sum, { total }) => sum + total, 0) ?? 0;
       await sleep(first + instanceCount * PAUSE_PER_INSTANCE_MS, signal);

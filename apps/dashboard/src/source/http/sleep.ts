@@ -1,6 +1,7 @@
 /**
- * Waits, but resolves early when any of the signals is aborted. Never rejects. Unlike
- * `AbortSignal.any`, it leaves nothing attached to a long-lived signal.
+ * Waits, but resolves early when any of the signals is aborted. Never rejects. It does not combine
+ * the signals with `AbortSignal.any`, which would leave a reference on a long-lived signal after
+ * every call.
  */
 export function sleep(ms: number, ...signals: readonly AbortSignal[]): Promise<void> {
   return new Promise((resolve) => {

@@ -1,7 +1,8 @@
 /**
- * Decides which suspicions in a log are new.
+ * Filters out repeated log lines about the same suspicion.
  *
- * An agent repeats the line about a suspicion while it lasts, and also after the member has failed.
+ * An agent logs that a member is suspect again and again while the suspicion lasts, and may still
+ * do so after the member has failed.
  */
 import type { Activity } from "../cluster-source.ts";
 
@@ -12,9 +13,9 @@ export class SuspicionDeduplicator {
   readonly #sameUntilMs = new Map<string, number>();
 
   /** Returns false for a duplicate suspicion. Must be called for every event, oldest first. */
-  isNew(happening: Activity): boolean {
-    if (!("names" in happening)) return true;
-    const { atMs, kind, names } = happening;
+  isNew(activity: Activity): boolean {
+    if (!("names" in activity)) return true;
+    const { atMs, kind, names } = activity;
     const [name = ""] = names;
     if (kind === "member-failed") this.#sameUntilMs.set(name, Infinity);
     if (kind === "member-join" || kind === "member-reap") this.#sameUntilMs.delete(name);

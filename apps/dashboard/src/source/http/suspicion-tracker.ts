@@ -21,17 +21,17 @@ export class SuspicionTracker {
     });
   }
 
-  add(happening: MemberActivity): void {
+  add(activity: MemberActivity): void {
     if (this.#signal.aborted) return;
-    const [name = ""] = happening.names;
+    const [name = ""] = activity.names;
     const timer = this.#timers.get(name);
     clearTimeout(timer);
-    // A repeated line only restarts the timer.
-    if (timer === undefined) this.#observer.happened(happening, false);
+    // Report the suspicion only for its first log line. Later lines just restart the timer.
+    if (timer === undefined) this.#observer.happened(activity, false);
     const end = (): void => {
       this.#timers.delete(name);
       this.#observer.happened(
-        { kind: "suspicion-refuted", atMs: happening.atMs + LASTS_MS, names: [name] },
+        { kind: "suspicion-refuted", atMs: activity.atMs + LASTS_MS, names: [name] },
         false,
       );
     };
