@@ -64,15 +64,15 @@ function play(request: SimRequest): number {
     },
   });
   line.clear();
-  const figures = figuresOf(outcome);
+  const results = figuresOf(outcome);
   const realS = (performance.now() - started) / 1_000;
   const eventCount = outcome.cluster.simulation.timeline.count;
-  stdout.write(`${figuresText(figures)}\n`);
+  stdout.write(`${figuresText(results)}\n`);
   stdout.write(
     `took ${realS.toFixed(1)} s, ${Math.round(eventCount / realS).toLocaleString("en-US")} events/s\n`,
   );
   mkdirSync(outFolder, { recursive: true });
-  writeFileSync(join(outFolder, "figures.json"), `${JSON.stringify(figures, undefined, 2)}\n`);
+  writeFileSync(join(outFolder, "figures.json"), `${JSON.stringify(results, undefined, 2)}\n`);
   writeFileSync(join(outFolder, "samples.csv"), samplesCsv(outcome));
   writeFileSync(join(outFolder, "report.html"), reportHtml(outcome, command));
   stdout.write(`report: ${join(outFolder, "report.html")}\n`);

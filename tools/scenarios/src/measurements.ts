@@ -4,16 +4,19 @@ import { SeededRandom } from "@x/simulator";
 import { estimatedRttSeconds } from "@x/vivaldi";
 import { describeEvent, type Cluster, type CoreEvent, type CoreReport } from "./cluster.ts";
 
-/** The cluster at one moment. */
+/** The cluster's metrics at one point in virtual time. */
 export interface Sample {
   readonly atMs: number;
   readonly upCount: number;
   readonly agreeingCount: number;
-  /** The mean send rate per member since the previous sample. */
+  /** The mean number of datagrams that a member sent per second since the previous sample. */
   readonly datagramsPerSecond: number;
   readonly bytesPerSecond: number;
   readonly falseDeaths: number;
-  /** The median relative error of estimated round trips; only with Serf. */
+  /**
+   * The median relative error of the RTTs that network coordinates predict. It is `undefined` in a
+   * SWIM-only cluster, which has no coordinates.
+   */
   readonly rttError: number | undefined;
 }
 
@@ -29,7 +32,10 @@ export interface Spread {
   readonly delaysMs: number[];
 }
 
-/** One event of the watched member, for the report. */
+/**
+ * A line in the HTML report's log of the watched member, which is the member named by the
+ * scenario's `watch` setting.
+ */
 export interface StoryLine {
   readonly atMs: number;
   readonly by: string;
@@ -41,22 +47,30 @@ const RTT_PAIRS = 400;
 
 export interface MeasurementOptions {
   readonly watch: string;
-  /** Returns the true mean RTT between two member indexes, for scoring the Vivaldi estimates. */
+  /**
+   * Returns the actual mean RTT between two members, given their indexes. The estimates from
+   * network coordinates are compared with this value.
+   */
   readonly rttMs: (source: number, target: number) => number;
 }
 
 /**
- * Collects results. Pass all events to `observe` and all reports to `report`, and call `sample`
- * from time to time.
+ * Collects the metrics of one scenario run. Pass every member event to `observe` and every report
+ * to `report`, and call `sample` periodically.
  */
 export class Measurements {
   readonly samples: Sample[] = [];
   readonly spreads: Spread[] = [];
   readonly story: StoryLine[] = [];
-  /** The members affected by each recent fault. Their deaths do not count as false positives. */
+  /**
+   * For each active or recently ended fault, the names of the members that it affects. Declaring
+   * one of these members dead does not count as a false positive.
+   */
   readonly troubles = new Set<readonly string[]>();
   falseDeaths = 0;
-  /** How many times a running member with a fault was declared dead. */
+  /**
+   * How many times a running member was declared dead while it was affected by an injected fault.
+   */
   troubledDeaths = 0;
   suspicions = 0;
   refutations = 0;
@@ -88,7 +102,10 @@ export class Measurements {
     }
   }
 
-  /** Stops tracking a crash when the member restarts, so late detections are not counted. */
+  /**
+   * Stops tracking a member's crash because the member has restarted. If a peer declares the member
+   * dead after this call, that does not count as detecting the crash.
+   */
   returned(member: string): void {
     this.#current.delete(`crash ${member}`);
   }
@@ -122,7 +139,7 @@ export class Measurements {
   };
 
   readonly report = (name: string, report: CoreReport, nowMs: number): void => {
-    // Count suspicions here, because Serf has no events for them.
+    // Count suspicions from reports, because Serf emits no event when a member is suspected.
     if (report.kind === "probe-failed") this.suspicions += 1;
     if (report.kind === "refuting") this.refutations += 1;
     if (name !== this.#options.watch || !LOGGED_REPORTS.has(report.kind)) return;
@@ -170,7 +187,10 @@ export class Measurements {
     else this.falseDeaths += 1;
   }
 
-  /** Records a member's first receipt of an update. Returns whether the update is tracked. */
+  /**
+   * Records the time at which member `by` first received an update. Returns `false` if that update
+   * is not being tracked.
+   */
   #recordReceipt(kind: Spread["kind"], about: string, by: string, nowMs: number): boolean {
     const spread = this.#current.get(`${kind} ${about}`);
     if (spread === undefined) return false;
@@ -193,8 +213,9 @@ export class Measurements {
   }
 
   /**
-   * Returns the median relative RTT error over random pairs of members. A fixed seed picks the same
-   * pairs every time, which keeps the samples comparable.
+   * Returns the median relative error of the RTTs that network coordinates predict, over random
+   * pairs of members. A fixed seed picks the same pairs every time, which keeps the samples
+   * comparable.
    */
   #rttError(): number | undefined {
     const cluster = this.#attached();
@@ -206,12 +227,12 @@ export class Measurements {
     for (let pair = 0; pair < RTT_PAIRS; pair += 1) {
       const source = Math.floor(random.between(0, names.length));
       const target = Math.floor(random.between(0, names.length));
-      const truthMs = this.#options.rttMs(source, target);
-      if (source === target || truthMs <= 0) continue;
+      const actualMs = this.#options.rttMs(source, target);
+      if (source === target || actualMs <= 0) continue;
       const here = coordinateOf(cluster, names[source] ?? "");
       const there = coordinateOf(cluster, names[target] ?? "");
       if (here === undefined || there === undefined) continue;
-      errors.push(Math.abs(estimatedRttSeconds(here, there) * 1_000 - truthMs) / truthMs);
+      errors.push(Math.abs(estimatedRttSeconds(here, there) * 1_000 - actualMs) / actualMs);
     }
     return errors.length === 0 ? undefined : quantile(errors, 0.5);
   }

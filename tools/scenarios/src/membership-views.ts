@@ -14,7 +14,10 @@ export type Belief = (typeof BELIEFS)[number];
 export class MembershipViews {
   readonly names: string[] = [];
   readonly #indexOf = new Map<string, number>();
-  /** One row per observer and one byte per observed member, holding an index into `BELIEFS`. */
+  /**
+   * The views, with one row per observer and one byte per observed member. Each byte is an index
+   * into `BELIEFS`, the list of member states.
+   */
   readonly #believed: Uint8Array[] = [];
   /** Whether each member is up, meaning that it is running and not leaving. */
   readonly #isUp: boolean[] = [];
@@ -70,7 +73,10 @@ export class MembershipViews {
     row[to] = BELIEFS.indexOf(belief);
   }
 
-  /** Whether the observer is up, and lists exactly the up members as alive or suspect. */
+  /**
+   * Whether the observer is up and its view is correct. A view is correct if it shows every member
+   * that is up as alive or suspect, and no other member.
+   */
   #hasCorrectView(observer: number): boolean {
     if (this.#isUp[observer] !== true) return false;
     const row = this.#believed[observer] as Uint8Array;

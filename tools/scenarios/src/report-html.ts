@@ -6,7 +6,7 @@ import { reportStyle } from "./report-style.ts";
 import type { Outcome } from "./run-scenario.ts";
 import { escapeHtml, plotHtml, type Plot } from "./svg-plot.ts";
 
-/** The maximum number of propagation curves in one plot. */
+/** The maximum number of updates whose propagation is drawn in one plot. */
 const SPREAD_LIMIT = 6;
 const MAX_LISTED_UPDATES = 8;
 
@@ -20,7 +20,7 @@ const UPDATE_VERBS: Readonly<Record<Spread["kind"], string>> = {
 /** Renders a self-contained page. `command` is the command line that reproduces the run. */
 export function reportHtml(outcome: Outcome, command: string): string {
   const { failures, scenario } = outcome;
-  const title = sentence(outcome);
+  const title = headline(outcome);
   return `<!doctype html>
 <html lang="en">
 <head>
@@ -43,7 +43,7 @@ ${plots(outcome)
   .join("\n")}
 </section>
 <h2>Figures</h2>
-${figuresHtml(outcome)}
+${resultsHtml(outcome)}
 <h2>What ${escapeHtml(scenario.watch)} saw and did</h2>
 ${memberLogHtml(outcome)}
 <details>
@@ -57,7 +57,7 @@ ${memberLogHtml(outcome)}
 }
 
 /** Returns the headline, which summarises the outcome. */
-function sentence({ agreedMs, cluster, failures, formedMs }: Outcome): string {
+function headline({ agreedMs, cluster, failures, formedMs }: Outcome): string {
   if (failures.length > 0) {
     return `${failures.length === 1 ? "One expectation was" : `${failures.length} expectations were`} not met.`;
   }
@@ -215,26 +215,26 @@ function spreadPlot(title: string, spreads: readonly Spread[], empty: string): P
   };
 }
 
-function figuresHtml(outcome: Outcome): string {
-  const { failures: _failures, spreads, queries, ...figures } = figuresOf(outcome);
-  const rows = Object.entries(figures).map(
+function resultsHtml(outcome: Outcome): string {
+  const { failures: _failures, spreads, queries, ...results } = figuresOf(outcome);
+  const rows = Object.entries(results).map(
     ([name, value]) =>
-      `<tr><th scope="row">${escapeHtml(spaced(name))}</th><td>${escapeHtml(figureText(value))}</td></tr>`,
+      `<tr><th scope="row">${escapeHtml(spaced(name))}</th><td>${escapeHtml(formatResult(value))}</td></tr>`,
   );
   for (const { answers, asked } of queries) {
     rows.push(`<tr><th scope="row">query answered by</th><td>${answers} of ${asked}</td></tr>`);
   }
   const heads = ["news", "about", "known to", "first, ms", "median, ms", "last, ms"];
-  const news = spreads.map(
+  const updateRows = spreads.map(
     ({ about, audience, firstMs, kind, lastMs, medianMs, reached }) =>
       `<tr><td>${kind}</td><td>${escapeHtml(about)}</td><td>${reached} of ${audience}</td>` +
       `<td>${firstMs ?? "–"}</td><td>${medianMs ?? "–"}</td><td>${lastMs ?? "–"}</td></tr>`,
   );
-  const newsTable =
-    news.length === 0
+  const updateTable =
+    updateRows.length === 0
       ? ""
-      : `<div class="panel"><table><thead><tr>${heads.map((head) => `<th scope="col">${head}</th>`).join("")}</tr></thead><tbody>${news.join("")}</tbody></table></div>`;
-  return `<div class="tables"><div class="panel"><table><tbody>${rows.join("")}</tbody></table></div>${newsTable}</div>`;
+      : `<div class="panel"><table><thead><tr>${heads.map((head) => `<th scope="col">${head}</th>`).join("")}</tr></thead><tbody>${updateRows.join("")}</tbody></table></div>`;
+  return `<div class="tables"><div class="panel"><table><tbody>${rows.join("")}</tbody></table></div>${updateTable}</div>`;
 }
 
 function memberLogHtml({ measurements }: Outcome): string {
@@ -246,7 +246,7 @@ function memberLogHtml({ measurements }: Outcome): string {
   return `<div class="scroll"><table><thead><tr><th scope="col">s</th><th scope="col">at</th><th scope="col">what</th></tr></thead><tbody>${rows.join("")}</tbody></table></div>`;
 }
 
-function figureText(value: string | number | null): string {
+function formatResult(value: string | number | null): string {
   return typeof value === "number" ? String(Number(value.toFixed(3))) : (value ?? "never");
 }
 

@@ -1,4 +1,4 @@
-/** The style of the report: the colours of the dashboard, light and dark. */
+/** The CSS of the HTML report. It reuses the dashboard's light and dark colours. */
 import { readFileSync } from "node:fs";
 import { createRequire } from "node:module";
 
@@ -30,7 +30,10 @@ pre{padding:12px 16px;overflow:auto;max-height:420px;margin:0}.scroll{max-height
 summary{cursor:pointer;margin:28px 0 8px;font-weight:600}footer{margin-top:28px;color:var(--soft);font-size:13px;overflow-wrap:anywhere}
 `;
 
-/** A style sheet that needs no other files. */
+/**
+ * Returns the report's style sheet, with the dashboard's colours inlined so that it needs no other
+ * files.
+ */
 export function reportStyle(): string {
   return `${readFileSync(coloursFile, "utf8")}${STYLE}`;
 }

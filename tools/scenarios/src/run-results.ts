@@ -1,4 +1,4 @@
-/** The results of a run as numbers, text and CSV. */
+/** Formats the results of a scenario run as JSON data, terminal text and CSV. */
 import { quantile } from "./measurements.ts";
 import type { Outcome } from "./run-scenario.ts";
 
@@ -17,10 +17,9 @@ export interface Figures {
   readonly refutations: number;
   readonly falseDeaths: number;
   readonly troubledDeaths: number;
-  /**
-   * Mean send rates per member. The datagram rate is UDP only, while the byte rate includes TCP.
-   */
+  /** The mean number of UDP datagrams that a member sent per second. */
   readonly datagramsPerMemberSecond: number;
+  /** The mean number of bytes that a member sent per second, over both UDP and TCP. */
   readonly bytesPerMemberSecond: number;
   readonly rttError: number | null;
   readonly spreads: readonly {
@@ -78,7 +77,7 @@ export function figuresOf(outcome: Outcome): Figures {
   };
 }
 
-/** One row for each sample. */
+/** Formats the run's periodic samples as CSV, with one row per sample. */
 export function samplesCsv(outcome: Outcome): string {
   const head =
     "virtual_ms,members_up,members_agreeing,datagrams_per_member_second,bytes_per_member_second,false_deaths,rtt_error";
@@ -97,36 +96,36 @@ export function samplesCsv(outcome: Outcome): string {
 }
 
 /** Formats the results for the terminal. */
-export function figuresText(figures: Figures): string {
+export function figuresText(results: Figures): string {
   const ms = (value: number | null): string =>
     value === null ? "never" : `${Math.round(value)} ms`;
   const lines: (readonly [string, string])[] = [
-    ["cluster", `${figures.members} members, ${figures.layer}, seed ${figures.seed}`],
-    ["virtual time", `${(figures.virtualMs / 1_000).toFixed(1)} s`],
-    ["formed after", ms(figures.formedMs)],
+    ["cluster", `${results.members} members, ${results.layer}, seed ${results.seed}`],
+    ["virtual time", `${(results.virtualMs / 1_000).toFixed(1)} s`],
+    ["formed after", ms(results.formedMs)],
     [
       "agree at the end",
-      `${figures.agreeing} of ${figures.up}, ${ms(figures.agreedMs)} after the last fault`,
+      `${results.agreeing} of ${results.up}, ${ms(results.agreedMs)} after the last fault`,
     ],
-    ["suspicions", `${figures.suspicions}, refuted ${figures.refutations}`],
-    ["false deaths", `${figures.falseDeaths}, of members in trouble ${figures.troubledDeaths}`],
+    ["suspicions", `${results.suspicions}, refuted ${results.refutations}`],
+    ["false deaths", `${results.falseDeaths}, of members in trouble ${results.troubledDeaths}`],
     [
       "traffic",
-      `${figures.datagramsPerMemberSecond} datagrams, ${figures.bytesPerMemberSecond} bytes per member and second`,
+      `${results.datagramsPerMemberSecond} datagrams, ${results.bytesPerMemberSecond} bytes per member and second`,
     ],
   ];
-  if (figures.rttError !== null)
-    lines.push(["RTT error", `${(figures.rttError * 100).toFixed(1)} % (median)`]);
-  for (const spread of figures.spreads.slice(0, 20)) {
+  if (results.rttError !== null)
+    lines.push(["RTT error", `${(results.rttError * 100).toFixed(1)} % (median)`]);
+  for (const spread of results.spreads.slice(0, 20)) {
     const { about, audience, firstMs, kind, lastMs, medianMs, reached } = spread;
     lines.push([
       `${kind} ${about}`,
       `known to ${reached} of ${audience}: first ${ms(firstMs)}, median ${ms(medianMs)}, last ${ms(lastMs)}`,
     ]);
   }
-  for (const { answers, asked } of figures.queries)
+  for (const { answers, asked } of results.queries)
     lines.push(["query", `${answers} of ${asked} answered`]);
-  lines.push(["digest", figures.digest]);
+  lines.push(["digest", results.digest]);
   const width = Math.max(...lines.map(([name]) => name.length));
   return lines.map(([name, value]) => `${name.padEnd(width)}  ${value}`).join("\n");
 }

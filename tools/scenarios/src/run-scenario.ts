@@ -26,26 +26,33 @@ export interface Outcome {
 }
 
 export interface RunOptions {
-  /** Returns the measured round trips for the latency `planetlab`. */
+  /**
+   * Returns the PlanetLab matrix of measured RTTs, in milliseconds. It is needed only if the
+   * scenario's latency kind is `planetlab`.
+   */
   readonly planetlab?: () => readonly (readonly number[])[];
   /** Called after each sample. */
   readonly progress?: (outcome: { readonly cluster: Cluster; readonly endMs: number }) => void;
   readonly replayHint?: string;
-  /** Creates checkers, which run at every step. */
+  /** Creates the invariant checkers for the run. They are called after every simulation step. */
   readonly checkers?: () => readonly Checker<Core>[];
   /**
-   * Stop early once the cluster has stayed converged for 10 s after the last fault and workload
-   * item. Default false.
+   * Whether to end the run early once all faults have ended, all workload items have started, and
+   * the cluster has stayed converged for another 10 s. Default false.
    */
   readonly endsWhenAgreed?: boolean;
 }
 
 const STABLE_MS = 10_000;
-/** For this long after a fault, deaths of the affected members are not false positives. */
+/**
+ * The grace period after a fault ends. During this time, declaring one of the affected members dead
+ * still does not count as a false positive.
+ */
 const AFTERMATH_MS = 60_000;
 
 /**
- * Runs a scenario from the beginning to the end. The same scenario always has the same digest.
+ * Runs a scenario to completion. Runs are deterministic, so the same scenario always produces the
+ * same `digest` (the hash of the simulation's timeline).
  *
  * @throws {RangeError} if the network options are invalid.
  */
@@ -65,7 +72,10 @@ export function shrinkFaults(
   );
 }
 
-/** Returns the mean round trip between two members in a latency model. */
+/**
+ * Returns a function that gives the mean RTT between two members, identified by index, under a
+ * latency model.
+ */
 export function meanRttMs(model: LatencyModel): (source: number, target: number) => number {
   switch (model.kind) {
     case "constant":
@@ -180,7 +190,8 @@ class Run {
     const { simulation } = this.#cluster;
     for (const fault of faults) {
       simulation.after(fault.atMs, () => this.#markAffected(fault));
-      // These faults involve restarts or snapshots, so `Cluster` has to inject them.
+      // The simulator cannot create cores or access snapshots, so faults that involve a restart or
+      // a snapshot are injected through `Cluster`.
       if (
         fault.kind === "crash" ||
         fault.kind === "disk" ||
@@ -195,7 +206,10 @@ class Run {
     for (const work of workload) simulation.after(work.atMs, () => this.#work(work));
   }
 
-  /** Exempts a fault's members from the false positive count until its suspicions expire. */
+  /**
+   * Excludes the members that a fault affects from the false positive count. The exclusion lasts
+   * until `AFTERMATH_MS` after the fault ends, so that suspicions caused by the fault can expire.
+   */
   #markAffected(fault: ScenarioFault): void {
     const { troubles } = this.#measurements;
     const names = this.#affectedMembers(fault);

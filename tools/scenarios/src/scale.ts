@@ -1,8 +1,9 @@
 /**
- * `pnpm sim scale`: how much time and memory the simulation needs for each cluster size.
+ * `pnpm sim scale`: measures how much time and memory the simulation needs for each cluster size.
  *
  * The members run Serf, and know each other from the start. The cluster is idle, and then one
- * member crashes. Each size runs in its own process, to measure its memory.
+ * member crashes. Each size runs in its own process, so that its memory use can be measured
+ * separately.
  */
 import { spawnSync } from "node:child_process";
 import { argv, cpuUsage, execArgv, execPath, memoryUsage, stdout } from "node:process";
@@ -12,12 +13,16 @@ import { formAtOnce } from "./formed-at-once.ts";
 const SIZES = ["100", "300", "1000", "2000"] as const;
 const STEADY_MS = 10_000;
 /**
- * Raises Node's heap limits. The default old generation is too small for 5,000 members, and the
- * default young generation fills up before most packets can be freed.
+ * Node flags that raise V8's heap limits. The default old generation is too small for 5,000
+ * members. The default young generation fills up while most packets are still in use, so they would
+ * survive garbage collection there.
  */
-const HEAP = ["--max-old-space-size=20000", "--max-semi-space-size=128"];
+const HEAP_FLAGS = ["--max-old-space-size=20000", "--max-semi-space-size=128"];
 
-/** @returns the exit code: 1 if a size failed. */
+/**
+ * Runs `pnpm sim scale`. Returns the exit code: 1 if the simulation failed for any cluster size,
+ * and otherwise 0.
+ */
 export function scaleCommand(args: readonly string[]): number {
   const { switches, words } = readArguments(args, [], ["here"]);
   if (switches.has("here")) {
@@ -33,7 +38,7 @@ export function scaleCommand(args: readonly string[]): number {
   );
   const sizes = words.length === 0 ? SIZES : words;
   const codes = sizes.map((size) => {
-    const command = [...execArgv, ...HEAP, argv[1] ?? "", "scale", size, "--here"];
+    const command = [...execArgv, ...HEAP_FLAGS, argv[1] ?? "", "scale", size, "--here"];
     return spawnSync(execPath, command, { stdio: "inherit" }).status;
   });
   return codes.every((code) => code === 0) ? 0 : 1;

@@ -36,14 +36,16 @@ const FLAGS: Readonly<Record<string, (value: string) => Draft>> = {
   replay: set("replayRatio", "network"),
   mtu: set("mtuBytes", "network"),
   bandwidth: set("bandwidthBytesPerSecond", "network"),
-  crash: (value) => ({ faults: [{ kind: "crash", ...whoAndWhen(value, "restartAfterMs") }] }),
-  pause: (value) => ({ faults: [{ kind: "pause", ...whoAndWhen(value) }] }),
+  crash: (value) => ({
+    faults: [{ kind: "crash", ...parseMemberAndTimes(value, "restartAfterMs") }],
+  }),
+  pause: (value) => ({ faults: [{ kind: "pause", ...parseMemberAndTimes(value) }] }),
   partition: (value) => {
-    const { member, ...times } = whoAndWhen(value);
+    const { member, ...times } = parseMemberAndTimes(value);
     return { faults: [{ kind: "partition", ...times, groups: [String(member).split(",")] }] };
   },
-  leave: (value) => ({ workload: [{ kind: "leave", ...whoAndWhen(value) }] }),
-  event: (value) => ({ workload: [{ kind: "event", ...whoAndWhen(value) }] }),
+  leave: (value) => ({ workload: [{ kind: "leave", ...parseMemberAndTimes(value) }] }),
+  event: (value) => ({ workload: [{ kind: "event", ...parseMemberAndTimes(value) }] }),
   fault: (value) => ({ faults: [parsed(value, "--fault")] }),
   work: (value) => ({ workload: [parsed(value, "--work")] }),
   "expect-formed": set("formedWithinMs", "expect"),
@@ -52,7 +54,11 @@ const FLAGS: Readonly<Record<string, (value: string) => Draft>> = {
   "expect-false-deaths": set("falseDeathsAtMost", "expect"),
 };
 
-/** Parses the command line. @throws {UsageError} listing every problem in the scenario. */
+/**
+ * Parses the command line into a validated scenario and its output options.
+ *
+ * @throws {UsageError} listing every problem in the scenario.
+ */
 export function readRequest(args: readonly string[]): SimRequest {
   const options = {
     ...Object.fromEntries(Object.keys(FLAGS).map((name) => [name, { type: "string" }] as const)),
@@ -90,7 +96,10 @@ export function readRequest(args: readonly string[]): SimRequest {
   };
 }
 
-/** Merges two drafts: concatenates arrays, shallow-merges objects and replaces other values. */
+/**
+ * Merges two partial scenarios. Arrays are concatenated, objects are merged shallowly, and any
+ * other value in `change` replaces the value in `draft`.
+ */
 function merged(draft: Draft, change: Draft): Draft {
   const result: Record<string, unknown> = { ...draft };
   for (const [key, value] of Object.entries(change)) {
@@ -108,19 +117,25 @@ function set(key: string, within?: string): (value: string) => Draft {
   };
 }
 
-/** Parses `5`, `5-20` or `planetlab`. */
+/**
+ * Parses the value of `--latency`: a constant such as `5`, a uniform range such as `5-20` (both in
+ * milliseconds), or `planetlab`.
+ */
 function latencyOf(value: string): Draft {
   if (value === "planetlab") return { kind: "planetlab" };
-  const [least, greatest] = value.split("-").map(Number);
-  if (greatest === undefined) return { kind: "constant", ms: least };
-  return { kind: "uniform", minMs: least, maxMs: greatest };
+  const [minMs, maxMs] = value.split("-").map(Number);
+  if (maxMs === undefined) return { kind: "constant", ms: minMs };
+  return { kind: "uniform", minMs: minMs, maxMs: maxMs };
 }
 
-/** Parses `m3@1000` or `m3@1000+5000`: member, time, duration. */
-function whoAndWhen(value: string, duration: string = "forMs"): Draft {
+/**
+ * Parses a flag value of the form `MEMBER@START` or `MEMBER@START+DURATION`, such as
+ * `m3@1000+5000`. Times are in milliseconds. The duration is stored under the key `durationKey`.
+ */
+function parseMemberAndTimes(value: string, durationKey: string = "forMs"): Draft {
   const [member, times = ""] = value.split("@");
   const [atMs, forMs] = times.split("+").map(Number);
-  return { member, atMs, ...(forMs !== undefined && { [duration]: forMs }) };
+  return { member, atMs, ...(forMs !== undefined && { [durationKey]: forMs }) };
 }
 
 function parsed(json: string, source: string): Draft {

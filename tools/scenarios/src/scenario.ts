@@ -41,7 +41,7 @@ const latency = z.discriminatedUnion("kind", [
     maxMs: ms.exactOptional(),
   }),
   z.strictObject({ kind: z.literal("rtt-matrix"), rttMs: listOf(listOf(ms)) }),
-  /** Round trips between 490 real machines. */
+  /** Uses the RTTs measured between 490 real hosts in the PlanetLab data set. */
   z.strictObject({ kind: z.literal("planetlab") }),
 ]);
 
@@ -49,7 +49,7 @@ const latency = z.discriminatedUnion("kind", [
 const network = z.strictObject({
   ...impairment,
   latency: latency.exactOptional(),
-  /** UDP is blocked, TCP works. */
+  /** Whether to drop all UDP datagrams. TCP is not affected. */
   udpBlocked: z.boolean().exactOptional(),
   jitterMs: ms.exactOptional(),
   reorderRatio: ratio.exactOptional(),
@@ -69,8 +69,8 @@ const fault = z.discriminatedUnion("kind", [
     atMs,
     member,
     /**
-     * After a crash of the process, its kernel refuses connections. A crashed machine does not
-     * answer.
+     * Whether only the process or the whole machine crashes. After a process crash, the kernel
+     * refuses connections. A crashed machine does not respond at all.
      */
     scope: z.enum(["process", "machine"]).exactOptional(),
     restartAfterMs: ms.exactOptional(),
@@ -163,7 +163,10 @@ const scenarioShape = z.strictObject({
   /** How long to run after the cluster has formed, in virtual ms. */
   durationMs: ms.default(60_000),
   joinsPerSecond: z.number().min(0.001).default(100),
-  /** Faults and work begin after this time even if the cluster has not formed. */
+  /**
+   * How long to wait for the cluster to form, in addition to the time needed to start all members.
+   * After that, faults and workload begin even if the cluster has not formed.
+   */
   settleWithinMs: ms.default(60_000),
   sampleEveryMs: z.number().min(1).default(500),
   network: network.default({}),
@@ -172,14 +175,17 @@ const scenarioShape = z.strictObject({
   faults: listOf(fault).default([]),
   workload: listOf(work).default([]),
   expect: expectations.default({}),
-  /** The member whose events the report lists. */
+  /**
+   * The member to follow in the HTML report, which lists this member's events and other members'
+   * events about it.
+   */
   watch: member.default("m0"),
 });
 export type Scenario = z.infer<typeof scenarioShape>;
 export type ScenarioFault = z.infer<typeof fault>;
 export type Work = z.infer<typeof work>;
 
-/** The example that runs without a scenario file or flags. */
+/** The example scenario that `pnpm sim` runs when it is given no scenario file or flags. */
 export const firstRun: z.input<typeof scenarioShape> = {
   layer: "serf",
   durationMs: 30_000,
@@ -197,16 +203,17 @@ export class UsageError extends Error {
 }
 
 /**
- * Checks a scenario, and adds the default values.
+ * Validates a scenario and fills in the default values.
  *
- * @param source - the name of the file, or `flags`. Every line of an error begins with it.
- * @throws {UsageError} with a line for each mistake: file, key, value, and what it must be.
+ * @param source - the name of the scenario file, or `flags`. It is the prefix of every error line.
+ * @throws {UsageError} with one line per problem, giving the source, the key, its value and what
+ *   was expected.
  */
 export function checkScenario(given: unknown, source: string): Scenario {
   const { data, error } = scenarioShape.safeParse(given);
   const problems =
     data !== undefined
-      ? contradictions(data)
+      ? crossFieldProblems(data)
       : error.issues.map(({ message, path }) => {
           if (path.length === 0) return message;
           const value = path.reduce<unknown>((part, key) => Object(part)[key] as unknown, given);
@@ -215,12 +222,13 @@ export function checkScenario(given: unknown, source: string): Scenario {
   if (data === undefined || problems.length > 0) {
     throw new UsageError(problems.map((problem) => `${source}: ${problem}`).join("\n"));
   }
-  // Keep the caller's objects, because a fault's key order affects the timeline digest.
+  // Return the caller's objects instead of Zod's copies, whose keys may be in a different order.
+  // The key order of a fault affects the timeline digest.
   return { ...data, ...(given as Partial<Scenario>) };
 }
 
 /** Performs cross-field validation, and returns the problems found. */
-function contradictions(scenario: Scenario): readonly string[] {
+function crossFieldProblems(scenario: Scenario): readonly string[] {
   const { faults, layer, members, options, profile, serfOptions, workload } = scenario;
   const problems: string[] = [];
   const swim = { ...options, profile, advertiseEndpoint: { address: "10.0.0.1", port: 7_946 } };
@@ -245,7 +253,7 @@ function contradictions(scenario: Scenario): readonly string[] {
   return problems;
 }
 
-/** The members that a fault names. */
+/** Returns the members that a fault lists by name. The selector `all` is not expanded. */
 export function membersOf(fault: ScenarioFault): readonly string[] {
   if ("member" in fault) return [fault.member];
   if (fault.kind === "partition") return fault.groups.flat();

@@ -1,4 +1,7 @@
-/** Compares two configurations on the same network with the same seeds. */
+/**
+ * Compares two member configurations by simulating both on the same test network with the same
+ * random seeds.
+ */
 import { FIGURES, isClearlyWorse, Tally, type FigureName } from "./trial-metrics.ts";
 import type { Network } from "./network-definition.ts";
 import { STANDARD_GOSSIP, runTrial, type Switches } from "./trial.ts";

@@ -36,14 +36,20 @@ function link(stage: Stage, from: number, to: number, effect: Effect): void {
   stage.impair({ from: names.slice(from, from + 1), to: names.slice(to, to + 1), ...effect });
 }
 
-/** Impairs the links between sites 1 and 2, leaving site 0 as the hub. */
+/**
+ * Makes a hub-and-spoke network out of three sites, by impairing the links between sites 1 and 2.
+ * Site 0 is the hub.
+ */
 function spokes(stage: Stage, effect: Effect): void {
   const site = (number: number): string[] => stage.names.filter((_, at) => at % 3 === number);
   stage.impair({ from: site(1), to: site(2), ...effect });
   stage.impair({ from: site(2), to: site(1), ...effect });
 }
 
-/** Adds a token bucket policer. `bucketOf` returns a datagram's bucket key and token cost. */
+/**
+ * Drops datagrams that exceed a token bucket rate limit. For each datagram, `bucketOf` returns
+ * which bucket to charge and how many tokens the datagram costs.
+ */
 function policer(
   stage: Stage,
   { burst, perSecond }: { readonly perSecond: number; readonly burst: number },
@@ -62,7 +68,10 @@ function policer(
   });
 }
 
-/** The link of each member drops all datagrams for a tenth of the time. */
+/**
+ * Injects bursty loss. In every period of `forMs`, each member has a 10 % chance of losing all of
+ * its inbound and outbound datagrams.
+ */
 function bursts(stage: Stage, forMs: number): void {
   stage.every(forMs, () => {
     for (const member of stage.names.keys()) {
@@ -71,7 +80,10 @@ function bursts(stage: Stage, forMs: number): void {
   });
 }
 
-/** Simulates a NAT that admits a peer's datagrams for 30 s after the member last sent to it. */
+/**
+ * Puts a member behind a simulated NAT. The NAT drops inbound TCP connections, and admits a peer's
+ * datagrams only for 30 s after the member last sent a datagram to that peer.
+ */
 function behindNat(stage: Stage, member: number): void {
   const inside = stage.names[member];
   const sentMs = new Map<string, number>();

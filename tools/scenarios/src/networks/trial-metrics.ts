@@ -1,4 +1,7 @@
-/** The user-visible metrics of a trial, and the thresholds for a significant difference. */
+/**
+ * The user-visible metrics that a simulation run (trial) measures, and the thresholds above which a
+ * difference between two configurations counts as significant.
+ */
 
 /** A ratio, stored as a numerator and a denominator. */
 export interface Share {
@@ -6,13 +9,18 @@ export interface Share {
   of: number;
 }
 
-/** The counts of one or more trials. */
+/**
+ * The raw measurements from which the metrics are computed, accumulated over one or more trials.
+ */
 export class Tally {
-  /** Healthy members reported as failed, per observer. */
+  /** How often a healthy member was reported as failed, averaged over the observing members. */
   readonly falseFailures: Share = { count: 0, of: 0 };
-  /** Graceful leaves reported as failures, per observer. */
+  /** How often a graceful leave was reported as a failure, averaged over the observing members. */
   readonly failedLeaves: Share = { count: 0, of: 0 };
-  /** For each observer: the seconds in which it showed a running member as failed. */
+  /**
+   * The number of seconds for which healthy members were listed as failed, averaged over the
+   * observing members.
+   */
   readonly wronglyFailedS: Share = { count: 0, of: 0 };
   readonly detectionsMs: number[] = [];
   /** The delivery latency for each event and receiver, or `Infinity` if the event was lost. */
@@ -54,10 +62,13 @@ export const FIGURES = {
   "datagrams/s": { of: ({ datagrams }) => mean(datagrams), margin: 10, factor: 2 },
 } as const satisfies Record<string, Metric>;
 
-/** See {@link FIGURES}. */
+/** The name of a metric, which is also its label in result tables. */
 export type FigureName = keyof typeof FIGURES;
 
-/** Whether `value` is clearly worse than `other`. */
+/**
+ * Whether `value` is significantly worse than `other`, meaning that it exceeds `other` by both the
+ * metric's absolute margin and its factor.
+ */
 export function isClearlyWorse(name: FigureName, value: number, other: number): boolean {
   const { factor = 1.3, margin }: Metric = FIGURES[name];
   return value - other > margin && value > factor * other;

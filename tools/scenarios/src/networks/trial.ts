@@ -17,8 +17,9 @@ export type Switches = Partial<Omit<SerfOptionsInput, "swim">> & {
 };
 
 /**
- * The baseline, which approximates HashiCorp Serf. It performs slightly better than the original,
- * because some of our improvements cannot be disabled.
+ * The baseline configuration, which approximates HashiCorp Serf by disabling our protocol
+ * extensions. It performs slightly better than HashiCorp Serf, because some of our improvements
+ * cannot be disabled.
  */
 export const STANDARD_GOSSIP: Switches = {
   flapFailureLimit: 0,
@@ -74,7 +75,10 @@ class Trial implements Stage {
   readonly #simulation: Simulation<Serf, SerfEvent, SerfReport | SwimReport>;
   readonly #events: SentEvent[] = [];
   readonly #queries: SentQuery[] = [];
-  /** Members that have ever crashed or left. They are not counted as observers or recipients. */
+  /**
+   * Members that have crashed or left at any time during the trial. The metrics ignore what these
+   * members observe or receive, even after a restart.
+   */
   readonly #departed = new Map<
     string,
     { readonly how: "crashed" | "left"; readonly atMs: number }
@@ -191,7 +195,7 @@ class Trial implements Stage {
     const simulation = this.#simulation;
     const name = this.#name(member);
     const { swim, ...switches } = this.#switchesOf(member);
-    const chance = simulation.randomFor(`${name} at ${simulation.nowMs}`);
+    const random = simulation.randomFor(`${name} at ${simulation.nowMs}`);
     const options = resolveSerfOptions({
       ...switches,
       name,
@@ -203,8 +207,8 @@ class Trial implements Stage {
       },
     });
     const core = new Serf(options, {
-      random: chance.toFunction(),
-      fillRandom: (bytes) => chance.fill(bytes),
+      random: random.toFunction(),
+      fillRandom: (bytes) => random.fill(bytes),
       enter: (action) => simulation.call(name, (_core, nowMs) => action(nowMs)),
     });
     core.start(simulation.nowMs);
@@ -240,26 +244,30 @@ class Trial implements Stage {
     }
   }
 
-  #sendQuery(whom: "all" | "named", random: SeededRandom): void {
-    const asker = this.#choose(this.#load.sender, random);
-    const target = whom === "named" ? this.#choose(this.#load.asked, random) : undefined;
-    if (asker === undefined || (whom === "named" && (target ?? asker) === asker)) return;
+  #sendQuery(audience: "all" | "named", random: SeededRandom): void {
+    const sender = this.#choose(this.#load.sender, random);
+    const target = audience === "named" ? this.#choose(this.#load.asked, random) : undefined;
+    if (sender === undefined || (audience === "named" && (target ?? sender) === sender)) return;
     const query = { target, ran: new Set<string>(), answered: new Set<string>() };
     const name = String(this.#queries.push(query) - 1);
-    // HashiCorp Serf gossips queries that filter by name, whereas we send them directly. The
-    // baseline therefore filters by tag, which makes our implementation gossip the query too.
+    // HashiCorp Serf gossips a query that names its target, whereas we send it directly to the
+    // target. To imitate HashiCorp Serf, the baseline selects the target by tag, because we gossip
+    // queries that filter by tag.
     const filter =
-      this.#switchesOf(this.names.indexOf(asker)) === STANDARD_GOSSIP
+      this.#switchesOf(this.names.indexOf(sender)) === STANDARD_GOSSIP
         ? { filterTags: { id: `<${this.names.indexOf(target ?? "")}>` } }
         : { filterNodes: [target ?? ""] };
-    const parameters = { ...(whom === "named" && filter), ack: this.#load.queries === "acked" };
+    const parameters = { ...(audience === "named" && filter), ack: this.#load.queries === "acked" };
     const listener = { handleResponse: (from: string) => void query.answered.add(from) };
-    this.#simulation.call(asker, (core, nowMs) =>
+    this.#simulation.call(sender, (core, nowMs) =>
       core.query(name, "", parameters, listener, nowMs),
     );
   }
 
-  /** Returns the given member if it is awake. If none is given, picks a random healthy member. */
+  /**
+   * Returns the name of the given member, or `undefined` if it is stopped or paused. If no member
+   * is given, picks a random healthy member.
+   */
   #choose(member: number | undefined, random: SeededRandom): string | undefined {
     if (member === undefined) return random.pick(this.#healthy());
     return this.#isAwake(this.#name(member)) ? this.#name(member) : undefined;
@@ -295,19 +303,20 @@ class Trial implements Stage {
 
   #count(): void {
     const tally = this.#tally;
-    const judged = this.names.filter((name) => !this.#departed.has(name));
+    const observers = this.names.filter((name) => !this.#departed.has(name));
     for (const share of [tally.falseFailures, tally.failedLeaves, tally.wronglyFailedS]) {
-      share.of += judged.length;
+      share.of += observers.length;
     }
     for (const { arrivals, atMs } of this.#events) {
-      for (const name of judged) tally.deliveriesMs.push((arrivals.get(name) ?? Infinity) - atMs);
+      for (const name of observers)
+        tally.deliveriesMs.push((arrivals.get(name) ?? Infinity) - atMs);
     }
     for (const { answered, ran, target } of this.#queries) {
-      const whom = target === undefined ? "all" : "named";
-      for (const name of target === undefined ? judged : [target]) {
-        add(tally.notRun[whom], Number(!ran.has(name)), 1);
+      const audience = target === undefined ? "all" : "named";
+      for (const name of target === undefined ? observers : [target]) {
+        add(tally.notRun[audience], Number(!ran.has(name)), 1);
         if (this.#load.queries === "unhandled") continue;
-        add(tally.unanswered[whom], Number(!answered.has(name)), 1);
+        add(tally.unanswered[audience], Number(!answered.has(name)), 1);
       }
     }
   }

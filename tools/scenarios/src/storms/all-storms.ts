@@ -1,4 +1,7 @@
-/** Runs the thundering-herd scenarios in sequence. They share a cluster, which is slow to form. */
+/**
+ * Runs the thundering-herd scenarios in sequence. They share one cluster, because a large cluster
+ * is slow to form.
+ */
 import {
   eventsAtOnce,
   installKey,
@@ -12,7 +15,7 @@ import {
 } from "./storm-scenarios.ts";
 import { type StormSetup, InstrumentedCluster } from "./instrumented-cluster.ts";
 
-/** The size of the cluster in `docs/evidence.md`. */
+/** The cluster size at which the results in `docs/evidence.md` are measured. */
 export const STORM_MEMBERS = 2_000;
 
 export type Storms = Awaited<ReturnType<typeof measureStorms>>;
@@ -27,8 +30,9 @@ export async function measureStorms(setup: StormSetup) {
     document: await newDocument(storm),
     deploy: rollingDeploy(storm),
     cut: shortPartition(storm),
-    // Run these two last, because they would skew later results. The 400 senders enlarge every
-    // push/pull, and a new member that uses standard gossip keeps gossiping for minutes.
+    // Run `burst` and `join` last on this cluster, because they would skew later results. The
+    // burst's 400 senders make every later push/pull larger, and with standard gossip a new member
+    // keeps gossiping for minutes.
     burst: eventsAtOnce(storm, 400),
     join: oneJoin(storm),
     senders: restAfterSenders(new InstrumentedCluster({ ...setup, memberCount: 8 }), 9_000),

@@ -15,7 +15,10 @@ export interface StormSetup {
 
 /** Cluster-wide counters over a measurement interval. */
 export interface Load {
-  /** Datagrams dropped by full socket buffers, except at the member that batches events. */
+  /**
+   * The number of datagrams dropped because a socket buffer was full. Drops at the collector (the
+   * member that batches user events) are counted in `droppedAtCollector` instead.
+   */
   readonly dropped: number;
   readonly droppedAtCollector: number;
   readonly datagrams: number;
@@ -32,10 +35,13 @@ const KEY = new Uint8Array(32).fill(7);
 export class InstrumentedCluster {
   readonly cluster: Cluster;
   readonly simulation: ClusterSimulation;
-  /** All members except the collector, which batches events and has its own drop counter. */
+  /**
+   * The names of all members except the collector. The collector batches everyone's user events, so
+   * its load is not typical and its drops are counted separately.
+   */
   readonly names: readonly string[];
   readonly collector: string;
-  /** Gets every event of every member. */
+  /** Called with every event that any member emits. Each scenario installs its own listener. */
   listener: (name: string, event: CoreEvent, nowMs: number) => void = () => {};
   #extraExchanges = 0;
   #failuresShown = 0;

@@ -1,8 +1,8 @@
 /**
  * Makes every simulated member a service consumer, using the production document fetcher.
  *
- * Each consumer's catalogue contains only the announcing member, because a full catalogue per
- * consumer would not fit in memory.
+ * Each consumer's catalogue contains only the member that announces the new service document,
+ * because a full catalogue per consumer would not fit in memory.
  */
 import { setImmediate as promisesSettled } from "node:timers/promises";
 import type { QueryAnswer } from "@x/serf/node";
@@ -16,7 +16,10 @@ const FIELDS = ["web", "metrics", "admin"].map((service, index) =>
   instanceFields({ service, port: 8_080 + index, serviceTags: ["v2.4.1", "eu-west-1a", "canary"] }),
 );
 const DOCUMENT = hashedDocument(FIELDS);
-/** Time advances in small steps, because the fetchers' promises only settle between steps. */
+/**
+ * How far virtual time advances at once. The fetchers' promises can settle only between steps, so a
+ * larger step would delay the fetches.
+ */
 const STEP_MS = 1;
 
 /** The number of consumers that fetched a document, and the time until the last fetch finished. */
@@ -37,8 +40,8 @@ export async function readNewDocument(
   const servedMs = new Map<string, number>();
   storm.listener = (name, event, nowMs) => {
     if (event.kind === "query") {
-      const answer = documentAnswer(event.payload, DOCUMENT, Infinity);
-      if (answer !== undefined) event.respond(answer);
+      const response = documentAnswer(event.payload, DOCUMENT, Infinity);
+      if (response !== undefined) event.respond(response);
     }
     if (event.kind !== "member-update" || name === announcer) return;
     const catalogue = new Catalogue({ fetchesDocuments: true });
@@ -63,24 +66,26 @@ export async function readNewDocument(
   return { served: servedMs.size, lastMs: Math.max(...servedMs.values()) };
 }
 
-function fetcherOf(storm: InstrumentedCluster, reader: string, catalogue: Catalogue) {
+function fetcherOf(storm: InstrumentedCluster, consumer: string, catalogue: Catalogue) {
   return new DocumentFetcher(catalogue, {
     clock: clockOf(storm),
     memberCount: () => storm.memberCount,
-    random: storm.simulation.randomFor(`reader ${reader}`).toFunction(),
+    random: storm.simulation.randomFor(`reader ${consumer}`).toFunction(),
     isDirect: () => true,
     async ask({ name, payload, ...parameters }) {
-      const answer = new Promise<QueryAnswer | undefined>((resolve) => {
+      const response = new Promise<QueryAnswer | undefined>((resolve) => {
         const listener = {
           handleResponse: (from: string, bytes: Uint8Array) =>
             resolve({ kind: "response", from, payload: bytes }),
           handleEnd: () => resolve(undefined),
         };
-        storm.call(reader, (serf, nowMs) => serf.query(name, payload, parameters, listener, nowMs));
+        storm.call(consumer, (serf, nowMs) =>
+          serf.query(name, payload, parameters, listener, nowMs),
+        );
       });
       return {
         async *[Symbol.asyncIterator]() {
-          const first = await answer;
+          const first = await response;
           if (first !== undefined) yield first;
         },
         // There is nothing to close, because the query finishes after its single response.

@@ -10,12 +10,15 @@ import { type Readers, readNewDocument } from "./service-consumers.ts";
 import type { Load, InstrumentedCluster } from "./instrumented-cluster.ts";
 
 /** A scenario's load counters, together with its scenario-specific results. */
-export type Outcome<Figures> = Load & Figures;
+export type Outcome<Figures> = Load & Results;
 
-/** Enough time for a broadcast to reach its retransmit limit. */
+/**
+ * How long to keep running after a scenario, so that its broadcasts reach their retransmit limit
+ * and the cluster is idle again.
+ */
 const QUIET_MS = 3_000;
 /** The number of members in a rack. */
-const RACK = 20;
+const RACK_SIZE = 20;
 
 /** Measures the time for an event to reach every member, as the median of three events. */
 export function oneEvent(storm: InstrumentedCluster): Outcome<{ readonly lastMs: number }> {
@@ -23,12 +26,12 @@ export function oneEvent(storm: InstrumentedCluster): Outcome<{ readonly lastMs:
   const load = storm.watch();
   const times = names.slice(0, 3).map((sender) => {
     const sentMs = simulation.nowMs;
-    const heardMs: number[] = [];
-    storm.listener = (_, { kind }, nowMs) => void (kind === "user" && heardMs.push(nowMs));
+    const receivedMs: number[] = [];
+    storm.listener = (_, { kind }, nowMs) => void (kind === "user" && receivedMs.push(nowMs));
     sendEvent(storm, sender, "deploy");
-    simulation.runUntil(() => heardMs.length === memberCount, { withinMs: 600_000 });
+    simulation.runUntil(() => receivedMs.length === memberCount, { withinMs: 600_000 });
     simulation.runFor(2_000);
-    return Math.max(...heardMs) - sentMs;
+    return Math.max(...receivedMs) - sentMs;
   });
   return { ...load(), lastMs: quantile(times, 0.5) };
 }
@@ -39,7 +42,7 @@ export function queryToAll(
 ): Outcome<{ readonly acks: number; readonly answers: number; readonly lastMs: number }> {
   const { simulation } = storm;
   const load = storm.watch();
-  const askedMs = simulation.nowMs;
+  const sentMs = simulation.nowMs;
   const results = { acks: 0, answers: 0, lastMs: Infinity };
   storm.listener = (name, event) => {
     if (event.kind === "query") event.respond(`${name}: load average 0.42`);
@@ -47,7 +50,7 @@ export function queryToAll(
   const listener = {
     handleAck: (): void => void (results.acks += 1),
     handleResponse: (): void => void (results.answers += 1),
-    handleEnd: (): void => void (results.lastMs = simulation.nowMs - askedMs),
+    handleEnd: (): void => void (results.lastMs = simulation.nowMs - sentMs),
   };
   storm.call(anyMember(storm), (serf, nowMs) =>
     serf.query("load", undefined, { ack: true }, listener, nowMs),
@@ -57,19 +60,22 @@ export function queryToAll(
   return { ...load(), ...results };
 }
 
-/** The first step of a key rotation. */
+/**
+ * Installs a new encryption key on all members, which is the first step of a key rotation. Measures
+ * the number of responses and the time until the operation completes.
+ */
 export function installKey(
   storm: InstrumentedCluster,
 ): Outcome<{ readonly replies: number; readonly lastMs: number }> {
   const { simulation } = storm;
   const load = storm.watch();
-  const askedMs = simulation.nowMs;
+  const sentMs = simulation.nowMs;
   const key = encodeBase64(new Uint8Array(32).fill(8));
   const results = { replies: 0, lastMs: Infinity };
   storm.call(anyMember(storm), (serf, nowMs) =>
     serf.keys.install(key, {}, nowMs, ({ responseCount }) => {
       results.replies = responseCount;
-      results.lastMs = simulation.nowMs - askedMs;
+      results.lastMs = simulation.nowMs - sentMs;
     }),
   );
   simulation.runUntil(() => results.lastMs < Infinity, { withinMs: 60_000 });
@@ -85,7 +91,10 @@ export async function newDocument(storm: InstrumentedCluster): Promise<Outcome<R
   return { ...load(), ...readers };
 }
 
-/** Every 5 s, eight more members change a tag, for 30 s. */
+/**
+ * Simulates a 30 s rolling deployment, in which a new batch of eight members changes a tag every 5
+ * s.
+ */
 export function rollingDeploy(storm: InstrumentedCluster): Load {
   const load = storm.watch();
   for (let batch = 0; batch < 6; batch += 1) {
@@ -108,7 +117,8 @@ export function oneJoin(storm: InstrumentedCluster): Outcome<{ readonly gossipBy
 }
 
 /**
- * Makes many members send an event simultaneously, as when all reply "done" to a deployment.
+ * Makes many members send a user event simultaneously, as when they all report that a deployment is
+ * done.
  *
  * @returns `peak`, the median of the members' peak receive rates in datagrams per 100 ms, and
  * `lastMs`, the time until every event has reached every member.
@@ -143,18 +153,22 @@ export function eventsAtOnce(
   return { ...load(), peak: quantile(peaks, 0.5), lastMs };
 }
 
-/** Partitions a rack for 10 s. No member stops, so every reported failure is a false positive. */
+/**
+ * Partitions a rack of 20 members from the rest of the cluster for 10 s. No member stops, so every
+ * reported failure is a false positive.
+ */
 export function shortPartition(storm: InstrumentedCluster): Load {
   const { names, simulation } = storm;
   const load = storm.watch();
-  simulation.partition([names.slice(0, RACK)]).forMs(10_000);
+  simulation.partition([names.slice(0, RACK_SIZE)]).forMs(10_000);
   simulation.runFor(40_000);
   return load();
 }
 
 /**
- * Measures idle traffic after injecting one event from each of `senderCount` synthetic senders. The
- * traffic depends on the number of senders rather than on the cluster size.
+ * Measures idle traffic after injecting one event from each of `senderCount` synthetic senders. A
+ * small cluster is enough, because this traffic depends on the number of senders rather than on the
+ * cluster size.
  */
 export function restAfterSenders(
   storm: InstrumentedCluster,
