@@ -26,8 +26,8 @@ export interface TargetGroup {
 export interface TargetChoice {
   /** The service to list, or `undefined` to list all live members. */
   readonly service: string | undefined;
-  /** Maps tag names to RE2 expressions, all of which a target's member must match. */
-  readonly tags: Readonly<Record<string, string>>;
+  /** Pairs of a tag name and an RE2 expression, all of which a target's member must match. */
+  readonly tags: readonly (readonly [string, string])[];
   /** The port to scrape on members that do not have the tag named by `portTag`. */
   readonly port: number | undefined;
   /** The name of the member tag that holds the port to scrape, or an empty string to use no tag. */

@@ -78,6 +78,7 @@ describe("reading", () => {
     ["?status=alive", ["a"]],
     ["?name=[ab]&tag=role=d.", ["b"]],
     ["?tag=role=web&tag=port=8.", ["a"]],
+    ["?name=[ab]&tag=role=d.&tag=role=.*", ["b"]],
   ])("lists members%s", async (query, names) => {
     const { members } = (await json(`/v1/members${query}`)) as { members: { name: string }[] };
 

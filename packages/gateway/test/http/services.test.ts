@@ -94,6 +94,7 @@ describe("services", () => {
       { __meta_serf_node: "six", __meta_serf_service_state: "passing" },
     ]);
     expect(await targets("?service=web&tag=zone=a")).toEqual(["10.0.0.1:8080"]);
+    expect(await targets("?service=web&tag=zone=a&tag=zone=.*")).toEqual(["10.0.0.1:8080"]);
     expect(await targets("?service=web&port-tag=exporter")).toEqual(["[fd00:0:0:0:0:0:0:1]:81"]);
     expect(await targets("?service=db&port=9187")).toEqual(["10.0.0.1:9187"]);
     expect(await targets("?service=mail")).toEqual([]);

@@ -35,7 +35,7 @@ const membersRoute = route({
     },
   },
   async answer({ agent, waitForTimeSlice, query: { name, status, tag } }) {
-    const filter = { name, status, tags: Object.fromEntries(tag) };
+    const filter = { name, status, tags: tag };
     const all = await agent.members();
     await waitForTimeSlice();
     const members = filterMembers(all, filter);

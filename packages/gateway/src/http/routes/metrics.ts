@@ -43,7 +43,7 @@ const targetsRoute = route({
     503: { description: "The result would be empty, and the list state is unknown" },
   },
   async answer({ agent, waitForTimeSlice, query: { service, port, tag, "port-tag": portTag } }) {
-    const choice = { service, port, portTag, tags: Object.fromEntries(tag) };
+    const choice = { service, port, portTag, tags: tag };
     const list = await readyList(agent);
     await waitForTimeSlice();
     const targets = prometheusTargets(list.catalogue, choice);
