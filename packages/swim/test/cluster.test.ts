@@ -244,7 +244,7 @@ describe("a cluster", () => {
       return cluster.nowMs - startMs;
     };
 
-    const [eager, plain] = [spreadMs(true), spreadMs(false)];
-    expect(eager).toBeLessThan(plain / 5);
+    const [eager, standard] = [spreadMs(true), spreadMs(false)];
+    expect(eager).toBeLessThan(standard / 5);
   });
 });

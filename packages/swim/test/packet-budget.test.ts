@@ -25,7 +25,7 @@ describe("packet space for the delegate", () => {
     ping(core);
     ping(core);
 
-    // Acks have no checksum, but the budget still reserves space for it.
+    // Acks carry no checksum, but the 1,400-byte packet budget still reserves space for one.
     const lengths = core.takeSent().map(({ bytes }) => bytes.length);
     expect(lengths).toEqual([1_400 - CHECKSUM_BYTES, 1_400 - CHECKSUM_BYTES]);
   });
@@ -79,7 +79,11 @@ describe("packet space for the delegate", () => {
 });
 
 describe("a delegate broadcast", () => {
-  /** Makes the delegate return payloads of the given sizes, and lists those sent and rejected. */
+  /**
+   * Pings a core whose delegate offers broadcasts for the ack. `sizes` computes their sizes from
+   * the available space. Returns the sizes that were sent, the reports about rejected broadcasts,
+   * and the available space.
+   */
   function sendBroadcasts(sizes: (limitBytes: number) => readonly number[]): {
     readonly sent: readonly number[];
     readonly rejected: readonly object[];
@@ -119,7 +123,8 @@ describe("a delegate broadcast", () => {
   it("that exceeds the remaining space is rejected without affecting later broadcasts", () => {
     const { limitBytes, rejected, sent } = sendBroadcasts((limit) => [limit - 103, 98, 10, 90, 84]);
 
-    // Each payload has 3 bytes of overhead. The first leaves 100 bytes free, and the third 87.
+    // Each payload needs 3 bytes of overhead. After the first payload, 100 bytes are free, so 98
+    // does not fit. After the 10-byte payload, 87 bytes are free, so 90 does not fit but 84 does.
     expect(sent).toEqual([limitBytes - 103, 10, 84]);
     expect(rejected).toEqual([
       { kind: "broadcast-too-large", bytes: 98, limitBytes: 100 },
@@ -143,7 +148,8 @@ describe("a membership update", () => {
   }
 
   it.each([
-    // The overhead is 54 bytes: encryption 45, checksum 5, compound header 2 and part length 2.
+    // The worst-case overhead is 54 bytes: 45 for encryption, 5 for the checksum, 2 for the
+    // compound header and 2 for the part's length field.
     ["without a label", {}, 512 - 54],
     ["with a four-byte label and its two-byte header", { label: "blue" }, 512 - 54 - 6],
   ])(
@@ -222,7 +228,9 @@ describe("an ack", () => {
   it("reserves the delegate's share again four packets after the delegate had no broadcasts", () => {
     let payloads: Uint8Array[] = [];
     const delegate = {
-      // Return the real payloads only when offered the reserved share rather than leftover space.
+      // An offer of more than 200 bytes means that the delegate's share of the packet was reserved.
+      // A smaller offer is only the space left over by membership updates, and gets an empty
+      // payload.
       takeBroadcasts: (_overheadBytes: number, limitBytes: number) =>
         limitBytes > 200 ? payloads : [new Uint8Array(0)],
     };

@@ -24,7 +24,7 @@ describe("scaledPushPullMs", () => {
 });
 
 describe("a periodic push/pull (behaviour specification §8)", () => {
-  /** Advances one minute and returns the distinct addresses that the core dialled. */
+  /** Advances one minute and returns the distinct addresses to which the core opened a stream. */
   function pushPullTargets(core: CoreHarness): string[] {
     core.advance(60_000);
     const targets = core.dialled().map(({ target }) => target.address);
@@ -78,7 +78,8 @@ describe("a periodic push/pull (behaviour specification §8)", () => {
   });
 
   it("sends the full member table and does not trigger catch-up", () => {
-    // Disable eager gossip, because it would react to this burst of joins with a catch-up.
+    // Disable eager gossip. Otherwise, learning of 40 members at once would count as a mass join
+    // and start a catch-up push/pull.
     const core = new CoreHarness({ pushPullIntervalMs: 60_000, eagerGossip: false });
     core.dialWith(state(entries(40)));
     while (core.dialled().length === 0) core.advance(1_000);
@@ -111,22 +112,23 @@ describe("catch-up after a join", () => {
       return asked(core).message.nodes.length;
     };
 
-    // The interval doubles above 32 members. A periodic push/pull sends all 41 records, whereas a
-    // catch-up sends only the local record.
+    // Above 32 members the interval doubles, so 800 ms becomes exactly 1.6 s. The record count
+    // shows which kind of push/pull ran: a periodic one sends all 41 records, whereas a catch-up
+    // sends only the local record.
     expect([sentRecordCount(800), sentRecordCount(801)]).toEqual([41, 1]);
   });
 
   it("repeats until two consecutive push/pulls find no new member", () => {
     const core = joined(40, { pushPullIntervalMs: HOUR_MS });
-    const answer = (nodes: readonly PushPullNode[]): void => {
+    const respond = (nodes: readonly PushPullNode[]): void => {
       core.advance(2_000);
       core.answer(asked(core).streamId, state(nodes));
     };
 
-    answer([entryOf("m1", 2, { port: 2, incarnation: 2 })]);
-    answer([entryOf("stranger", 3)]);
-    answer([]);
-    answer([]);
+    respond([entryOf("m1", 2, { port: 2, incarnation: 2 })]);
+    respond([entryOf("stranger", 3)]);
+    respond([]);
+    respond([]);
     core.advance(60_000);
 
     expect(core.swim.member("m1")?.incarnation).toBe(2);
@@ -135,7 +137,10 @@ describe("catch-up after a join", () => {
     expect(core.dialled().length).toBe(5);
   });
 
-  /** Delivers alive claims for five members every `everyMs` until `durationMs` has passed. */
+  /**
+   * Keeps the core busy with membership updates for `durationMs`, by delivering alive claims for
+   * five members every `everyMs`.
+   */
   function busyFor(core: CoreHarness, durationMs: number, everyMs: number): void {
     const endMs = core.nowMs + durationMs;
     while (core.nowMs < endMs) {
@@ -170,7 +175,8 @@ describe("catch-up after a join", () => {
     const core = joined(80, BUSY);
     const pushPulls = (): number => core.dialled().length - 1;
 
-    // Catch-up was originally due within 1.6 s, but the claims keep arriving until 1.85 s.
+    // The catch-up is due within 1.6 s of the join, but it must wait until at least 300 ms after
+    // the last claims, which arrive at 1.85 s.
     busyFor(core, 1_900, 50);
     core.advance(249);
     expect(pushPulls()).toBe(0);
@@ -262,7 +268,7 @@ describe("catch-up after a join", () => {
 
       core.advance(5_000);
 
-      // Three of the push/pulls are periodic.
+      // Besides the joins and the catch-ups, three periodic push/pulls run in these 5 s.
       expect(core.dialled().length).toBe(joinCount + 3 + extraCount);
     },
   );
@@ -380,7 +386,7 @@ describe("vetoMerge", () => {
   });
 });
 
-describe("a state that arrives while another is merged", () => {
+describe("a push/pull state that arrives while another is being merged", () => {
   it("is accepted if the combined record count is within the per-message limit", () => {
     const core = new CoreHarness({ mergeSliceLimit: 2, wireLimits: { pushPullNodes: 6 } });
     const first = core.dialWith(

@@ -8,7 +8,10 @@ import {
   type CoreHarnessSettings,
 } from "./support/core-harness.ts";
 
-/** Creates a core with peers a to d, where b suspects a. The timeout ranges from 4 s to 24 s. */
+/**
+ * Creates a core with probing disabled and peers `a` to `d`, in which `b` has accused `a`. The
+ * suspicion timeout is between 4 s and 24 s, depending on the number of confirmations.
+ */
 function suspecting(settings: CoreHarnessSettings = {}): CoreHarness {
   const core = new CoreHarness({ probeIntervalMs: 0, ...settings });
   core.receive([aliveOf("a", 2), aliveOf("b", 3), aliveOf("c", 4), aliveOf("d", 5)]);
@@ -42,7 +45,7 @@ describe("a suspicion that was refuted", () => {
     expect(deadAfterMs(core)).toBe(whole);
   });
 
-  it("does not make the member dead later", () => {
+  it("does not cause the member to be declared dead later", () => {
     const core = suspecting();
     core.receive(aliveOf("a", 2, { incarnation: 2 }));
 
@@ -84,7 +87,7 @@ describe("a suspicion on a core with probing disabled", () => {
     expect(accusedAtMs.length).toBeGreaterThan(4);
     const steps = accusedAtMs.slice(1).map((atMs, index) => atMs - (accusedAtMs[index] ?? 0));
     expect(new Set(steps)).toEqual(new Set([1_000]));
-    // The first notification also starts a non-join push/pull with the suspect.
+    // When the core first notifies the suspect, it also starts a push/pull with it.
     const dialled = core.dialled().filter(({ target }) => target.address === "10.0.0.2");
     expect(dialled.length).toBe(1);
     expect(core.reportsOf("push-pull-started")).toMatchObject([{ name: "a", isJoin: false }]);

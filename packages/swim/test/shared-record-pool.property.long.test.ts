@@ -11,7 +11,10 @@ const OWN_ENDPOINTS: readonly Endpoint[] = NAMES.map((_, index) => ({
   port: 7_946,
 }));
 
-/** Gossip is enabled so that any difference in queued broadcasts shows up in the sent packets. */
+/**
+ * The settings for every core. Gossip is enabled so that any difference in queued broadcasts shows
+ * up in the sent packets.
+ */
 const SETTINGS = { gossipIntervalMs: 200, pushPullIntervalMs: 0, eagerGossip: true } as const;
 const INITIAL_MEMBER_COUNT = 66;
 

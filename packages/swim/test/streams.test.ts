@@ -11,7 +11,7 @@ function data(core: CoreHarness, streamId: number, ...bytes: number[]): void {
 }
 
 describe("an accepted connection (wire specification §11)", () => {
-  it("answers a ping", () => {
+  it("responds to a ping with an ack", () => {
     const core = new CoreHarness();
 
     const { id, reply } = core.dialWith({ kind: "ping", sequenceNumber: 8, node: "self" });
@@ -87,7 +87,7 @@ describe("an accepted connection (wire specification §11)", () => {
     expect(core.reportsOf("stream-rejected")).toMatchObject([{ code: "empty" }]);
   });
 
-  it("is closed when the message is not complete in time", () => {
+  it("is closed if the message does not arrive in full before the timeout", () => {
     const core = new CoreHarness({ streamTimeoutMs: 500 });
     const id = core.accept();
     data(core, id, 6);
@@ -100,7 +100,7 @@ describe("an accepted connection (wire specification §11)", () => {
     expect(core.reportsOf("stream-rejected")).toMatchObject([{ code: "timed-out" }]);
   });
 
-  it("leaves no timer when it breaks", () => {
+  it("leaves no timer behind when it fails", () => {
     const core = new CoreHarness({ gossipToTheDeadMs: 240_000 });
     const before = core.swim.nextDeadlineMs();
     const id = core.accept();

@@ -40,7 +40,7 @@ describe("resolveSwimOptions", () => {
     });
   });
 
-  it("has the profile lan and the advertised port by default, and is frozen", () => {
+  it("defaults to the lan profile and the advertised port, and returns a frozen object", () => {
     const options = resolveSwimOptions(MINIMUM);
 
     expect(options.probeTimeoutMs).toBe(500);

@@ -11,7 +11,11 @@ import {
   type CoreHarnessSettings,
 } from "./support/core-harness.ts";
 
-/** Creates a core that knows `b` and has reaped `a`, whose dead claim had `incarnation`. */
+/**
+ * Creates a core that knows `b`, and has reaped `a` after a dead claim at `incarnation`.
+ *
+ * @param from - the author of the dead claim: "a" for a graceful leave, or "b" for a failure.
+ */
 function afterReaping(
   from: "a" | "b",
   settings: CoreHarnessSettings = {},
@@ -27,7 +31,7 @@ function afterReaping(
   return core;
 }
 
-function answerTo(core: CoreHarness, nodes: readonly PushPullNode[]): readonly PushPullNode[] {
+function responseTo(core: CoreHarness, nodes: readonly PushPullNode[]): readonly PushPullNode[] {
   const { reply } = core.dialWith(state(nodes));
   return reply?.kind === "push-pull" ? reply.nodes : [];
 }
@@ -65,7 +69,7 @@ describe.each([
 
   it("appears in a push/pull response only if the request has a stale alive record for it", () => {
     const ofA = (nodes: readonly PushPullNode[]): unknown =>
-      answerTo(afterReaping(from), nodes).filter(({ name }) => name === "a");
+      responseTo(afterReaping(from), nodes).filter(({ name }) => name === "a");
 
     expect(ofA([entryOf("a", 2)])).toMatchObject([{ incarnation: 5, state: WireState.dead }]);
     expect(ofA([entryOf("a", 2, { incarnation: 6 })])).toEqual([]);
@@ -116,7 +120,7 @@ describe("rejoin verification after a stale alive claim", () => {
   it("repeats the push/pull until the member refutes its death", () => {
     const core = afterReaping("a");
 
-    answerTo(core, [entryOf("a", 7)]);
+    responseTo(core, [entryOf("a", 7)]);
     for (const incarnation of [1, 6]) {
       core.advance(200);
       const { streamId = 0 } = core.dialled().at(-1) ?? {};
@@ -135,7 +139,7 @@ describe("rejoin verification after a stale alive claim", () => {
   it("is skipped if the refutation arrives by UDP", () => {
     const core = afterReaping("a");
 
-    answerTo(core, [entryOf("a", 2)]);
+    responseTo(core, [entryOf("a", 2)]);
     core.receive(aliveOf("a", 2, { incarnation: 6 }));
     core.advance(10_000);
 
@@ -163,7 +167,7 @@ describe("rejoin verification after a stale alive claim", () => {
     }
     core.advance(40_000);
 
-    answerTo(
+    responseTo(
       core,
       names.map((name) => entryOf(name, 2)),
     );

@@ -4,7 +4,10 @@ import { Cluster, type ClusterSetup } from "../src/cluster.ts";
 
 const MEMBERS = 32;
 
-/** Forms a cluster with periodic push/pull disabled, so that it does not affect stream counts. */
+/**
+ * Forms a cluster and lets it settle for ten seconds. Periodic push/pull is disabled, because its
+ * connections would distort the stream counts that the tests check.
+ */
 function settled(setup: Partial<ClusterSetup> = {}): Cluster {
   const swim = { pushPullIntervalMs: 0 };
   const cluster = new Cluster({ seed: 1, layer: "serf", digest: false, swim, ...setup });

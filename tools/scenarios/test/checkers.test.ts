@@ -13,7 +13,7 @@ function swim(): Swim {
   return core;
 }
 
-/** Creates a stub core that reports the given local state. */
+/** Creates a stub core whose local member has the given state. */
 function stubCore(state: string, isLeaving: boolean): Core {
   return { localMember: { state }, isLeaving } as unknown as Core;
 }

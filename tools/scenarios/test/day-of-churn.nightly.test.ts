@@ -16,12 +16,15 @@ import { ofSerf } from "../src/checkers.ts";
 const HOUR_MS = 3_600_000;
 const MINUTE_MS = 60_000;
 const HOURS = 24;
-/** A heap census is slow, so the test only takes one every two virtual hours. */
+/**
+ * How many times during the day the test measures the members' collections. Measuring is slow, so
+ * it happens only once every two virtual hours.
+ */
 const SAMPLES = 12;
 const SEED = 24;
-/** These members run all day, and their collections are counted. */
+/** The members that run all day. The sizes of their maps, sets and arrays are checked for leaks. */
 const STABLE_MEMBERS = ["m0", "m1"];
-/** These members are the targets of crashes and other faults. */
+/** The members that are the targets of crashes and other faults. */
 const VICTIMS = ["m2", "m3"];
 
 /** A soak test cluster that runs for a virtual day with continuous traffic, faults and churn. */
@@ -37,7 +40,8 @@ class Day {
   #keyCount = 0;
   #newcomerCount = 0;
   /**
-   * Suspends faults during key rotation, because a crashed member would restart with a stale key.
+   * Whether a key rotation is in progress. No faults are injected meanwhile, because a crashed
+   * member would miss the rotation and restart with a stale key.
    */
   #areKeysChanging = false;
 
@@ -47,10 +51,12 @@ class Day {
       layer: "serf",
       digest: false,
       keepEvents: 64,
-      // Do not share the record pool, because a crashed core never releases its references.
+      // Give each core its own pool of member records. A crashed core never releases its
+      // references, so a shared pool would appear to leak.
       sharesRecords: false,
       aead: toyCipher,
-      // The WAN profile's long intervals speed up the test. The low limit ensures it is reached.
+      // The WAN profile's long intervals speed up the test. `lostMemberLimit` is low so that the
+      // test reaches it.
       swim: { profile: "wan", compress: false, lostMemberLimit: 8 },
       swimOf: (name) => ({ keyring: this.#ring(name) }),
       serf: {
@@ -169,7 +175,7 @@ class Day {
     }
   }
 
-  /** Adds a member that permanently leaves or crashes five minutes later. */
+  /** Adds a member that leaves or crashes five minutes later and never returns. */
   #addTemporaryMember(): void {
     if (this.#areKeysChanging) return;
     const name = `visitor-${(this.#newcomerCount += 1)}`;
@@ -259,7 +265,10 @@ function heapBytes(): number {
   return heapUsed + arrayBuffers;
 }
 
-/** Returns the fields whose peak size grew significantly in the second half of the day. */
+/**
+ * Returns the collection fields that appear to leak: those whose peak size in the second half of
+ * the day exceeds the peak in the first half by more than 25% plus eight elements.
+ */
 function grown(censuses: readonly Census[]): readonly string[] {
   const fields = new Set(censuses.flatMap((each) => [...each.keys()]));
   const most = (field: string, part: readonly Census[]): number =>

@@ -57,7 +57,8 @@ describe("after partitions", () => {
         cluster.simulation.runFor(12_000);
       }
 
-      // Flap damping would keep a member failed for 30 s, well beyond this wait.
+      // If flap damping had held any member, that member would stay `failed` for 30 s, and the
+      // views could not agree after only 5 s.
       cluster.simulation.runFor(5_000);
       expect(cluster.views.allAgree).toBe(true);
     },

@@ -33,13 +33,22 @@ const LIMITS = {
   eventBytes: 16 * 1_024,
 } as const;
 
-/** The bound for per-member tables, allowing for capacity doubling. */
+/**
+ * The size bound for tables with an entry per member. It has headroom because tables grow by
+ * doubling their capacity.
+ */
 const BY_MEMBER = 4 * LIMITS.members + 64;
 const BY_BROADCAST = LIMITS.rumours + 3 * LIMITS.queueDepth + 16;
-/** The bound for small fields of items buffered in open streams and recent-event windows. */
+/**
+ * The size bound for the fields of plain objects, such as the push/pull records buffered on open
+ * streams and the recently seen events. Each of these fields holds only a few bytes.
+ */
 const BY_ITEM = 8 * LIMITS.streams * LIMITS.nodesAStream;
 
-/** The maximum size of each collection field of a class, summed over all its instances. */
+/**
+ * Size bounds by class name. A bound applies to each map, set or array field of the class, whose
+ * size is summed over all instances.
+ */
 const BOUNDS: Readonly<Record<string, number>> = {
   CoordinateExchange: BY_MEMBER,
   IntentBuffer: LIMITS.intents,
@@ -217,7 +226,10 @@ class Flood {
     }
   }
 
-  /** Opens an inbound push/pull. Half of the messages are truncated, and most streams stay open. */
+  /**
+   * Sends the core a push/pull on a new inbound stream. Half of these messages are truncated, and
+   * most of the streams are left open.
+   */
   #stream(address: string): void {
     const streamId = (this.#streamId += 2);
     const remote = { address, port: 40_000 };

@@ -18,11 +18,11 @@ describe("formAtOnce", () => {
   );
 
   it("creates a cluster that delivers a member's first event immediately", () => {
-    let heardCount = 0;
+    let deliveredCount = 0;
     const { simulation } = formAtOnce(40, {
       seed: 1,
       layer: "serf",
-      onEvent: (_, { kind }) => void (kind === "user" && (heardCount += 1)),
+      onEvent: (_, { kind }) => void (kind === "user" && (deliveredCount += 1)),
     });
 
     simulation.call("m7", (core, nowMs) => {
@@ -30,6 +30,6 @@ describe("formAtOnce", () => {
     });
     simulation.runFor(10);
 
-    expect(heardCount).toBe(40);
+    expect(deliveredCount).toBe(40);
   });
 });

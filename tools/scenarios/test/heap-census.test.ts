@@ -17,7 +17,7 @@ class Shelf {
   }
 }
 
-describe("a census", () => {
+describe("a heap census", () => {
   it("counts each reachable collection once, including private fields", () => {
     const owner = { loans: new Map([["ann", new Set([1, 2, 3])]]) };
     const second = new Shelf(undefined, owner);

@@ -4,8 +4,8 @@ import { Cluster } from "../src/cluster.ts";
 const MEMBERS = 60;
 
 describe("members that join simultaneously", () => {
-  // Regression seeds where join broadcasts hit their retransmit limit before reaching every member.
-  // With seed 23, convergence used to wait 22 s for a periodic push/pull.
+  // With these regression seeds, join broadcasts hit their retransmit limit before they reach every
+  // member. Without a catch-up push/pull, seed 23 would wait 22 s for a periodic push/pull.
   it.each([10, 23, 42, 48, 52])("converge within two seconds (seed %i)", (seed) => {
     const cluster = new Cluster({ seed, layer: "serf", digest: false, keepEvents: 8 });
     cluster.addMany(MEMBERS);

@@ -12,7 +12,8 @@ describe("an event from an eager member in a cluster that also uses standard gos
     ({ memberCount, everyNth }) => {
       const usesStandardGossip = (name: string): boolean => Number(name.slice(1)) % everyNth !== 0;
       const load = new EventLoadCluster(memberCount, 1, usesStandardGossip);
-      // Wait until all members have pinged each other, because pings advertise eager gossip.
+      // Members learn from pings which peers support eager gossip, so wait until all members have
+      // pinged each other.
       load.cluster.simulation.runFor(2 * memberCount * 1_000);
 
       load.sendEvents(

@@ -1,4 +1,7 @@
-/** A fast subset of `networks.nightly.test.ts`, plus a check that the comparison can fail. */
+/**
+ * Compares the default settings with standard gossip on a few simulated networks, and checks that
+ * the comparison can fail. `networks.nightly.test.ts` covers all the networks.
+ */
 import { expect, it } from "vitest";
 import { compare, unlisted } from "../src/networks/comparison.ts";
 import { NETWORKS } from "../src/networks/networks.ts";

@@ -1,4 +1,7 @@
-/** Runs the comparison on every test network. `networks.long.test.ts` runs a subset in CI. */
+/**
+ * Compares the default settings with standard gossip on every simulated network.
+ * `networks.long.test.ts` runs a subset in CI.
+ */
 import { expect, it } from "vitest";
 import { compare, unlisted } from "../src/networks/comparison.ts";
 import { NETWORKS } from "../src/networks/networks.ts";

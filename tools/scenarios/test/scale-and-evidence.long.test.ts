@@ -19,9 +19,9 @@ describe("scale", () => {
 describe("slow members (Lifeguard §V)", () => {
   it("cause at least 50 times fewer false positives with Lifeguard than without", () => {
     const scenario = { seed: 1, members: 40, slow: 5, durationMs: 40_000 };
-    const plain = { awarenessMaxMultiplier: 1, suspicionMaxTimeoutMultiplier: 1 };
+    const withoutLifeguard = { awarenessMaxMultiplier: 1, suspicionMaxTimeoutMultiplier: 1 };
 
-    const bySwim = slowMembers({ ...scenario, swim: plain }).all;
+    const bySwim = slowMembers({ ...scenario, swim: withoutLifeguard }).all;
     const byLifeguard = slowMembers({ ...scenario, swim: {} }).all;
 
     expect(bySwim).toBeGreaterThanOrEqual(50);

@@ -71,7 +71,7 @@ function everything(seed: number): Scenario {
 }
 
 describe("a scenario", () => {
-  /** Outcomes are cached by seed, because each run takes a second. */
+  /** A cache of scenario outcomes by seed, because each run takes about a second. */
   const outcomes = new Map<number, Outcome>();
   const outcomeOf = (seed: number): Outcome => {
     const outcome = outcomes.get(seed) ?? runScenario(everything(seed));

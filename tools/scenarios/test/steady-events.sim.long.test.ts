@@ -4,7 +4,11 @@ import { Cluster } from "../src/cluster.ts";
 import { EventLoadCluster } from "./support/event-load-cluster.ts";
 
 describe("steady user events among 16 members", () => {
-  /** Measures traffic and median latency. A one-second warm-up lets members adapt to the rate. */
+  /**
+   * Sends `perSecond` events per second, and returns the datagrams sent per member per minute and
+   * the median time for an event to reach all members. The datagram count excludes a one-second
+   * warm-up, in which members adapt to the event rate.
+   */
   function measure(
     perSecond: number,
     usesStandardGossip: boolean,
@@ -20,10 +24,10 @@ describe("steady user events among 16 members", () => {
   it.each([1, 10])(
     "spread ten times faster than with standard gossip, using fewer datagrams: %i per second",
     (perSecond) => {
-      const [fast, plain] = [measure(perSecond, false), measure(perSecond, true)];
+      const [eager, standard] = [measure(perSecond, false), measure(perSecond, true)];
 
-      expect(fast.medianMs).toBeLessThan(plain.medianMs / 10);
-      expect(fast.datagrams).toBeLessThan(plain.datagrams);
+      expect(eager.medianMs).toBeLessThan(standard.medianMs / 10);
+      expect(eager.datagrams).toBeLessThan(standard.datagrams);
     },
   );
 
@@ -56,13 +60,13 @@ describe("steady user events among 16 members", () => {
 
 describe("a sudden stream of 5,000 user events per second", () => {
   it.each(["m0", "m1"])("is delivered without loss from %s to its peer", (sender) => {
-    let heardCount = 0;
+    let deliveredCount = 0;
     const cluster = new Cluster({
       seed: 3,
       layer: "serf",
       digest: false,
       onEvent: (name, event) => {
-        if (event.kind === "user" && name !== sender) heardCount += 1;
+        if (event.kind === "user" && name !== sender) deliveredCount += 1;
       },
     });
     cluster.addMany(2);
@@ -78,6 +82,6 @@ describe("a sudden stream of 5,000 user events per second", () => {
     }
     cluster.simulation.runFor(1_000);
 
-    expect(heardCount).toBe(5_000);
+    expect(deliveredCount).toBe(5_000);
   });
 });

@@ -3,11 +3,11 @@ import { measureStorms, STORM_MEMBERS, type Storms } from "../src/storms/all-sto
 
 describe("a thundering herd of 2,000 members", () => {
   let ours: Storms;
-  let plain: Storms;
+  let standard: Storms;
 
   beforeAll(async () => {
     ours = await measureStorms({ memberCount: STORM_MEMBERS, seed: 1, gossip: "default" });
-    plain = await measureStorms({ memberCount: STORM_MEMBERS, seed: 1, gossip: "plain" });
+    standard = await measureStorms({ memberCount: STORM_MEMBERS, seed: 1, gossip: "plain" });
   }, 7_200_000);
 
   it("delivers every ack, query response and key response", () => {
@@ -23,13 +23,13 @@ describe("a thundering herd of 2,000 members", () => {
   });
 
   it("reports no more failures after a short partition than with standard gossip", () => {
-    expect(ours.cut.failuresShown).toBeLessThanOrEqual(plain.cut.failuresShown);
+    expect(ours.cut.failuresShown).toBeLessThanOrEqual(standard.cut.failuresShown);
   });
 
   it("drops no more datagrams than with standard gossip in any scenario", () => {
     const situations = Object.keys(ours) as (keyof Storms)[];
 
-    expect(situations.filter((each) => ours[each].dropped > plain[each].dropped)).toEqual([]);
+    expect(situations.filter((each) => ours[each].dropped > standard[each].dropped)).toEqual([]);
   });
 
   it("returns to low idle traffic after events from more senders than it can track", () => {
@@ -38,6 +38,6 @@ describe("a thundering herd of 2,000 members", () => {
   });
 
   it("spreads an event 20 times faster than with standard gossip", () => {
-    expect(20 * ours.event.lastMs).toBeLessThanOrEqual(plain.event.lastMs);
+    expect(20 * ours.event.lastMs).toBeLessThanOrEqual(standard.event.lastMs);
   });
 });

@@ -5,10 +5,11 @@ import { heartbeatCluster } from "../test/support/heartbeat-cluster.ts";
 
 const TEN_SECONDS = { iterations: 5, time: 0, warmupIterations: 1, warmupTime: 0 };
 
-// 5 datagrams a second from each member: more than an idle SWIM cluster sends.
+// Each member sends five datagrams per second, which is more than a member of an idle SWIM cluster
+// sends.
 describe("ten seconds of heartbeats, 5 a second from each member", () => {
   for (const memberCount of [100, 1_000]) {
-    const plain = heartbeatCluster(memberCount, { fanOut: 5, timeline: { digest: false } });
+    const unhashed = heartbeatCluster(memberCount, { fanOut: 5, timeline: { digest: false } });
     const hashed = heartbeatCluster(memberCount, { fanOut: 5 });
     const bad = heartbeatCluster(memberCount, {
       fanOut: 5,
@@ -20,7 +21,7 @@ describe("ten seconds of heartbeats, 5 a second from each member", () => {
         bandwidthBytesPerSecond: 1_000_000,
       },
     });
-    bench(`${memberCount} members, without digest`, () => plain.runFor(10_000), TEN_SECONDS);
+    bench(`${memberCount} members, without digest`, () => unhashed.runFor(10_000), TEN_SECONDS);
     bench(`${memberCount} members`, () => hashed.runFor(10_000), TEN_SECONDS);
     bench(`${memberCount} members, a bad network`, () => bad.runFor(10_000), TEN_SECONDS);
   }

@@ -13,7 +13,10 @@ import { ToyCluster } from "./support/toy-cluster.ts";
 
 const MEMBERS = ["m0", "m1", "m2", "m3", "m4"];
 
-/** Sends a numbered datagram from a to b every 10 ms, and returns the numbers that arrive. */
+/**
+ * Injects the faults in `plan` while `a` sends `b` ten numbered datagrams, 10 ms apart. Returns the
+ * numbers that arrive.
+ */
 function marksUnder(plan: readonly Fault[]): number[] {
   const cluster = new ToyCluster(3);
   injectFaults(cluster.simulation, plan);

@@ -17,7 +17,8 @@ describe("latencySampler", () => {
     expect(uniform.at(-1)).toBeLessThan(15);
     expect(uniform[10_000]).toBeCloseTo(10, 0);
     expect(skewed[10_000]).toBeCloseTo(20, 0);
-    // One deviation above the median: 20 · e^0.5.
+    // The 84.13th percentile is one standard deviation above the median on the log scale, so it
+    // should be 20 · e^0.5 ≈ 33 ms.
     expect(skewed[Math.round(20_000 * 0.8413)]).toBeCloseTo(33, 0);
     expect(skewed.at(-1)).toBe(60);
   });

@@ -3,7 +3,10 @@ import { seeds } from "@x/simulator";
 import { ScriptedCore } from "./support/scripted-core.ts";
 import { endpointOf, ToyCluster, type ToyOptions } from "./support/toy-cluster.ts";
 
-/** Sends a numbered datagram from a to b every ms, and returns the numbers in arrival order. */
+/**
+ * Sends `count` numbered datagrams from `a` to `b`, 1 ms apart, and returns the numbers in arrival
+ * order.
+ */
 function arrivals(count: number, options: ToyOptions): { marks: number[]; cluster: ToyCluster } {
   const cluster = new ToyCluster(2, options);
   for (let mark = 0; mark < count; mark += 1) {

@@ -48,7 +48,7 @@ describe("SeededRandom", () => {
     expect(draw(random.fork("1"), 2)).not.toEqual(draw(random.fork(1), 2));
   });
 
-  it("spreads evenly: 256 buckets of 65,536 draws pass a chi-square test at 0.1 %", () => {
+  it("is uniform: 65,536 draws in 256 buckets pass a chi-square test at the 0.1% level", () => {
     for (const seed of seeds(20)) {
       const random = new SeededRandom(seed);
       const buckets = Array.from({ length: 256 }, () => 0);

@@ -214,16 +214,16 @@ describe("a member's local clock", () => {
 
 describe("a core's outbox", () => {
   it("is executed in order, with directives from re-entrant calls last", () => {
-    const told: string[] = [];
+    const received: string[] = [];
     const cluster: ToyCluster = new ToyCluster(1, {
       onEvent: (name, { text }, nowMs) => {
-        told.push(`${nowMs} ${name} ${text}`);
+        received.push(`${nowMs} ${name} ${text}`);
         if (text !== "first") return;
         cluster.simulation.call("a", (core) => {
           core.ask({ kind: "emit", event: { kind: "told", text: "from the hook" } });
         });
       },
-      onReport: (name, { text }) => told.push(`${name} reports ${text}`),
+      onReport: (name, { text }) => received.push(`${name} reports ${text}`),
     });
 
     cluster.simulation.call("a", (core) =>
@@ -234,14 +234,14 @@ describe("a core's outbox", () => {
       ),
     );
 
-    expect(told).toEqual(["0 a first", "a reports second", "0 a third", "0 a from the hook"]);
+    expect(received).toEqual(["0 a first", "a reports second", "0 a third", "0 a from the hook"]);
   });
 
   it("is discarded when a hook crashes the process", () => {
-    const told: string[] = [];
+    const received: string[] = [];
     const cluster: ToyCluster = new ToyCluster(2, {
       onEvent: (_, { text }) => {
-        told.push(text);
+        received.push(text);
         cluster.simulation.crash("a");
       },
     });
@@ -253,7 +253,7 @@ describe("a core's outbox", () => {
     });
     cluster.simulation.runFor(10);
 
-    expect(told).toEqual(["last words"]);
+    expect(received).toEqual(["last words"]);
     expect(cluster.heard("b")).toEqual([]);
   });
 });

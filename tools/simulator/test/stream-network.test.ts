@@ -12,7 +12,7 @@ function bytesOf(length: number, seed = 1): Uint8Array {
   return bytes;
 }
 
-/** Connects a to b, and returns the cluster with b's ID for the accepted stream. */
+/** Opens a stream from `a` to `b`. Returns the cluster and the stream's ID on `b`'s side. */
 function connected(options: ToyOptions = TEN_MS): { cluster: ToyCluster; accepted: number } {
   const cluster = new ToyCluster(2, options);
   cluster.dial("a", "b", { timeoutMs: 1_000_000 });
@@ -77,7 +77,8 @@ describe("dialling", () => {
     cluster.dial("a", "b", { timeoutMs: 5_000 });
     cluster.simulation.runFor(10_000);
 
-    // SYNs are sent at 0, 1 and 3 s.
+    // SYNs are sent at 0, 1 and 3 s. The partition drops the first two, and the third opens the
+    // stream after a 20 ms round trip.
     expect(cluster.heard("a")).toEqual(["3020 opened"]);
   });
 
@@ -202,7 +203,8 @@ describe("stream data", () => {
 
     expect(countChunks({ minChunkBytes: 1, maxChunkBytes: 1 })).toBe(1_000);
     expect(countChunks({ minChunkBytes: 4_096, maxChunkBytes: 4_096 })).toBe(1);
-    // With log-uniform sizes, 1,000 bytes arrive as one chunk in about 4 out of 11 runs.
+    // By default, chunk sizes are log-uniform between 1 and 65,536 bytes, so 1,000 bytes arrive as
+    // a single chunk in about 38% of the runs.
     const counts = seeds(100).map((seed) => countChunks({}, seed));
     expect(counts.filter((count) => count === 1).length).toBeGreaterThan(15);
     expect(counts.filter((count) => count > 1).length).toBeGreaterThan(15);

@@ -26,7 +26,7 @@ describe("the same seed", () => {
     expect(run()).toEqual(run());
   });
 
-  it("gives a digest that is the same on every engine", () => {
+  it("gives a digest that is the same on every JavaScript engine", () => {
     const simulation = heartbeatCluster(10, { seed: 1, network: BAD_NETWORK });
 
     simulation.runFor(5_000);
@@ -100,7 +100,7 @@ describe("Timeline", () => {
 });
 
 describe("textOf", () => {
-  it("shows any value in one line, bytes in hexadecimal", () => {
+  it("formats any value on one line, with bytes in hexadecimal", () => {
     expect(
       textOf({
         kind: "joined",

@@ -59,7 +59,7 @@ describe("the options encryptKey and join", () => {
       ).close();
 
       const text = "encryptKey of startSwim is empty, so this member runs unencrypted";
-      expect(warned.mock.calls.map(([said]) => said)).toEqual([text].slice(0, count));
+      expect(warned.mock.calls.map(([warning]) => warning)).toEqual([text].slice(0, count));
     },
   );
 

@@ -262,7 +262,7 @@ describe("SocketTransport", () => {
     });
   });
 
-  it("delivers a copy like any other datagram", async () => {
+  it("delivers a datagram marked as a redundant copy like any other", async () => {
     const [sender, receiver] = [await recorded(), await recorded()];
 
     sender.transport.sendDatagram(receiver.transport.localEndpoint, Uint8Array.of(7), true);

@@ -3,7 +3,10 @@ import { describe, expect, it, vi } from "vitest";
 import { systemClock, systemTimeOf } from "../../src/node/runtime/clock.ts";
 import { SuspendMeter } from "../../src/node/runtime/suspend-meter.ts";
 
-/** Fake system clocks. The uptime has a resolution of one second. */
+/**
+ * A `SuspendMeter` with fake monotonic, wall and uptime clocks. The meter sees the uptime rounded
+ * down to whole seconds.
+ */
 class Machine {
   monotonicMs = 70;
   dateMs = 1_800_000_000_000;
@@ -28,7 +31,7 @@ class Machine {
 }
 
 describe("SuspendMeter", () => {
-  it("adds up the suspends", () => {
+  it("adds up the time spent suspended", () => {
     const machine = new Machine();
 
     const slept = [{ asleepMs: 25_300 }, { awakeMs: 9_000 }, { asleepMs: 3_600_000 }].map((time) =>
@@ -50,7 +53,7 @@ describe("SuspendMeter", () => {
     },
   );
 
-  it("counts only the suspend if the wall clock also steps", () => {
+  it("counts only the suspended time if the wall clock also jumps", () => {
     expect(new Machine().pass({ asleepMs: 20_000, dateStepMs: 3_600_000 })).toBe(20_000);
   });
 

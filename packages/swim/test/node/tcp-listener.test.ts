@@ -5,7 +5,7 @@ import { describe, expect, it } from "vitest";
 import { TcpListener } from "../../src/node/transport/tcp-listener.ts";
 
 describe("TcpListener", () => {
-  it("backs off when accepting fails, doubles the wait, and listens again (§15)", async () => {
+  it("listens again with exponential backoff when accepting fails (§15)", async () => {
     const servers: Server[] = [];
     const retriesMs: number[] = [];
     let connectionCount = 0;

@@ -1,4 +1,7 @@
-/** These tests need a build: the thread runs the built code. */
+/**
+ * Tests members that run in a worker thread. Build the package first, because the worker runs the
+ * built code rather than the sources.
+ */
 import { threadCode } from "#thread-code";
 import { expect, it } from "vitest";
 import { Keyring, KeyringError, payloadText, SwimError } from "@x/swim";

@@ -4,8 +4,9 @@ import { Cluster } from "../support/cluster.ts";
 const MEMBERS = 8;
 
 describe("a member that can receive but not send", () => {
-  // The partition heals around the time (24 s + 8 s) at which the muted member's suspicions expire
-  // and it could declare healthy members dead.
+  // The muted member gets no acks, so it suspects its healthy peers. These durations heal the
+  // partition around the time at which those suspicions expire, about 8 s beyond the 24 s suspicion
+  // timeout. The member can then send again, and could spread its false dead claims.
   it.each(Array.from({ length: 12 }, (_, index) => 31_000 + 500 * index))(
     "causes no false positives on other members if the partition heals after %i ms",
     (mutedMs) => {

@@ -22,7 +22,10 @@ export function campaignOf(scenario: keyof typeof keptSeeds, file: string): Camp
   });
 }
 
-/** Adds a cluster's event counts to the campaign totals. */
+/**
+ * Adds a cluster's counts of suspicions, deaths and other membership events to the campaign's
+ * totals.
+ */
 export function tally(campaign: Campaign, cluster: SimulatedCluster): void {
   for (const what of SIGHTINGS) campaign.count(what, cluster.sighted(what));
 }

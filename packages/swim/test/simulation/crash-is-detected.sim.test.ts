@@ -54,11 +54,14 @@ describe("a crash", () => {
     expect(digestOf(3)).not.toBe(digestOf(4));
   });
 
-  it.runIf(campaign.runsAllSeeds)("led to suspicions, deaths and reaped members", () => {
-    expect(campaign.counted("suspicions")).toBeGreaterThan(500);
-    expect(campaign.counted("deaths")).toBeGreaterThan(500);
-    expect(campaign.counted("reaped")).toBeGreaterThan(500);
-    expect(campaign.counted("1 victims")).toBeGreaterThan(20);
-    expect(campaign.counted("2 victims")).toBeGreaterThan(20);
-  });
+  it.runIf(campaign.runsAllSeeds)(
+    "leads to suspicions, deaths and reaped members across all seeds",
+    () => {
+      expect(campaign.counted("suspicions")).toBeGreaterThan(500);
+      expect(campaign.counted("deaths")).toBeGreaterThan(500);
+      expect(campaign.counted("reaped")).toBeGreaterThan(500);
+      expect(campaign.counted("1 victims")).toBeGreaterThan(20);
+      expect(campaign.counted("2 victims")).toBeGreaterThan(20);
+    },
+  );
 });

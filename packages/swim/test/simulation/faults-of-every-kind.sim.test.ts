@@ -19,7 +19,7 @@ import { campaignOf, tally } from "./campaigns.ts";
 const campaign = campaignOf("faults of every kind", "faults-of-every-kind");
 const NAMES = ["m0", "m1", "m2", "m3", "m4", "m5"];
 
-/** Runs a plan of faults, and waits until the cluster has recovered. */
+/** Forms a cluster, injects the faults in `plan`, and runs until the cluster has recovered. */
 function survive(seed: number, plan: readonly Fault[]): SimulatedCluster {
   const cluster = simulateCluster({
     seed,
@@ -36,7 +36,8 @@ function survive(seed: number, plan: readonly Fault[]): SimulatedCluster {
   cluster.runUntil(converged);
   injectFaults(cluster, plan);
   cluster.runFor(planEndMs(plan) + 1);
-  // Allow for the slowest recovery, in which both sides reap each other and reconnect later.
+  // Allow for the slowest recovery, in which the two sides of a partition reap each other and only
+  // reconnect later.
   cluster.runUntil(converged, { withinMs: 240_000 });
   const agreed = (): boolean => agreeing(cluster);
   cluster.runUntil(agreed, { withinMs: 60_000 });
@@ -46,8 +47,8 @@ function survive(seed: number, plan: readonly Fault[]): SimulatedCluster {
 function planOf(seed: number): Fault[] {
   const random = new SeededRandom(seed).fork("faults");
   const plan = randomFaults(random, { members: NAMES, count: 6, withinMs: 40_000 });
-  // Odd seeds run unencrypted, so skip corruption: without authentication, a changed byte could
-  // produce an arbitrary claim.
+  // Odd seeds run without encryption, so leave out packet corruption for them. Nothing
+  // authenticates their packets, so a corrupted byte could turn a message into an arbitrary claim.
   return seed % 2 === 0 ? plan : plan.filter((fault) => !isCorruption(fault));
 }
 
@@ -65,7 +66,7 @@ function shrunk(seed: number, plan: readonly Fault[], error: unknown): Error {
 }
 
 describe("faults of every kind", () => {
-  it.each(campaign.batches)("end with the same live members for all ($title)", (batch) => {
+  it.each(campaign.batches)("end with all members agreeing on who is alive ($title)", (batch) => {
     campaign.run(batch, (seed) => {
       const plan = planOf(seed);
       for (const { kind } of plan) campaign.count(kind);
@@ -87,7 +88,7 @@ describe("faults of every kind", () => {
     });
   });
 
-  it.runIf(campaign.runsAllSeeds)("all occurred, and had effects", () => {
+  it.runIf(campaign.runsAllSeeds)("all occur and have effects across all seeds", () => {
     const kinds = ["crash", "pause", "slow", "drift", "partition", "impair", "flap"];
     const leastSeen = Math.min(...kinds.map((kind) => campaign.counted(kind)));
     expect(leastSeen).toBeGreaterThan(40);

@@ -63,10 +63,13 @@ describe("a flapping member", () => {
     },
   );
 
-  it.runIf(campaign.runsAllSeeds)("was suspected and declared dead, and refuted it", () => {
-    expect(campaign.counted("lives")).toBeGreaterThan(499);
-    expect(campaign.counted("suspicions")).toBeGreaterThan(1_000);
-    expect(campaign.counted("deaths")).toBeGreaterThan(500);
-    expect(campaign.counted("refutations")).toBeGreaterThan(500);
-  });
+  it.runIf(campaign.runsAllSeeds)(
+    "is suspected, is declared dead and refutes across all seeds",
+    () => {
+      expect(campaign.counted("lives")).toBeGreaterThan(499);
+      expect(campaign.counted("suspicions")).toBeGreaterThan(1_000);
+      expect(campaign.counted("deaths")).toBeGreaterThan(500);
+      expect(campaign.counted("refutations")).toBeGreaterThan(500);
+    },
+  );
 });

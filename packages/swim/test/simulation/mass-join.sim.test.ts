@@ -24,7 +24,8 @@ describe("a mass join", () => {
           cluster.after(random.below(500), () => cluster.add(name));
         }
         cluster.runFor(500);
-        // The limit allows for several lost connection attempts in a row, with a 3 s retry delay.
+        // The 20 s limit allows for several failed join attempts in a row. Each costs 3 s: a 1 s
+        // timeout plus a 2 s retry delay.
         const convergedMs = cluster.runUntil(converged, { withinMs: 20_000 });
         campaign.count("ms", convergedMs);
         const agreed = (): boolean => agreeing(cluster);

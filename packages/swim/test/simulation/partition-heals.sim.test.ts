@@ -26,7 +26,8 @@ describe("a partition", () => {
 
       cluster.partition(group).forMs(durationMs);
       cluster.runFor(random.below(durationMs));
-      // Update metadata on each side, which the other side must learn once the partition heals.
+      // Update the metadata of one member on each side of the partition. The other side must learn
+      // of the update once the partition heals.
       for (const name of [group[0] ?? "m3", cluster.names.find((one) => !group.includes(one))]) {
         const meta = Uint8Array.of(seed & 255);
         cluster.call(name ?? "m0", (core, nowMs) =>
@@ -48,10 +49,13 @@ describe("a partition", () => {
     });
   });
 
-  it.runIf(campaign.runsAllSeeds)("occurred in many forms, with deaths and refutations", () => {
-    expect(campaign.counted("partitions")).toBeGreaterThan(40);
-    expect(campaign.counted("deaths")).toBeGreaterThan(1_000);
-    expect(campaign.counted("refutations")).toBeGreaterThan(150);
-    expect(campaign.counted("reaped")).toBeGreaterThan(300);
-  });
+  it.runIf(campaign.runsAllSeeds)(
+    "takes many forms and causes deaths and refutations across all seeds",
+    () => {
+      expect(campaign.counted("partitions")).toBeGreaterThan(40);
+      expect(campaign.counted("deaths")).toBeGreaterThan(1_000);
+      expect(campaign.counted("refutations")).toBeGreaterThan(150);
+      expect(campaign.counted("reaped")).toBeGreaterThan(300);
+    },
+  );
 });

@@ -43,8 +43,8 @@ describe("a slow member", () => {
         const cluster = formCluster(seed);
         const random = new SeededRandom(seed).fork("story");
 
-        // Keep the delay below 110 ms. The member handles about eight timers and packets per
-        // second, so a longer delay would build a backlog.
+        // Keep the processing time per input below 110 ms. The member handles about eight timers
+        // and packets per second, so it would fall further and further behind if each took longer.
         if (seed % 2 === 0) cluster.slowDown("m3", random.between(40, 90)).forMs(FAULT_MS);
         else starve(cluster, random, { longestStopMs: 2_000, shortestRunMs: 500 });
         cluster.runFor(FAULT_MS + 5_000);
@@ -74,8 +74,11 @@ describe("a slow member", () => {
     },
   );
 
-  it.runIf(campaign.runsAllSeeds)("was suspected thousands of times, and refuted it", () => {
-    expect(campaign.counted("suspicions")).toBeGreaterThan(1_000);
-    expect(campaign.counted("refutations")).toBeGreaterThan(300);
-  });
+  it.runIf(campaign.runsAllSeeds)(
+    "is suspected and refutes thousands of times across all seeds",
+    () => {
+      expect(campaign.counted("suspicions")).toBeGreaterThan(1_000);
+      expect(campaign.counted("refutations")).toBeGreaterThan(300);
+    },
+  );
 });

@@ -21,7 +21,10 @@ function send(
   return outcomes;
 }
 
-/** Accepts and closes every connection to `endpoint(number)`, including those dialled meanwhile. */
+/**
+ * Acts as the receiver at `endpoint(number)`: accepts and then closes each connection from the
+ * core. This includes connections that the core opens for queued messages as earlier ones close.
+ */
 function openAll(core: CoreHarness, number: number): void {
   for (let index = 0; index < core.dialled().length; index += 1) {
     const { streamId = 0, target } = core.dialled()[index] ?? {};

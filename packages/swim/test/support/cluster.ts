@@ -40,7 +40,10 @@ interface Scheduled {
 
 export class Cluster {
   readonly members = new Map<string, ClusterMember>();
-  /** Returns true to drop traffic from `from` to `to`. */
+  /**
+   * A filter that tests replace to simulate network faults. It returns true to drop traffic from
+   * `from` to `to`.
+   */
   isBlocked: (from: Endpoint, to: Endpoint, kind: "datagram" | "stream") => boolean = () => false;
   nowMs = 1_000;
   readonly random: () => number;
@@ -62,7 +65,10 @@ export class Cluster {
     this.#environment = environment;
   }
 
-  /** Starts a member. Its endpoint defaults to `127.0.0.<n>:7946`. */
+  /**
+   * Starts a member without joining it to the others. By default, it gets the next loopback
+   * address, starting at `127.0.0.2`, and port 7946.
+   */
   add(name: string, settings: MemberSettings = {}): ClusterMember {
     const { delegate = {}, ...input } = settings;
     const number = this.members.size + 1;
@@ -114,7 +120,7 @@ export class Cluster {
     return joinedCount ?? 0;
   }
 
-  /** Joins every other member to the first member. */
+  /** Makes every member except the first join the cluster, with the first member as its seed. */
   joinAll(): void {
     const [first, ...others] = this.members.values();
     if (first !== undefined) for (const other of others) this.join(other, first);

@@ -41,7 +41,7 @@ export type CoreHarnessSettings = Partial<SwimOptionsInput> & {
   readonly environment?: Partial<SwimEnvironment>;
 };
 
-/** Probing, gossip and periodic push/pull are disabled unless a test enables them. */
+/** The harness's default settings, which disable probing, gossip and periodic push/pull. */
 const QUIET = { probeIntervalMs: 0, gossipIntervalMs: 0, pushPullIntervalMs: 0 } as const;
 
 export class CoreHarness {
@@ -113,7 +113,7 @@ export class CoreHarness {
     return sent;
   }
 
-  /** Like `takeSent`, but returns the messages inside the packets. */
+  /** Clears the list of sent packets, and returns the messages that they contained. */
   takeMessages(): readonly DatagramMessage[] {
     return this.takeSent().flatMap(({ messages }) => messages);
   }
@@ -150,7 +150,13 @@ export class CoreHarness {
     return this.directives.filter((directive) => directive.kind === "open-stream");
   }
 
-  /** Decodes the message that the core wrote to a stream. `role` is the reading peer's role. */
+  /**
+   * Decodes the message that the core wrote to a stream, or returns `undefined` if there is none
+   * yet.
+   *
+   * @param role - the role of the peer that reads the message: "dialler" for a stream that the core
+   *   accepted, and "acceptor" for a stream that the core opened.
+   */
   written(streamId: StreamId, role: "dialler" | "acceptor"): StreamMessage | undefined {
     const reader = new StreamReader(this.#settings, role);
     for (const directive of this.directives) {
@@ -174,7 +180,7 @@ export class CoreHarness {
     this.call(() => this.swim.handleStream({ kind: "opened", streamId }, this.nowMs));
   }
 
-  /** Delivers a response on a stream that the core dialled. */
+  /** Delivers a response on an outbound stream that the core opened. */
   answer(streamId: StreamId, message: StreamMessage): void {
     const bytes = encodeStream(message, this.#settings, { role: "acceptor", compress: false });
     this.call(() => this.swim.handleStream({ kind: "data", streamId, bytes }, this.nowMs));

@@ -11,7 +11,8 @@ export function fillTable(core: CoreHarness, count: number): void {
 
 /** Empties the broadcast queue by pinging the core, which piggybacks broadcasts on its acks. */
 export function drainBroadcasts(core: CoreHarness): void {
-  // Let a pending eager round run first, because acks do not carry the broadcasts reserved for it.
+  // Let any pending eager gossip round run first. Acks do not carry the broadcasts that are waiting
+  // for that round, so pings alone could not drain them.
   core.advance(5);
   for (let round = 0; round < 2_000 && core.swim.broadcastQueueDepth > 0; round += 1) {
     core.receive({ kind: "ping", sequenceNumber: 1, node: "self" });
@@ -29,7 +30,10 @@ export function idleCore(memberCount: number, settings: CoreHarnessSettings = {}
   return core;
 }
 
-/** Enables eager gossip, with an interval so long that periodic rounds do not interfere. */
+/**
+ * Settings that enable eager gossip. The gossip interval is so long that periodic rounds do not
+ * interfere with a test.
+ */
 export const EAGER = {
   gossipIntervalMs: 600_000,
   gossipFanout: 3,

@@ -57,7 +57,8 @@ export class GroundTruth {
 
   /**
    * Returns when the last outage (such as a partition, pause or slowdown) ended, or `nowMs` during
-   * an outage. This method polls the outages, so its precision is the interval between calls.
+   * an outage. The end of an outage is only noticed when this method is called, so the result can
+   * be late by up to the time between two calls.
    */
   calmSinceMs(nowMs: number): number {
     for (const outage of this.#outages) {
@@ -72,7 +73,10 @@ export class GroundTruth {
     return this.#lastOutageMs;
   }
 
-  /** The longest continuous period of outages, as of the last call to `calmSinceMs`. */
+  /**
+   * The longest unbroken period during which at least one outage was in effect. It is updated by
+   * `calmSinceMs`.
+   */
   get longestTroubleMs(): number {
     return this.#longestOutageMs;
   }

@@ -11,7 +11,10 @@ export function state(
   return { kind: "push-pull", isJoin: false, nodes, userState: new Uint8Array(0), ...more };
 }
 
-/** Builds `count` member records with distinct ports, starting at `m<first>`. */
+/**
+ * Builds `count` member records named `m<first>`, `m<first + 1>` and so on. They share one address
+ * and have distinct ports.
+ */
 export function entries(count: number, first = 0): PushPullNode[] {
   return Array.from({ length: count }, (_, index) =>
     entryOf(`m${first + index}`, 2, { port: 1 + first + index }),
@@ -55,9 +58,12 @@ export function asked(core: CoreHarness): {
   return { streamId, message };
 }
 
-/** Steps the core until it has read an inbound push/pull and responded. Merging starts then. */
+/**
+ * Runs the core's due timers until it has read the inbound push/pull on `streamId` and responded.
+ * The core only starts merging the received state at that point.
+ */
 export function stepUntilAnswered(core: CoreHarness, streamId: StreamId): void {
-  for (let guard = 0; guard < 100; guard += 1) {
+  for (let step = 0; step < 100; step += 1) {
     if (core.written(streamId, "dialler") !== undefined) return;
     core.call(() => core.swim.handleTimeout(core.nowMs));
   }

@@ -46,7 +46,10 @@ export interface ClusterSetup {
   readonly replayHint?: (seed: number) => string;
 }
 
-/** The event categories that are counted to verify that a campaign exercised them. */
+/**
+ * The kinds of membership event that a simulated cluster counts. Tests use the totals over all
+ * random seeds to verify that a scenario really caused these events.
+ */
 export type Sighting = "suspicions" | "refutations" | "deaths" | "departures" | "joins" | "reaped";
 
 export class SimulatedCluster implements FaultTarget {
@@ -133,7 +136,10 @@ export class SimulatedCluster implements FaultTarget {
     return this.simulation.isRunning(name);
   }
 
-  /** Partitions the groups from each other in both directions. Unlisted members form one group. */
+  /**
+   * Blocks traffic between the groups in both directions. Members that are not listed form one more
+   * group. A flat array of names counts as a single group.
+   */
   partition(groups: readonly (readonly string[])[] | readonly string[]): Outage {
     const isOneGroup = groups.every((group) => typeof group === "string");
     const all = isOneGroup ? [groups as readonly string[]] : (groups as readonly string[][]);
@@ -148,7 +154,7 @@ export class SimulatedCluster implements FaultTarget {
     return this.truth.suffers(this.simulation.pause(name), this.nowMs);
   }
 
-  /** Adds `serviceMs` of processing time to every message that the member handles. */
+  /** Adds `serviceMs` of processing time to every input and timer that the member handles. */
   slowDown(name: string, serviceMs: number): Outage {
     return this.truth.suffers(this.simulation.slowDown(name, serviceMs), this.nowMs);
   }
@@ -182,9 +188,9 @@ export class SimulatedCluster implements FaultTarget {
   }
 
   #startedCore(name: string, advertiseEndpoint: Endpoint, localMs: number): Swim {
-    const life = (this.#startCounts.get(name) ?? 0) + 1;
-    this.#startCounts.set(name, life);
-    const rng = this.simulation.randomFor(`${name} life ${life}`);
+    const startCount = (this.#startCounts.get(name) ?? 0) + 1;
+    this.#startCounts.set(name, startCount);
+    const rng = this.simulation.randomFor(`${name} life ${startCount}`);
     const swim = new Swim(this.#options(name, advertiseEndpoint), {
       random: rng.toFunction(),
       fillRandom: (bytes) => rng.fill(bytes),
@@ -210,12 +216,12 @@ export class SimulatedCluster implements FaultTarget {
     const seed = this.running.find((other) => other !== name);
     if (seed === undefined || !this.isRunning(name)) return;
     const { endpoint } = this.core(seed).localMember;
-    const life = this.#startCounts.get(name);
+    const startCount = this.#startCounts.get(name);
     this.call(name, (core, nowMs) =>
       core.join([{ endpoint, name: seed, text: seed }], nowMs, ({ joinedCount }) => {
         if (joinedCount > 0) return;
         this.after(JOIN_RETRY_MS, () => {
-          if (this.#startCounts.get(name) === life) this.#join(name);
+          if (this.#startCounts.get(name) === startCount) this.#join(name);
         });
       }),
     );
@@ -247,12 +253,12 @@ export function simulateCluster(setup: ClusterSetup): SimulatedCluster {
 
 /** Returns whether every running member lists exactly the running members, all as alive. */
 export function converged(cluster: SimulatedCluster): boolean {
-  const wanted = cluster.running.toSorted().join();
+  const expected = cluster.running.toSorted().join();
   return cluster.running.every((name) => {
     const members = cluster.core(name).members();
     if (members.some(({ state }) => state !== "alive")) return false;
     const listed = members.map((member) => member.name).toSorted();
-    return listed.join() === wanted;
+    return listed.join() === expected;
   });
 }
 

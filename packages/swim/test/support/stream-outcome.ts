@@ -28,7 +28,7 @@ export function pushPull(nodeCount: number, userStateBytes = 0): PushPullMessage
   };
 }
 
-/** Encodes a message as the dialling side sends it. */
+/** Encodes a message as it is sent by the side that opens the connection. */
 export function dialled(
   message: StreamMessage,
   settings = packetSettings(),
@@ -38,8 +38,9 @@ export function dialled(
 }
 
 /**
- * Feeds `bytes` to a reader, ends the stream, and returns the message kind or the error code. The
- * code has the suffix ", answered" if the error calls for a response.
+ * Feeds `bytes` (a string is read as hex) to a `StreamReader`, ends the stream, and returns the
+ * message kind or the error code. The code has the suffix ", answered" if the peer would be sent an
+ * error reply.
  */
 export function outcome(
   bytes: Uint8Array | string,

@@ -62,7 +62,10 @@ export function textBytesOf(described: Described): Uint8Array {
   return typeof described === "string" ? encodeName(described) : bytesOf(described);
 }
 
-/** Generates bytes with xorshift32, which is portable, so vectors need not store long inputs. */
+/**
+ * Generates pseudorandom bytes with xorshift32. The algorithm is easy to reproduce in any language,
+ * so a test vector can store a seed instead of a long input.
+ */
 export function xorshift32(seed: number, length: number, mask = 255): Uint8Array {
   let x = seed;
   return Uint8Array.from({ length }, () => {

@@ -133,7 +133,7 @@ export const pushPull: fc.Arbitrary<PushPullMessage> = fc.record({
   userState: bytes,
 });
 
-/** Stream messages that the dialling side may send. */
+/** Stream messages that the side that opens the connection may send. */
 export const request: fc.Arbitrary<StreamMessage> = fc.oneof(ping, pushPull, user);
 /** Stream messages that the accepting side may send in response. */
 export const reply: fc.Arbitrary<StreamMessage> = fc.oneof(

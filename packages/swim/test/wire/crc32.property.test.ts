@@ -30,11 +30,11 @@ describe("CRC-32", () => {
   it.each([[[NACK]], [[NACK, NACK]]])(
     "interoperates between cores with and without zlib",
     (parts) => {
-      const [plain, native] = [packetSettings(), { ...packetSettings(), crc32 }];
+      const [portable, native] = [packetSettings(), { ...packetSettings(), crc32 }];
       const kinds = parts.map(() => "nack");
 
-      expect(opened(sealPacket(parts, plain, CHECKED), native)).toEqual(kinds);
-      expect(opened(sealPacket(parts, native, CHECKED), plain)).toEqual(kinds);
+      expect(opened(sealPacket(parts, portable, CHECKED), native)).toEqual(kinds);
+      expect(opened(sealPacket(parts, native, CHECKED), portable)).toEqual(kinds);
     },
   );
 

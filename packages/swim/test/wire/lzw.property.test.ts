@@ -6,7 +6,10 @@ import { xorshift32 } from "../support/vectors.ts";
 
 const mebibyte = 1_048_576;
 
-/** Data with a varying alphabet size. Small alphabets produce long LZW matches. */
+/**
+ * Pseudorandom data that uses a varying number of distinct byte values. Fewer distinct values
+ * produce longer LZW matches.
+ */
 const compressible = fc
   .tuple(fc.integer({ min: 1, max: 255 }), fc.integer({ min: 1, max: 0x7fff_ffff }), fc.nat(12_000))
   .map(([mask, seed, length]) => xorshift32(seed, length, mask));
@@ -136,7 +139,8 @@ describe("LZW", () => {
 
     const expanded = decompressLzw(bytes, mebibyte);
 
-    // Entry 4095 was defined by data code 3837 and the first byte of the next.
+    // The stream ends with code 4095, the last table entry. The first free entry is 258, so entry
+    // 4095 consists of the literals at index 3837 (4095 − 258) and 3838.
     expect([...expanded]).toEqual([...literals, literals[3837], literals[3838]]);
   });
 });

@@ -73,7 +73,10 @@ function messageOf(type: string, body: Body): DatagramMessage {
   }
 }
 
-/** Removes zero-valued source fields, which are equivalent to absent fields. */
+/**
+ * Removes `sourceNode` if it is empty and `sourcePort` if it is 0, because those values mean the
+ * same as an absent field.
+ */
 function withoutDefaults(message: DatagramMessage): unknown {
   return Object.fromEntries(
     Object.entries(message).filter(
@@ -145,8 +148,8 @@ describe("message encoding matches memberlist byte for byte (wire specification 
 });
 
 /**
- * Vectors recorded as errors with memberlist 0.5.0, but accepted by newer versions and by our
- * decoder (wire specification §9).
+ * Vectors that memberlist 0.5.0 rejected when they were recorded, mapped to the message that we
+ * decode from them. Newer memberlist versions accept them too (wire specification §9).
  */
 const understoodHere: Readonly<Record<string, unknown>> = {
   "bin8-name": { kind: "ping", sequenceNumber: 7, node: "n" },

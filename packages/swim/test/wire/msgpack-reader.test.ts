@@ -20,7 +20,7 @@ function errorCodeOf(action: () => unknown): string {
 }
 
 describe("MsgpackReader (wire specification §9)", () => {
-  it("reads nil as the zero value of everything", () => {
+  it("reads nil as the zero value of every type", () => {
     expect(reader("c0").readString()).toBe("");
     expect(reader("c0").readRaw().length).toBe(0);
     expect(reader("c0").readRawCopy().length).toBe(0);
@@ -148,7 +148,7 @@ describe("MsgpackReader (wire specification §9)", () => {
     return found;
   }
 
-  it("reads a record as a map, in any order, unknown keys skipped", () => {
+  it("reads a record as a map with keys in any order, and skips unknown keys", () => {
     expect(record("82a5466972737401a65365636f6e6402")).toEqual({ First: 1, Second: 2 });
     expect(record("82a65365636f6e6402a5466972737401")).toEqual({ First: 1, Second: 2 });
     expect(
@@ -168,7 +168,7 @@ describe("MsgpackReader (wire specification §9)", () => {
     expect(record("80")).toEqual({});
   });
 
-  it("lets the last of two equal keys win, nil included", () => {
+  it("uses the last value of a duplicate key, even if that value is nil", () => {
     expect(record("82a5466972737401a5466972737402")).toEqual({ First: 2 });
     expect(record("82a5466972737401a54669727374c0")).toEqual({ First: 0 });
   });
@@ -258,7 +258,7 @@ describe("MsgpackReader (wire specification §9)", () => {
     expect(errorCodeOf(() => reader("c1").readString())).toBe("malformed");
   });
 
-  it("skips a million values in one go", () => {
+  it("skips a million values in a single call", () => {
     const source = new MsgpackReader(
       Uint8Array.of(0xdd, 0, 0x0f, 0x42, 0x40, ...new Uint8Array(0)),
     );

@@ -44,7 +44,7 @@ const reads: readonly ((reader: MsgpackReader) => unknown)[] = [
 ];
 
 describe("msgpack", () => {
-  it("round-trips every unsigned integer of 64 bits", () => {
+  it("round-trips every unsigned 64-bit integer", () => {
     fc.assert(
       fc.property(unsigned64, (value) => {
         roundTrip(
@@ -56,7 +56,7 @@ describe("msgpack", () => {
     );
   });
 
-  it("round-trips every signed integer of 64 bits", () => {
+  it("round-trips every signed 64-bit integer", () => {
     fc.assert(
       fc.property(signed64, (value) => {
         roundTrip(

@@ -62,7 +62,7 @@ describe("sealPacket (wire specification §2)", () => {
     );
   });
 
-  it("compresses neither short packets nor acks, whatever is in them", () => {
+  it("never compresses short packets or acks, regardless of their content", () => {
     const payload = new Uint8Array(500).fill(7);
     const shorts = [95, 96].map((length) => new Uint8Array(length).fill(8));
     const options = { compress: true, checksum: false };
@@ -119,7 +119,7 @@ describe("sealPacket (wire specification §2)", () => {
     expect(new Set(nonces).size).toBe(100);
   });
 
-  it("writes with the primary key, as long as outgoing encryption is on", () => {
+  it("encrypts with the primary key unless verifyOutgoing is off", () => {
     const both = packetSettings({ keys: [key, otherKey] });
 
     expect(opened(sealPacket([nack(1)], both, plain), packetSettings({ keys: [key] }))).toEqual([
@@ -185,7 +185,8 @@ describe("openPacket: label and encryption (wire specification §3, §4.2)", () 
     expect(opened(nack(1), packetSettings({ keys: [key] }))).toEqual(["undecryptable"]);
     expect(opened(ping, packetSettings({ keys: [key] }))).toEqual(["undecryptable"]);
     expect(opened(nack(1), packetSettings({ keys: [key], verifyIncoming: false }))).toEqual([1]);
-    // A leading 0 can mean a ping or encryption version 0, so only the GCM tag distinguishes them.
+    // A first byte of 0 can mean either a plaintext ping or encryption version 0. The packet is
+    // read as plaintext only after decryption has failed.
     expect(opened(ping, packetSettings({ keys: [key], verifyIncoming: false }))).toEqual(["ping"]);
   });
 
@@ -308,13 +309,14 @@ describe("openPacket: hostile content (wire specification §13)", () => {
     expect(found.filter((code) => code === "too-large").length).toBeGreaterThanOrEqual(3);
   });
 
-  it("reads 4096 parts of a datagram, and reports the rest once", () => {
+  it("reads at most 4096 parts of a datagram, and reports the excess once", () => {
     const many = compound(...Array.from({ length: 255 }, () => Uint8Array.of(8)));
     const packet = compound(...Array.from({ length: 17 }, () => many));
 
     const found = opened(packet);
 
-    // The outer compound and the first 16 inner compounds also count towards the limit.
+    // The outer compound message and the first 16 nested ones also count towards the limit of 4096
+    // parts.
     expect(found.filter((kind) => kind === "user").length).toBe(4096 - 1 - 16);
     expect(found.at(-1)).toBe("too-many");
     expect(found.filter((kind) => kind === "too-many").length).toBe(1);
@@ -327,7 +329,7 @@ describe("openPacket: hostile content (wire specification §13)", () => {
     expect(opened(unhex("0980"))).toEqual(["truncated"]);
   });
 
-  it("does not catch errors of the sink", () => {
+  it("does not catch errors that the sink throws", () => {
     const sink = {
       handleMessage: () => {
         throw new Error("a mistake above");
@@ -338,7 +340,7 @@ describe("openPacket: hostile content (wire specification §13)", () => {
     expect(() => openPacket(nack(1), packetSettings(), sink)).toThrow("a mistake above");
   });
 
-  it("passes the received bytes of each part to the sink, with unknown fields", () => {
+  it("passes the received bytes of each part to the sink, including unknown fields", () => {
     const odd = unhex("0b82a55365714e6f05a158c0");
     const encoded: string[] = [];
 

@@ -64,7 +64,8 @@ describe("compound, byte for byte (wire specification §8)", () => {
       for (let at = 0; at < parts.length; at += 255) {
         const some = parts.slice(at, at + 255);
         const packet = sealPacket(some, packetSettings(), { compress: false, checksum: false });
-        // Add a compound header to a single part, because memberlist wraps it and we do not.
+        // memberlist wraps even a single part in a compound message, whereas we send it bare. Add
+        // the compound header here, so that the bytes can be compared.
         packets.push(
           some.length === 1
             ? `070100${hex(Uint8Array.of(packet.length))}${hex(packet)}`

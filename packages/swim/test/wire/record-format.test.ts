@@ -31,7 +31,7 @@ function read<Value>(format: Format<Value>, value: unknown): Value {
 }
 
 describe("record", () => {
-  it("writes sorted keys, and not the kind", () => {
+  it("writes the keys in sorted order and omits the kind", () => {
     const writer = new MsgpackWriter();
 
     host.write(writer, { kind: "host", name: "web", ports: [80], zone: undefined });

@@ -128,7 +128,8 @@ describe("StreamReader", () => {
     expect(outcome("0a00000000", sealed)).toBe("empty, answered");
     expect(outcome("0a0000000102", sealed)).toBe("unknown-algorithm, answered");
     expect(outcome(request.subarray(0, 40), sealed)).toBe("truncated");
-    // An encrypted frame never falls back to plaintext, even with `verifyIncoming` off.
+    // A frame that fails to decrypt is never read as plaintext instead, even with `verifyIncoming`
+    // off.
     expect(outcome(request, packetSettings({ keys: [otherKey], verifyIncoming: false }))).toBe(
       "undecryptable, answered",
     );
@@ -163,7 +164,7 @@ describe("StreamReader", () => {
     );
   });
 
-  it("binds both directions to the label (wire specification §3)", () => {
+  it("authenticates the label in both directions (wire specification §3)", () => {
     const blue = packetSettings({ label: "blue", keys: [key] });
     const reply = encodeStream(pushPull(1), blue, { role: "acceptor", compress: false });
 
@@ -199,7 +200,7 @@ describe("StreamReader", () => {
     );
   });
 
-  it("throws the same error at every later call, and keeps no bytes", () => {
+  it("rethrows its first error on every later call, and retains no bytes", () => {
     const reader = new StreamReader(packetSettings(), "acceptor");
 
     expect(() => reader.push(unhex("63"))).toThrow(WireError);
@@ -252,7 +253,8 @@ describe("StreamReader", () => {
     const held = [reader.expandedBytes];
     while (reader.advance(256)) held.push(reader.expandedBytes);
 
-    // A slice may exceed its limit by the output of one LZW code, which is at most 4,096 bytes.
+    // Each call may decompress 512 bytes for each of the 256 records that it is allowed to decode.
+    // It can overshoot by the output of one LZW code, which is at most 4,096 bytes.
     const slices = held.map((bytes, index) => bytes - (held[index - 1] ?? 0));
     expect(Math.max(...slices)).toBeLessThanOrEqual(256 * 512 + 4_096);
     expect(reader.expandedBytes).toBe(plainBytes);

@@ -66,7 +66,7 @@ function pushPullOf(
   return { kind: "push-pull", isJoin, nodes, userState: bytesOf(side.userState) };
 }
 
-/** Builds the message that `side` sent from the vector's input fields. */
+/** Uses the vector's input fields to rebuild the message that `side` sent. */
 function messageOf(vector: Vector, side: Side): StreamMessage {
   const input = vector.input;
   if (vector.kind === "userMsg") return { kind: "user", payload: unhex(String(input["message"])) };

@@ -26,7 +26,7 @@ describe("StreamReader's limits (wire specification §13)", () => {
     expect(outcome(header("00", "ce01400000"))).toBe("truncated");
   });
 
-  it("rejects a user message above 20 MiB by its header", () => {
+  it("rejects a user message above 20 MiB from the header alone", () => {
     expect(outcome("0881aa557365724d73674c656ece01c9c380")).toBe("too-large");
     expect(outcome("0881aa557365724d73674c656ece01400001")).toBe("too-large");
     expect(outcome("0881aa557365724d73674c656ece01400000")).toBe("truncated");
@@ -56,7 +56,7 @@ describe("StreamReader's limits (wire specification §13)", () => {
     const limit = (pushPullBytes: number): PacketSettings =>
       packetSettings({ limits: { pushPullBytes } });
 
-    // The type byte is not counted.
+    // The message's leading type byte does not count towards the limit.
     expect(outcome(bytes, limit(bytes.length - 1))).toBe("push-pull");
     expect(outcome(bytes, limit(bytes.length - 2))).toBe("too-large");
     expect(outcome(compressEnvelope(bytes), limit(bytes.length - 2))).toBe("too-large");

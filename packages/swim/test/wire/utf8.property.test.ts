@@ -41,7 +41,7 @@ describe("names", () => {
     );
   });
 
-  it("agree with the platform on what is valid", () => {
+  it("agree with the platform's decoder on which bytes are valid UTF-8", () => {
     const strict = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
     const isValid = (bytes: Uint8Array): boolean => {
       try {

@@ -3,14 +3,20 @@ import { expect } from "vitest";
 import { allTargets, shareOf, type TargetName } from "../../src/fuzz/all-targets.ts";
 import { runFuzzer } from "../../src/fuzz/fuzzer.ts";
 
-/** The total number of cases. Override it with `FUZZ_CASES`, for example 2000000. */
+/**
+ * The total number of fuzz cases across all targets. Override it with the environment variable
+ * `FUZZ_CASES`, for example `FUZZ_CASES=2000000`.
+ */
 export const CASE_COUNT: number = Number(
   process.env["FUZZ_CASES"] ?? (process.env["CI"] ? 200_000 : 50_000),
 );
 
-/** The seed is shared with the property tests. Set `PROPERTY_SEED=random` for new inputs. */
-const wanted = process.env["PROPERTY_SEED"] ?? "20261126";
-const SEED = wanted === "random" ? Date.now() : Number(wanted);
+/**
+ * The fuzzer's random seed, which comes from the same environment variable as the seed of the
+ * property tests. Set `PROPERTY_SEED=random` to get new inputs.
+ */
+const seedSetting = process.env["PROPERTY_SEED"] ?? "20261126";
+const SEED = seedSetting === "random" ? Date.now() : Number(seedSetting);
 
 /** Fuzzes a target with its share of the cases, and asserts that there are no findings. */
 export function findsNothingAt(name: TargetName): void {

@@ -1,6 +1,9 @@
 import { Cluster } from "../../src/cluster.ts";
 
-/** Returns the convergence time in ms after a mass join through one seed with standard gossip. */
+/**
+ * Returns how many milliseconds a cluster with standard gossip takes to converge after all its
+ * members join through `m0`, 1 ms apart.
+ */
 export function standardGossipConvergenceMs(seed: number, memberCount: number): number {
   const swim = { eagerGossip: false };
   const cluster = new Cluster({ seed, layer: "swim", digest: false, keepEvents: 8, swim });

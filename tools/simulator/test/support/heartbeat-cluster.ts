@@ -3,7 +3,7 @@ import { HeartbeatCore, type HeartbeatEvent } from "./heartbeat-core.ts";
 
 export type HeartbeatSimulation = Simulation<HeartbeatCore, HeartbeatEvent, never>;
 
-/** Members m0, m1, … that send each other heartbeats. */
+/** Creates a simulation whose members `m0`, `m1`, … send each other heartbeats. */
 export function heartbeatCluster(
   memberCount: number,
   options: Partial<SimulationOptions<HeartbeatCore, HeartbeatEvent, never>> & {

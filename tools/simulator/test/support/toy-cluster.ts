@@ -8,7 +8,10 @@ export function endpointOf(index: number): Endpoint {
   return { address: `10.0.0.${index + 1}`, port: 7946 + index };
 }
 
-/** A cluster of scripted members named a, b, c, … Input processing is instant by default. */
+/**
+ * A simulated cluster of `ScriptedCore` members named `a`, `b`, `c` and so on. By default, members
+ * take no time to process their input.
+ */
 export class ToyCluster {
   readonly simulation: Simulation<ScriptedCore, ToyEvent, ToyReport>;
 

@@ -18,9 +18,14 @@ export class Recorder implements TransportHandler {
   readonly streamEvents: StreamEvent[] = [];
   readonly reports: TransportReport[] = [];
   readonly timesMs: number[] = [];
-  /** Called with each stream event, for tests that must answer at once. */
+  /**
+   * A hook that is called synchronously with each stream event, so that a test can react at once.
+   */
   onStream: (event: StreamEvent) => void = () => undefined;
-  /** Counts events delivered re-entrantly from a transport method. Must stay 0. */
+  /**
+   * How many events the transport delivered synchronously from within a call wrapped in `inside`. A
+   * transport must never call its handler re-entrantly, so this must stay 0.
+   */
   reentrantCount = 0;
   #isInside = false;
 
@@ -44,7 +49,10 @@ export class Recorder implements TransportHandler {
     this.reports.push(report);
   }
 
-  /** Runs `work` and counts any event that it delivers synchronously as re-entrant. */
+  /**
+   * Runs `work`, which calls transport methods, and adds any event that the transport delivers in
+   * the meantime to `reentrantCount`.
+   */
   inside(work: () => void): void {
     this.#isInside = true;
     try {
@@ -88,7 +96,7 @@ export class Recorder implements TransportHandler {
   }
 }
 
-/** A transport with its recorder. */
+/** A started transport, and the `Recorder` that receives its events. */
 export interface Recorded {
   readonly transport: Transport;
   readonly heard: Recorder;

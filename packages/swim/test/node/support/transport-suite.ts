@@ -28,7 +28,7 @@ export function describeTransport({ name, open, deserted }: TransportCase): void
       await Promise.all(opened.splice(0).map((transport) => transport.close()));
     });
 
-    it("delivers a datagram whole, with a source that can be answered", async () => {
+    it("delivers a datagram intact, with a source address that replies can be sent to", async () => {
       const [left, right] = [await recorded(), await recorded()];
       const bytes = Uint8Array.from({ length: 1_400 }, (_, index) => index % 251);
 
@@ -110,7 +110,7 @@ export function describeTransport({ name, open, deserted }: TransportCase): void
       expect(dialler.heard.kindsOf(1).at(-1)).toBe("ended");
     });
 
-    it("fails a dial to an endpoint without a listener", async () => {
+    it("fails to connect to an endpoint without a listener", async () => {
       const dialler = await recorded();
 
       dialler.transport.openStream(1, await deserted(), TIMEOUT_MS);
@@ -196,13 +196,13 @@ export function describeTransport({ name, open, deserted }: TransportCase): void
 
       await acceptor.transport.close();
       await acceptor.transport.close();
-      const heardCount = acceptor.heard.streamEvents.length;
+      const eventCount = acceptor.heard.streamEvents.length;
       dialler.transport.sendDatagram(acceptor.transport.localEndpoint, Uint8Array.of(1));
       dialler.transport.openStream(3, acceptor.transport.localEndpoint, TIMEOUT_MS);
       await dialler.heard.heard(1, "failed");
       await dialler.heard.heard(3, "failed");
 
-      expect(acceptor.heard.streamEvents.length).toBe(heardCount);
+      expect(acceptor.heard.streamEvents.length).toBe(eventCount);
       expect(acceptor.heard.datagrams).toEqual([]);
     });
   });

@@ -58,7 +58,10 @@ function runChecker(
   return checker.observe(step as Step<Swim>);
 }
 
-/** Returns a ground truth in which `a` and `b` have been running since time 0. */
+/**
+ * Returns a `GroundTruth` (the actual state of the cluster) in which `a` and `b` have been running
+ * since time 0.
+ */
 function pair(): GroundTruth {
   const truth = new GroundTruth();
   truth.started("a", 0);
@@ -157,7 +160,7 @@ describe("checkers", () => {
     ).toMatch("wants to be woken");
   });
 
-  it("find a core that sends nothing any more", () => {
+  it("find a core that has stopped sending", () => {
     const core = new FakeCore().setMember("a", 1).setMember("b", 1);
     const checker = noLostTimers(pair(), OPTIONS, () => 7);
     const violations = Array.from({ length: 20 }, (_, index) =>
@@ -168,7 +171,7 @@ describe("checkers", () => {
     expect(violations.at(-1)).toMatch("has sent nothing since");
   });
 
-  it("find a queue, a score and a datagram above their limits", () => {
+  it("find a queue depth, a health score and a datagram size above their limits", () => {
     const deep = new FakeCore();
     deep.broadcastQueueDepth = 1_000_000;
     const unwell = new FakeCore();

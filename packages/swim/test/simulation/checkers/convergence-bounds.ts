@@ -33,9 +33,9 @@ export function detectionBoundMs(
  * Returns the time within which all false positives must be corrected after an outage that lasted
  * `outageMs`.
  *
- * The bound allows for suspicions to time out, for push/pulls to reach members that are considered
- * dead, and for reaped members to be retried. The retry backoff is at most twice the time for which
- * the member was lost.
+ * The bound allows time for suspicions to expire, for push/pulls to reach members that are
+ * considered dead, and for reconnecting to reaped members. Reconnection uses exponential backoff,
+ * whose delay is at most twice the time for which the member was unreachable.
  */
 export function recoveryBoundMs(outageMs: number, options: SwimOptions): number {
   const { gossipToTheDeadMs, lostMemberRetryMs, pushPullIntervalMs, streamTimeoutMs } = options;

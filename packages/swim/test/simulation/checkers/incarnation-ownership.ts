@@ -1,5 +1,6 @@
 /**
- * Checks that only a member raises its own incarnation.
+ * Checks that a member's incarnation is raised only by that member: no member may hold a record
+ * with a higher incarnation than its subject has ever had.
  *
  * Source: SWIM §4.2; behaviour specification §2.
  */

@@ -5,10 +5,17 @@
 import type { Checker } from "@x/simulator";
 import type { Swim, SwimOptions } from "@x/swim";
 
-/** The datagram size check is slow, so it runs only once per this many steps. */
+/**
+ * The number of simulation steps between two checks of the datagram sizes. That check is too slow
+ * to run after every step.
+ */
 const STEPS_BETWEEN_TRAFFIC = 64;
 
-/** @param tooLargeCount - Returns how many of a member's datagrams exceeded the path MTU. */
+/**
+ * Creates the checker for the limits in `options`.
+ *
+ * @param tooLargeCount - Returns how many of a member's datagrams exceeded the path MTU.
+ */
 export function limitsHold(
   options: SwimOptions,
   tooLargeCount: (name: string) => number,
@@ -18,7 +25,8 @@ export function limitsHold(
   return {
     name: "limits hold",
     observe({ name, core }) {
-      // Claims about the local member use a separate queue with eight slots.
+      // The depth may exceed the limit by 8, because it includes a separate eight-slot queue for
+      // claims about the local member.
       const depth = core.broadcastQueueDepth;
       if (depth > broadcastQueueLimit + 8) return `${name} holds ${depth} rumours`;
       if (core.estimatedSize > memberLimit) return `${name} holds ${core.estimatedSize} records`;

@@ -1,6 +1,7 @@
 /**
- * Checks that no timer is lost: each core must keep probing and must have a deadline within one
- * probe interval. The gossip interval cannot be the bound, because idle gossip rounds pause.
+ * Checks that no core loses a timer. Each core must keep sending datagrams, and its next deadline
+ * must be at most one probe interval away. The shorter gossip interval cannot serve as that bound,
+ * because gossip rounds pause while there is nothing to send.
  */
 import type { Checker } from "@x/simulator";
 import type { Swim, SwimOptions } from "@x/swim";
@@ -8,17 +9,24 @@ import type { GroundTruth } from "../../support/ground-truth.ts";
 
 /** The interval at which each member's sent datagram count is sampled. */
 const SAMPLE_MS = 2_000;
-/** Allows for floating-point rounding errors. */
+/** The tolerance for floating-point rounding errors when checking a core's next deadline. */
 const TOLERANCE_MS = 0.001;
 
 interface Sample {
   readonly atMs: number;
   readonly sentCount: number;
-  /** The last sample time at which the member had sent something or was not expected to. */
+  /**
+   * The time of the last sample that found no unexpected silence. Silence is expected if the member
+   * has no peers, or during an outage.
+   */
   readonly sentMs: number;
 }
 
-/** @param sentCount - Returns how many datagrams a member has sent. */
+/**
+ * Creates the checker for lost timers.
+ *
+ * @param sentCount - Returns how many datagrams a member has sent.
+ */
 export function noLostTimers(
   truth: GroundTruth,
   options: SwimOptions,
