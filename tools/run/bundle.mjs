@@ -2,8 +2,8 @@
  * `node tools/run/bundle.mjs PROGRAM`: bundles `serf` or `serf-agent` with esbuild into the app's
  * `dist/bundle` directory. See docs/decisions/0002-two-bundles.md for the rationale.
  *
- * This also runs after an installation from the git URL, so it uses only the sources and the runtime
- * dependencies.
+ * This script also runs on users' machines after an installation from the git URL. It must
+ * therefore work without development dependencies or earlier build output.
  */
 import { createHash } from "node:crypto";
 import fs from "node:fs";
@@ -74,22 +74,25 @@ const PROGRAMS = {
   },
 };
 
-/** Bundles a program. The loader is written last, so its presence marks a complete build. */
-export async function bundleProgram(program, folder = folderOf(program)) {
+/**
+ * Writes all bundles of a program into `directory`. The loader (`load-bundle.cjs`) is written last,
+ * so its presence shows that the build is complete.
+ */
+export async function bundleProgram(program, directory = bundleDirectoryOf(program)) {
   const { bundles } = PROGRAMS[program];
   const notices = new Notices();
   const made = await Promise.all([...bundles, LOADER].map((own) => bundle(own, bundles, notices)));
-  fs.mkdirSync(folder, { recursive: true, mode: 0o755 });
-  replaceFile(join(folder, NOTICES_FILE), notices.text());
+  fs.mkdirSync(directory, { recursive: true, mode: 0o755 });
+  replaceFile(join(directory, NOTICES_FILE), notices.text());
   const files = made.flat();
   const hash = files.reduce((sum, { contents }) => sum.update(contents), createHash("sha256"));
   const name = hash.digest("hex").slice(0, 8);
   for (const { path, text } of files) {
-    replaceFile(join(folder, basename(path)), text.replaceAll(BUILD_ID_PLACEHOLDER, name));
+    replaceFile(join(directory, basename(path)), text.replaceAll(BUILD_ID_PLACEHOLDER, name));
   }
 }
 
-function folderOf(program) {
+function bundleDirectoryOf(program) {
   return join(root, "apps", PROGRAMS[program].app, "dist", "bundle");
 }
 
@@ -112,19 +115,21 @@ async function bundle(own, bundles, notices) {
     platform: "node",
     format: "cjs",
     target: "node20.19",
-    // Inlined because an installation from git does not include the project's tsconfig.
+    // The compiler options are given inline, because an installation from git does not include the
+    // project's tsconfig.
     tsconfigRaw: { compilerOptions: { target: "ES2023", verbatimModuleSyntax: true } },
-    // Names are kept, so that stack traces are readable.
+    // Identifiers are not minified, so that stack traces stay readable.
     minifyWhitespace: true,
     minifySyntax: true,
     legalComments: "linked",
-    // `import()` becomes `require()`, which the loader supports.
+    // Compile `import()` to `require()`, because `load-bundle.cjs` loads other bundles only through
+    // the `require` function that it passes in.
     supported: { "dynamic-import": false },
     plugins: [
       otherBundles(others),
       lazyRe2,
       workspacePackages,
-      buildName,
+      buildId,
       dashboard(notices),
       notices.plugin,
     ],
@@ -161,7 +166,10 @@ const lazyRe2 = {
   },
 };
 
-/** Resolves `@x/*` imports from the manifests, because a git install has no workspace symlinks. */
+/**
+ * Resolves `@x/*` imports to source files through each package's `package.json`. Normal resolution
+ * would fail in an installation from git, which has no workspace symlinks.
+ */
 const workspacePackages = {
   name: "own-packages",
   setup(build) {
@@ -174,7 +182,7 @@ const workspacePackages = {
 };
 
 /** Embeds the build ID, so that `serf versions` can distinguish builds of the same version. */
-const buildName = {
+const buildId = {
   name: "build-name",
   setup(build) {
     build.onLoad({ filter: /[/\\]program-build\.ts$/ }, () => ({
@@ -199,10 +207,10 @@ function dashboard(notices) {
 /** Maps the import specifier of each workspace entry point to its source file. */
 function workspaceSources() {
   const sources = new Map();
-  for (const folder of packageFolders(["packages", "apps"])) {
-    const { name, exports = {} } = manifestOf(folder);
+  for (const directory of packageFolders(["packages", "apps"])) {
+    const { name, exports = {} } = manifestOf(directory);
     for (const [path, { "@x/source": source }] of Object.entries(exports)) {
-      if (source) sources.set(name + path.slice(1), join(root, folder, source));
+      if (source) sources.set(name + path.slice(1), join(root, directory, source));
     }
   }
   return sources;

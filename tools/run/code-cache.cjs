@@ -2,9 +2,10 @@
  * V8 code cache for the bundles, which saves compilation time at startup.
  *
  * The cache is written after the bundle has run briefly, so it includes the functions that are
- * compiled lazily during startup. V8 validates only its version, its flags and the source length.
- * Each cache file therefore starts with a checksum of the source and the compiled code, and is
- * stored in a directory that only the current user can write.
+ * compiled lazily during startup. Before using cached code, V8 checks only the V8 version, the V8
+ * flags and the source length, so it could run stale, corrupt or malicious code. Each cache file
+ * therefore starts with a checksum of the source and the compiled code, and is stored in a
+ * directory that only the current user can write.
  *
  * The cache is optional, so all cache errors are ignored.
  */
@@ -17,7 +18,10 @@ const { privateCache } = require("./private-cache.cjs");
 const CHECKSUM_BYTES = 4;
 /** Maximum size of a cache file. It exceeds the compiled size of every bundle. */
 const FILE_BYTES_LIMIT = 8 * 1024 * 1024;
-/** Saves shortly after startup, because an agent that is killed cannot save at exit. */
+/**
+ * The delay between a cache miss and saving the compiled code. Saving only at exit would not be
+ * enough, because an agent that is killed runs no exit handlers.
+ */
 const SAVE_AFTER_MS = 1_000;
 /** Maximum number of cache files. An installation uses about a dozen per Node version. */
 const MAX_FILES = 48;
@@ -36,14 +40,16 @@ let isEnabled = !(
  *
  * @param source - the script as a Buffer.
  * @param options - passed to `vm.Script`.
- * @param use - an extra cache key that separates different uses of the same file.
+ * @param variant - an extra part of the cache key. Commands that call different functions of the
+ *   same file pass different values, so that each gets its own cache file.
  */
-function compile(source, options, use) {
+function compile(source, options, variant) {
   try {
-    const file = isEnabled ? fileOf(options.filename, use) : undefined;
+    const file = isEnabled ? fileOf(options.filename, variant) : undefined;
     if (file !== undefined) return compileCached(source, options, file);
   } catch {
-    // For example, Node 22.1 has no `zlib.crc32`. A syntax error in the source is thrown again below.
+    // Fall back to compiling without the cache, for example on Node 22.1, which has no
+    // `zlib.crc32`. If the error was a syntax error in the source, it is thrown again below.
   }
   return new Script(source.toString(), options);
 }
@@ -57,20 +63,23 @@ function compileCached(source, options, file) {
 }
 
 /**
- * Flushes and disables the cache. Call this before changing V8 flags, because V8 rejects code that
- * was cached under different flags.
+ * Saves any unsaved code and disables the cache. Call this before changing V8 flags. Code saved
+ * after the change would be rejected at the next start, when the original flags apply.
  */
 function closeCodeCache() {
   saveAll();
   isEnabled = false;
 }
 
-/** Returns the cache file's path. An in-place upgrade reuses the path and overwrites the file. */
-function fileOf(filename, use) {
-  const folder = privateCache("compiled");
+/**
+ * Returns the cache file's path, or `undefined` if the user has no private cache directory. The
+ * path does not depend on the script's contents, so an in-place upgrade overwrites the old file.
+ */
+function fileOf(filename, variant) {
+  const directory = privateCache("compiled");
   const { arch, env, execArgv, version } = process;
-  const key = checksum(JSON.stringify([filename, use, arch, execArgv, env.NODE_OPTIONS]));
-  return folder && join(folder, `${version}-${key.toString(16)}.code`);
+  const key = checksum(JSON.stringify([filename, variant, arch, execArgv, env.NODE_OPTIONS]));
+  return directory && join(directory, `${version}-${key.toString(16)}.code`);
 }
 
 function checksum(bytes, before = 0) {
@@ -92,7 +101,8 @@ function read(file, sourceSum) {
 function saveSoon(entry) {
   if (unsaved.push(entry) > 1) return;
   setTimeout(saveAll, SAVE_AFTER_MS).unref();
-  // Save only on success, because a failed run may not have compiled the usual startup code.
+  // At exit, save only if the exit code is 0. A failed run may not have compiled the functions that
+  // a normal startup needs.
   process.once("exit", (code) => code === 0 && saveAll());
 }
 
@@ -101,17 +111,17 @@ function saveAll() {
     try {
       save(entry);
     } catch {
-      // The next start tries again.
+      // Ignore the error. The next start will miss the cache and try to save again.
     }
   }
 }
 
 function save({ file, script, sourceSum }) {
-  const folder = dirname(file);
-  fs.mkdirSync(folder, { recursive: true, mode: 0o700 });
-  removeOld(folder);
+  const directory = dirname(file);
+  fs.mkdirSync(directory, { recursive: true, mode: 0o700 });
+  removeOld(directory);
   // Skip caching when the disk is nearly full.
-  const { bavail, bsize } = fs.statfsSync(folder);
+  const { bavail, bsize } = fs.statfsSync(directory);
   if (bavail * bsize < FILE_BYTES_LIMIT) return;
   const code = script.createCachedData();
   const header = Buffer.alloc(CHECKSUM_BYTES);
@@ -130,10 +140,10 @@ function save({ file, script, sourceSum }) {
  * Evicts expired and excess files, leaving room for one new file. Also removes subdirectories,
  * which earlier releases created through Node's built-in compile cache.
  */
-function removeOld(folder) {
+function removeOld(directory) {
   const entries = fs
-    .readdirSync(folder)
-    .map((name) => join(folder, name))
+    .readdirSync(directory)
+    .map((name) => join(directory, name))
     .map((path) => ({ path, found: fs.lstatSync(path) }))
     .sort((a, b) => b.found.mtimeMs - a.found.mtimeMs);
   for (const [place, { path, found }] of entries.entries()) {

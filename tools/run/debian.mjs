@@ -23,8 +23,8 @@ const manifest = JSON.parse(readFileSync(join(root, "apps/cli/package.json"), "u
 const version = manifest.version.replace("-", "~");
 const { DEBFULLNAME, DEBEMAIL } = process.env;
 const maintainer = `${DEBFULLNAME || "The maintainers of serf-ts"} <${DEBEMAIL || "nobody@localhost"}>`;
-const folder = mkdtempSync(join(tmpdir(), "serf-debian-"));
-const source = join(folder, "source");
+const directory = mkdtempSync(join(tmpdir(), "serf-debian-"));
+const source = join(directory, "source");
 try {
   cpSync(join(root, "packaging", "debian"), join(source, "debian"), { recursive: true });
   copyFileSync(program, join(source, "serf"));
@@ -41,12 +41,12 @@ try {
   const status = run("dpkg-buildpackage", ["--build=binary", "--no-sign"], { cwd: source });
   if (status !== 0) fail("Building the Debian package failed: see the lines above.");
   mkdirSync(join(root, "dist"), { recursive: true });
-  for (const name of readdirSync(folder).filter((each) => each.endsWith(".deb"))) {
-    copyFileSync(join(folder, name), join(root, "dist", name));
+  for (const name of readdirSync(directory).filter((each) => each.endsWith(".deb"))) {
+    copyFileSync(join(directory, name), join(root, "dist", name));
     console.log(join(root, "dist", name));
   }
 } finally {
-  rmSync(folder, { recursive: true, force: true });
+  rmSync(directory, { recursive: true, force: true });
 }
 
 function manualPage() {

@@ -20,26 +20,32 @@ const root = join(__dirname, "..", "..");
  * @param installed - the bundle directory inside the installation.
  */
 async function bundleFolder(installed) {
-  const folder = isOurs(root) ? installed : privateCache(installationName());
-  if (folder === undefined) return temporaryBundles();
-  if (!fs.existsSync(join(folder, "load-bundle.cjs"))) await fill(folder);
-  return folder;
+  const directory = isOurs(root) ? installed : privateCache(installationName());
+  if (directory === undefined) return temporaryBundles();
+  if (!fs.existsSync(join(directory, "load-bundle.cjs"))) await buildInto(directory);
+  return directory;
 }
 
-async function fill(folder) {
+async function buildInto(directory) {
   const { bundleProgram } = await import("./bundle.mjs");
-  await bundleProgram("serf", folder);
+  await bundleProgram("serf", directory);
 }
 
-/** Fallback for users without a private cache: builds on every run, and cleans up at exit. */
+/**
+ * Builds the bundles in a temporary directory that is removed at exit. This is the fallback for
+ * users without a private cache directory, and it repeats the build on every run.
+ */
 async function temporaryBundles() {
-  const folder = fs.mkdtempSync(join(tmpdir(), "serf-"));
-  process.on("exit", () => fs.rmSync(folder, { recursive: true, force: true }));
-  await fill(folder);
-  return folder;
+  const directory = fs.mkdtempSync(join(tmpdir(), "serf-"));
+  process.on("exit", () => fs.rmSync(directory, { recursive: true, force: true }));
+  await buildInto(directory);
+  return directory;
 }
 
-/** Returns a cache key that changes on upgrade. It avoids `mtime`, which npm sets to a constant. */
+/**
+ * Returns a cache directory name that is unique to this installation and changes on upgrade. It
+ * uses this file's inode and `ctime`, because npm sets every file's `mtime` to the same constant.
+ */
 function installationName() {
   const { ino, ctimeMs } = fs.statSync(__filename);
   return createHash("sha256").update(`${root} ${ino} ${ctimeMs}`).digest("hex").slice(0, 16);

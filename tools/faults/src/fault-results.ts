@@ -2,13 +2,13 @@
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import type { FaultFigures } from "./cluster.ts";
 
-/** One fault in one cluster. */
+/** The result of injecting one fault into one cluster. */
 export interface Measured {
-  /** Which cluster: `ours`, `reference` or `mixed`. */
+  /** The kind of cluster: `ours`, `reference` (HashiCorp Serf) or `mixed` (both). */
   readonly cluster: string;
   /** The name of the fault. */
   readonly fault: string;
-  /** Date in UTC. */
+  /** The date of the measurement, as `YYYY-MM-DD` in UTC. */
   readonly date: string;
   readonly figures: FaultFigures;
 }
@@ -19,7 +19,11 @@ export interface FaultResults {
   readonly measured: readonly Measured[];
 }
 
-/** Reads saved results, if the file exists. @throws {SyntaxError} if it contains invalid JSON. */
+/**
+ * Reads saved results, or returns `undefined` if there is no file.
+ *
+ * @throws {SyntaxError} if the file contains invalid JSON.
+ */
 export function readResults(file: string | undefined): FaultResults | undefined {
   if (file === undefined || !existsSync(file)) return undefined;
   return JSON.parse(readFileSync(file, "utf8")) as FaultResults;
@@ -31,7 +35,7 @@ export function writeResults(file: string, results: FaultResults): void {
   writeFileSync(file, `${JSON.stringify(results, short, 2)}\n`);
 }
 
-/** How often this fault was measured in this cluster. */
+/** Counts the saved measurements of the given fault in the given kind of cluster. */
 export function countOf(results: FaultResults, cluster: string, fault: string): number {
   return results.measured.filter((one) => one.cluster === cluster && one.fault === fault).length;
 }

@@ -23,7 +23,7 @@ export function faultTable(
   const rows = faults.flatMap(({ name, title }) => {
     const ofFault = measured.filter(({ fault }) => fault === name);
     if (ofFault.length === 0) return [];
-    const figureRows = figureTitles.flatMap(([figure, words, divisor]) => {
+    const figureRows = figureTitles.flatMap(([figure, label, divisor]) => {
       const values = kinds.map((kind) =>
         median(
           ofFault.flatMap(({ cluster, figures }) =>
@@ -32,7 +32,7 @@ export function faultTable(
         ),
       );
       if (values.every((value) => value === undefined)) return [];
-      return [[words, ...values.map((value) => shown(value, divisor))]];
+      return [[label, ...values.map((value) => formatValue(value, divisor))]];
     });
     return [[`**${title}**`, ...kinds.map(() => "")], ...figureRows];
   });
@@ -47,7 +47,7 @@ function median(values: readonly number[]): number | undefined {
   return low === undefined || high === undefined ? undefined : (low + high) / 2;
 }
 
-function shown(value: number | undefined, divisor: number): string {
+function formatValue(value: number | undefined, divisor: number): string {
   if (value === undefined) return "–";
   const scaled = value / divisor;
   return divisor === 1 ? Math.round(scaled).toLocaleString("en") : scaled.toFixed(1);

@@ -1,11 +1,17 @@
-/** The faults of the membership benchmark, in table order. Each ends with all members running. */
+/**
+ * The faults that the membership benchmark injects, in the order of the results table. Each fault
+ * ends with all members running.
+ */
 import { existsSync, rmSync, writeFileSync } from "node:fs";
 import { type FaultCluster, pause, timeUntil } from "./cluster.ts";
 import type { FaultMember } from "./member.ts";
 
 /** The outcome of injecting a fault, and the members to evaluate afterwards. */
 export interface FaultRun {
-  /** Members that stayed healthy and reachable. Declaring them failed is a false positive. */
+  /**
+   * Members that stayed healthy and reachable. It is a false positive if one of them declares
+   * another one failed.
+   */
   readonly healthy: readonly FaultMember[];
   /** Members that are expected to receive every user event eventually. */
   readonly receivers: readonly FaultMember[];
@@ -63,7 +69,7 @@ export const faults: readonly Fault[] = [
       for (let round = 0; round < 3; round += 1) {
         const left = members.filter(() => random() < 0.5);
         const right = members.filter((member) => !left.includes(member));
-        separate(left, right);
+        partition(left, right);
         await pause(5_000 + random() * 15_000);
         for (const { host } of members) host.drop([]);
         await pause(random() * 5_000);
@@ -126,9 +132,10 @@ export const faults: readonly Fault[] = [
 ];
 
 /**
- * Waits for `faultMs`, and measures the failure detection time meanwhile.
+ * Waits for the duration of a fault (`faultMs`), and measures the failure detection time meanwhile.
  *
- * @returns the milliseconds until all observers listed the victims as failed, or `undefined`.
+ * @returns the milliseconds until all observers listed the victims as failed, or `undefined` if
+ *   that did not happen during the fault.
  */
 async function detection(
   cluster: FaultCluster,
@@ -143,7 +150,7 @@ async function detection(
 }
 
 /** Partitions the two groups by dropping packets in both directions. */
-function separate(left: readonly FaultMember[], right: readonly FaultMember[]): void {
+function partition(left: readonly FaultMember[], right: readonly FaultMember[]): void {
   const from = (members: readonly FaultMember[]): string[] =>
     members.map(({ host }) => `ip saddr ${host.address} drop`);
   for (const { host } of left) host.drop(from(right));

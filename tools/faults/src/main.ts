@@ -5,13 +5,15 @@
  * `--results FILE` saves the results and skips measurements that the file already contains, so an
  * interrupted run can resume. `--anew` repeats the selected measurements.
  *
- * `--table services`: the requests that fail under fault injection, with our agents, with HashiCorp
- * Serf and `serf check`, and with Consul if it is installed (tools/interop/conda-forge.yml).
+ * `--table services`: injects faults into a load-balanced website and counts the failed requests.
+ * It compares our agents, HashiCorp Serf combined with `serf check`, and Consul if that is
+ * installed (see tools/interop/conda-forge.yml).
  *
- * `--table detection`: how long the same sites take to detect a fault, over 20 runs by default.
+ * `--table detection`: measures how long the same products take to detect a fault, over 20 runs by
+ * default.
  *
- * `--write` puts the last two tables into docs/bench/fault-injection.md. It also saves the
- * detection times in docs/bench/fault-injection.json, and updates the README's table.
+ * `--write` puts the `services` and `detection` tables into docs/bench/fault-injection.md. It also
+ * saves the detection times in docs/bench/fault-injection.json, and updates the README's table.
  *
  *     npm run faults -- --members 24 --only killed,loss-20 --clusters ours,mixed --seed 7
  *     npm run faults -- --table services --only service-killed,drain --clusters ours,consul --runs 3
@@ -60,7 +62,7 @@ const { values: options } = parseArgs({
 
 if (process.env["SERF_FAULTS_INSIDE"] === undefined) {
   // Re-execute in new network and mount namespaces, which are cleaned up on exit.
-  const words = [
+  const args = [
     "--net",
     "--mount",
     process.execPath,
@@ -68,7 +70,7 @@ if (process.env["SERF_FAULTS_INSIDE"] === undefined) {
     ...process.argv.slice(1),
   ];
   const env = { ...process.env, SERF_FAULTS_INSIDE: "yes" };
-  const { status, error } = spawnSync("unshare", words, { stdio: "inherit", env });
+  const { status, error } = spawnSync("unshare", args, { stdio: "inherit", env });
   if (error) throw error;
   process.exit(status ?? 1);
 }
@@ -85,7 +87,7 @@ const timed = disturbances.filter(({ name }) =>
   sectionRows("services").some((row) => row === name),
 );
 const chosenTimed = rowsOf("detection", timed);
-const folder = mkdtempSync(join(tmpdir(), "faults-"));
+const logDirectory = mkdtempSync(join(tmpdir(), "faults-"));
 if (
   !(memberCount >= 12 && memberCount <= 200) ||
   chosen.length + chosenDisturbances.length + chosenTimed.length === 0
@@ -95,7 +97,7 @@ if (
     `--members is 12 to 200, --table members, services or detection, --only some of ${names}`,
   );
 }
-// Read the version now, to fail early if Consul is not installed.
+// Read Consul's version before measuring, so that `--write` fails early if Consul is not installed.
 const consul = options.write ? consulVersion() : undefined;
 const ours = ourProgram();
 const reference = referenceProgram();
@@ -104,13 +106,14 @@ const hosts = createHosts(Math.max(memberCount, SITES_HOST_COUNT));
 for (let run = 1; run <= runs; run += 1) {
   for (const kind of clusters.filter((each) => each !== "consul" && each !== "tuned")) {
     const missing = chosen.filter(({ name }) => countOf(results, kind, name) < run);
-    if (missing.length > 0) await measureCluster(kind, missing, join(folder, `${kind}-${run}`));
+    if (missing.length > 0)
+      await measureCluster(kind, missing, join(logDirectory, `${kind}-${run}`));
   }
 }
 if (chosen.length > 0) console.log(`${faultTable(faults, results).join("\n")}\n`);
 if (chosenDisturbances.length > 0) await reportRequests();
 if (chosenTimed.length > 0) await reportDetection();
-console.log(`Logs of all members: ${folder}`);
+console.log(`Logs of all members: ${logDirectory}`);
 for (const host of hosts) host.close();
 process.exit(0);
 
@@ -120,11 +123,12 @@ async function reportRequests(): Promise<void> {
     clusters,
     chosen: chosenDisturbances,
     runs,
-    folder,
+    folder: logDirectory,
   });
   console.log(`${requestTable(outcomes).join("\n")}\n\n${results.machine}\n`);
   if (consul === undefined) return;
-  // In these rows the time would be a single sample of a detection time, which is not published.
+  // Omit the time of the last failed request for these faults. It would amount to a detection time
+  // taken from a single run, and published detection times must be medians of many runs.
   const untimed = disturbances
     .filter((each) => timed.includes(each) || each.name === "link-down")
     .map(({ title }) => title);
@@ -135,7 +139,7 @@ async function reportRequests(): Promise<void> {
 
 async function reportDetection(): Promise<void> {
   const conditions = consul && { ...(await currentConditions(programOf("reference", 0))), consul };
-  const plan = { hosts, clusters, chosen: chosenTimed, folder };
+  const plan = { hosts, clusters, chosen: chosenTimed, folder: logDirectory };
   const values = await measureDetection({
     ...plan,
     runs: Number(options.runs ?? DETECTION_RUNS_MIN),
@@ -166,9 +170,9 @@ function earlierResults(): FaultResults {
       `${options.results} is about ${earlier.memberCount} members, not ${memberCount}`,
     );
   }
-  const isAgain = (cluster: string, fault: string): boolean =>
+  const isRerun = (cluster: string, fault: string): boolean =>
     options.anew && clusters.includes(cluster) && chosen.some(({ name }) => name === fault);
-  const kept = earlier?.measured.filter(({ cluster, fault }) => !isAgain(cluster, fault)) ?? [];
+  const kept = earlier?.measured.filter(({ cluster, fault }) => !isRerun(cluster, fault)) ?? [];
   return { machine: machine(), memberCount, measured: kept };
 }
 
@@ -182,9 +186,9 @@ function programOf(kind: string, index: number): Program {
 async function measureCluster(
   kind: string,
   missing: readonly Fault[],
-  clusterFolder: string,
+  clusterDirectory: string,
 ): Promise<void> {
-  const disk = join(clusterFolder, "disk");
+  const disk = join(clusterDirectory, "disk");
   mkdirSync(disk, { recursive: true });
   execFileSync("mount", ["-t", "tmpfs", "-o", "size=64m", "tmpfs", disk]);
   const cluster = new FaultCluster(
@@ -192,7 +196,7 @@ async function measureCluster(
       .slice(0, memberCount)
       .map(
         (host, index) =>
-          new FaultMember(`member-${index + 1}`, host, programOf(kind, index), clusterFolder),
+          new FaultMember(`member-${index + 1}`, host, programOf(kind, index), clusterDirectory),
       ),
   );
   try {

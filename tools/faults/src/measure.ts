@@ -20,20 +20,21 @@ export async function measure(
   const start = performance.now();
 
   // The first nine members send no events, because faults may isolate, pause or kill them.
-  const talk = fault.stopsAll === true ? undefined : cluster.talk(members.slice(9));
+  const eventTraffic = fault.stopsAll === true ? undefined : cluster.talk(members.slice(9));
   const { detectMs, healthy, receivers } = await fault.run(cluster, random);
   const agreeMs = await cluster.agreement();
   await pause(minDurationMs - (performance.now() - start));
-  const minutes = ((performance.now() - start) / 60_000) * members.length;
+  const memberMinutes = ((performance.now() - start) / 60_000) * members.length;
   const cpuMs = total(members.map((member) => member.cpuMs)) - cpuBefore;
   const datagrams = total(members.map(({ host }) => host.datagramsSent)) - datagramsBefore;
 
-  const events = (await talk?.end()) ?? [];
+  const events = (await eventTraffic?.end()) ?? [];
   await timeUntil(
     () => Promise.resolve(cluster.missing(events, receivers) === 0),
     pushPullTimeoutMs,
   );
-  // Coalescing delays member events by up to 3 s.
+  // Wait for the last member events, which coalescing delays by up to 3 s, before counting false
+  // positives.
   await pause(3_000);
   const expectedCount = events.length * receivers.length;
   return {
@@ -45,12 +46,15 @@ export async function measure(
     ...(expectedCount === 0
       ? {}
       : { lostPerThousand: (cluster.missing(events, receivers) * 1_000) / expectedCount }),
-    cpuMsPerMemberMinute: cpuMs / minutes,
-    datagramsPerMemberMinute: datagrams / minutes,
+    cpuMsPerMemberMinute: cpuMs / memberMinutes,
+    datagramsPerMemberMinute: datagrams / memberMinutes,
   };
 }
 
-/** Counts false positives among healthy members. `before` holds each member's baseline count. */
+/**
+ * Counts how often a healthy member declared another healthy member failed. `before` holds the
+ * number of failures that each member had reported before the fault, which are skipped.
+ */
 function countFalsePositives(
   healthy: readonly FaultMember[],
   before: ReadonlyMap<FaultMember, number>,

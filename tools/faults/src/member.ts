@@ -13,20 +13,23 @@ export class FaultMember {
   readonly host: TestHost;
   /** The names of the user events that the agent has delivered. */
   readonly heard = new Set<string>();
-  /** The member names from all `member-failed` events, including repeats. */
+  /**
+   * The names of the members that this agent has declared failed, with one entry for each time that
+   * a `member-failed` event named the member.
+   */
   readonly calledFailed: string[] = [];
   readonly #program: Program;
-  readonly #folder: string;
+  readonly #directory: string;
   #process: ChildProcess | undefined;
   #client: RpcClient | undefined;
   #previousCpuMs = 0;
   #startupCpuMs = 0;
 
-  constructor(name: string, host: TestHost, program: Program, folder: string) {
+  constructor(name: string, host: TestHost, program: Program, directory: string) {
     this.name = name;
     this.host = host;
     this.#program = program;
-    this.#folder = folder;
+    this.#directory = directory;
   }
 
   get isRunning(): boolean {
@@ -34,13 +37,13 @@ export class FaultMember {
   }
 
   get snapshotFile(): string {
-    return `${this.#folder}/disk/${this.name}.snapshot`;
+    return `${this.#directory}/disk/${this.name}.snapshot`;
   }
 
   /** Starts the agent and waits until it accepts RPC connections. */
   async start(): Promise<void> {
-    const log = openSync(`${this.#folder}/${this.name}.log`, "a");
-    const words = [
+    const log = openSync(`${this.#directory}/${this.name}.log`, "a");
+    const args = [
       ...this.#program.words,
       "agent",
       `-node=${this.name}`,
@@ -49,7 +52,7 @@ export class FaultMember {
       `-snapshot=${this.snapshotFile}`,
     ];
     const stdio = ["ignore", log, log] as const;
-    this.#process = this.host.spawn(this.#program.executable, words, { stdio: [...stdio] });
+    this.#process = this.host.spawn(this.#program.executable, args, { stdio: [...stdio] });
     closeSync(log);
     this.#client = await this.#connect();
     this.#startupCpuMs = processCpuMs(this.#process);
@@ -91,7 +94,8 @@ export class FaultMember {
   }
 
   /**
-   * The agent's total CPU time across restarts. Excludes startup, which `npm run bench` measures.
+   * The agent's total CPU time in milliseconds, summed across restarts. It excludes startup, which
+   * `npm run bench` measures separately.
    */
   get cpuMs(): number {
     if (this.#process === undefined) return this.#previousCpuMs;

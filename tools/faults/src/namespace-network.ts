@@ -7,12 +7,12 @@
 import { type ChildProcess, execFileSync, spawn, type SpawnOptions } from "node:child_process";
 import { readFileSync } from "node:fs";
 
-/** The address of the process that runs the test. */
+/** The IP address of the bridge. The hosts reach the test process at this address. */
 export const switchAddress = "10.77.0.254";
 /** The agents' RPC port. It is exempt from drop rules so that agents can always be observed. */
 export const commandPort = 7373;
 
-/** One machine of the test network. */
+/** One machine of the test network: a network namespace that is connected to the bridge. */
 export class TestHost {
   readonly address: string;
   readonly #holder: ChildProcess;
@@ -37,8 +37,8 @@ export class TestHost {
   }
 
   /** Starts a program on this host. */
-  spawn(executable: string, words: readonly string[], options: SpawnOptions): ChildProcess {
-    return spawn("nsenter", [this.#namespace, "--", executable, ...words], options);
+  spawn(executable: string, args: readonly string[], options: SpawnOptions): ChildProcess {
+    return spawn("nsenter", [this.#namespace, "--", executable, ...args], options);
   }
 
   /**
@@ -64,7 +64,7 @@ export class TestHost {
     ip(`link set ${this.#port} ${state}`);
   }
 
-  /** Datagrams that programs on this host have sent. */
+  /** The number of UDP packets that this host has sent so far. */
   get datagramsSent(): number {
     const lines = readFileSync(`/proc/${this.#holder.pid}/net/snmp`, "utf8").split("\n");
     const [names = "", values = ""] = lines.filter((line) => line.startsWith("Udp: "));
@@ -79,16 +79,16 @@ export class TestHost {
     return `--net=/proc/${this.#holder.pid}/ns/net`;
   }
 
-  #ip(words: string): void {
-    execFileSync("nsenter", [this.#namespace, "--", "ip", ...words.split(" ")]);
+  #ip(args: string): void {
+    execFileSync("nsenter", [this.#namespace, "--", "ip", ...args.split(" ")]);
   }
 }
 
-function ip(words: string): void {
-  execFileSync("ip", words.split(" "));
+function ip(args: string): void {
+  execFileSync("ip", args.split(" "));
 }
 
-/** @returns `count` hosts that reach each other and this process. */
+/** Creates the bridge and `count` hosts. The hosts can reach each other and this process. */
 export function createHosts(count: number): TestHost[] {
   ip("link set lo up");
   ip("link add switch type bridge");

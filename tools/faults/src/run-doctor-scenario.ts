@@ -19,19 +19,25 @@ import { doctorScenarios } from "./doctor-scenarios.ts";
 /** The script's JSON argument. */
 export interface ScenarioRun extends TestbedSetup {
   readonly scene: string;
-  /** The machine whose first suggested fix is applied. */
+  /**
+   * The machine whose `serf doctor` report supplies the fix. The fix of its first finding is
+   * applied.
+   */
   readonly by: "seed" | "sick";
-  /** The machines on which the doctor runs. */
+  /** The machines on which `serf doctor` runs after the fault is injected. */
   readonly at: readonly ("seed" | "sick")[];
 }
 
-/** The reports from before the fix, keyed by machine role. Roles also replace member names. */
+/**
+ * The script's output: the `serf doctor` reports from before the fix, keyed by machine role (`seed`
+ * or `sick`). Member names in the reports are replaced with roles too.
+ */
 export type ScenarioResult = Readonly<Record<string, DoctorReport>>;
 
-const play = JSON.parse(process.argv[2] ?? "") as ScenarioRun;
-const scene = doctorScenarios[play.scene];
-if (scene === undefined) throw new Error(`there is no scene '${play.scene}'`);
-const lab = new DoctorTestbed(play);
+const options = JSON.parse(process.argv[2] ?? "") as ScenarioRun;
+const scenario = doctorScenarios[options.scene];
+if (scenario === undefined) throw new Error(`there is no scene '${options.scene}'`);
+const lab = new DoctorTestbed(options);
 
 async function examine(machines: readonly Machine[]): Promise<ScenarioResult> {
   return Object.fromEntries(
@@ -44,17 +50,17 @@ async function examine(machines: readonly Machine[]): Promise<ScenarioResult> {
 let reports: ScenarioResult = {};
 try {
   await lab.prepare();
-  await scene.cause(lab);
-  reports = await examine(play.at.map((role) => lab[role]));
+  await scenario.cause(lab);
+  reports = await examine(options.at.map((role) => lab[role]));
   const json = lab.machines.reduce(
     (text, { name, role }) => text.replaceAll(name, role),
     JSON.stringify(reports),
   );
   process.stdout.write(`${json}\n`);
-  await scene.repair?.(lab);
-  const fix = reports[play.by]?.findings[0]?.fix;
+  await scenario.repair?.(lab);
+  const fix = reports[options.by]?.findings[0]?.fix;
   if (fix !== undefined) {
-    await lab.apply(fix, lab[play.by]);
+    await lab.apply(fix, lab[options.by]);
     await until(
       "the doctor finds nothing",
       async () => {

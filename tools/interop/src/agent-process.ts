@@ -14,18 +14,18 @@ export interface CommandResult {
 /** Runs a `serf` command and returns its exit code and output. */
 export function runCommand(
   program: Program,
-  words: readonly string[],
+  args: readonly string[],
   options: { readonly env?: Record<string, string>; readonly timeoutMs?: number } = {},
 ): Promise<CommandResult> {
   const { env, timeoutMs: timeout = waitTimeoutMs } = options;
   return new Promise((resolve, reject) => {
     execFile(
       program.executable,
-      [...program.words, ...words],
+      [...program.words, ...args],
       { env: cleanEnvironment(env), timeout, maxBuffer: 64 * 1024 * 1024 },
       (error, stdout, stderr) => {
         if (error?.killed === true) {
-          reject(new Error(`serf ${words.join(" ")} did not end; so far: ${stdout}${stderr}`));
+          reject(new Error(`serf ${args.join(" ")} did not end; so far: ${stdout}${stderr}`));
           return;
         }
         const exitCode = typeof error?.code === "number" ? error.code : error ? -1 : 0;
@@ -44,7 +44,10 @@ export interface AgentOptions {
   /** Fixed ports, for example to restart a member at the same address. Default: free ports. */
   readonly bindPort?: number;
   readonly rpcPort?: number;
-  /** Passes only `flags`, which must then set a name and addresses that match these options. */
+  /**
+   * Omits the `-node`, `-bind` and `-rpc-addr` flags that are normally added. `flags` must then
+   * configure a name and addresses that match `node`, `bindPort` and `rpcPort`.
+   */
   readonly isBare?: boolean;
 }
 
@@ -64,8 +67,8 @@ export class AgentProcess extends RunningProgram {
   private constructor(program: Program, options: AgentOptions, bindPort: number, rpcPort: number) {
     const { env, flags = [], isBare, node } = options;
     const own = [`-node=${node}`, `-bind=127.0.0.1:${bindPort}`, `-rpc-addr=127.0.0.1:${rpcPort}`];
-    const words = [...program.words, "agent", ...(isBare === true ? [] : own), ...flags];
-    super(program.executable, words, env, node);
+    const args = [...program.words, "agent", ...(isBare === true ? [] : own), ...flags];
+    super(program.executable, args, env, node);
     this.program = program;
     this.node = node;
     this.bindPort = bindPort;
@@ -73,14 +76,14 @@ export class AgentProcess extends RunningProgram {
     this.token = options.token ?? "";
   }
 
-  /** Starts an agent and waits until its log streams. */
+  /** Starts an agent and waits until it has printed its startup banner. */
   static async start(program: Program, options: AgentOptions): Promise<AgentProcess> {
     const agent = await AgentProcess.launch(program, options);
     await agent.sees("Log data will now stream in");
     return agent;
   }
 
-  /** Starts an agent without waiting for anything. */
+  /** Spawns an agent without waiting for it to finish starting. */
   static async launch(program: Program, options: AgentOptions): Promise<AgentProcess> {
     const bindPort = options.bindPort ?? (await freePort());
     const rpcPort = options.rpcPort ?? (await freePort());
@@ -101,21 +104,22 @@ export class AgentProcess extends RunningProgram {
   }
 
   /**
-   * Signals a newly started agent once it is safe to do so. HashiCorp Serf installs its signal
-   * handlers shortly after printing its banner, so this waits for its first event, a second later.
+   * Sends a signal to a newly started agent, once the agent is able to handle it. HashiCorp Serf
+   * installs its signal handlers only after printing its banner. For HashiCorp Serf, this method
+   * therefore waits until the first member event is logged, about a second later.
    */
   async signalAfterStart(signal: NodeJS.Signals): Promise<void> {
     if (this.program.name === "reference") await this.sees("Received event: member-");
     this.signal(signal);
   }
 
-  /** Runs a command of `program` against this agent. */
+  /** Runs a subcommand of `program`'s CLI, with this agent's RPC address and token. */
   command(
     program: Program,
-    words: readonly string[],
+    args: readonly string[],
     options: { readonly env?: Record<string, string> } = {},
   ): Promise<CommandResult> {
-    const [name = "", ...rest] = words;
+    const [name = "", ...rest] = args;
     return runCommand(program, [name, `-rpc-addr=${this.rpc}`, ...rest], {
       env: { SERF_RPC_AUTH: this.token, ...options.env },
     });
@@ -137,7 +141,7 @@ export class AgentProcess extends RunningProgram {
     );
   }
 
-  /** Waits until this agent lists exactly these statuses. */
+  /** Waits until this agent's member list contains exactly the expected members and statuses. */
   async lists(expected: Statuses, program?: Program): Promise<void> {
     const wanted = JSON.stringify(Object.entries(expected).sort());
     let last = "";
@@ -150,7 +154,7 @@ export class AgentProcess extends RunningProgram {
   }
 }
 
-/** Waits until every agent lists exactly these statuses. */
+/** Waits until every agent's member list contains exactly the expected members and statuses. */
 export async function allList(agents: readonly AgentProcess[], expected: Statuses): Promise<void> {
   await Promise.all(agents.map((agent) => agent.lists(expected)));
 }

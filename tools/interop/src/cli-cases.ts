@@ -14,15 +14,21 @@ export interface Line {
   readonly to?: "plain" | "encrypted" | "none";
   /** Ignores the order of output lines. */
   readonly anyOrder?: boolean;
-  /** Our expected output for a deliberate deviation. Explain the deviation in a comment. */
+  /**
+   * The standard output that we expect where we deliberately deviate from HashiCorp Serf. Explain
+   * the deviation in a comment next to the case.
+   */
   readonly oursPrints?: string | RegExp;
-  /** Extracts the part of the output that must match. */
+  /** Selects the part of the output to compare. The rest may differ between the implementations. */
   readonly only?: (text: string) => string;
-  /** Whether our CLI or our agent causes the deviation. Default `cli`. */
+  /**
+   * For a case with `oursPrints`: whether the deviation comes from our CLI or from our agent.
+   * Default `cli`.
+   */
   readonly deviates?: "cli" | "agent";
 }
 
-/** Covers the commands and flags of HashiCorp Serf. */
+/** The CLI invocations to compare. They cover the commands and flags of HashiCorp Serf. */
 export const lines: readonly Line[] = [
   // Usage and argument errors.
   { words: [], to: "none" },
@@ -123,7 +129,7 @@ export const lines: readonly Line[] = [
   { words: ["tags", "-set", `big=${"x".repeat(600)}`] },
   { words: ["tags", "-set", "html=<&>", "-set", "e=", "-set", "eq=a=b"] },
   { words: ["members", "-format=json", "-name=foo"] },
-  // Info. Only the keys are compared.
+  // Info. Only the field names are compared, not their values.
   { words: ["info"], only: (text) => text.replaceAll(/ = .*/g, "") },
   { words: ["info", "-format=xml"] },
   {

@@ -3,8 +3,9 @@ import { existsSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 
 /**
- * Returns the path of a conda-forge binary. These binaries are kept off `PATH`, which already has
- * Debian's Prometheus. A missing binary causes a warning, or an error if `CI` is set.
+ * Returns the path of a binary from conda-forge. These binaries are kept off `PATH`, where their
+ * Prometheus would clash with Debian's. If the binary is missing, this warns and returns
+ * `undefined`, or throws if `CI` is set.
  */
 export function condaProgram(
   name: "consul" | "node" | "nomad" | "prometheus" | "traefik" | "vault",
@@ -20,13 +21,13 @@ export function condaProgram(
   return undefined;
 }
 
-/** Disables Traefik's update check and telemetry. */
+/** Flags that disable Traefik's update check and telemetry. */
 export const quietTraefik: readonly string[] = [
   "--global.checkNewVersion=false",
   "--global.sendAnonymousUsage=false",
 ];
 
-/** Disables Consul's update check and service mesh, which no test needs. */
+/** Settings that disable Consul's update check and service mesh, which no test needs. */
 export const quietConsul = {
   disable_update_check: true,
   connect: { enabled: false },

@@ -25,7 +25,7 @@ export interface ServiceEntry {
 
 /** A minimal Consul API client. Paths are relative to `/v1/`. */
 export class ConsulApi {
-  /** `ip:port`. */
+  /** The address of the HTTP API, as `ip:port`. */
   readonly address: string;
   readonly #headers: Record<string, string>;
 
@@ -55,7 +55,11 @@ export class ConsulApi {
     return this.ask("GET", path, undefined, signal);
   }
 
-  /** @throws {Error} unless the status is 200. */
+  /**
+   * Sends a PUT request with an optional JSON body.
+   *
+   * @throws {Error} unless the status is 200.
+   */
   async put(path: string, body?: unknown): Promise<void> {
     const { status, text } = await this.ask("PUT", path, body);
     if (status !== 200) throw new Error(`PUT ${path}: ${status} ${text}`);
@@ -63,8 +67,8 @@ export class ConsulApi {
 
   /** Returns the sorted IDs of the passing instances, or `undefined` if the request fails. */
   async passing(service: string): Promise<readonly string[] | undefined> {
-    const answer = await this.get(`health/service/${service}?passing`).catch(() => undefined);
-    return answer?.status === 200 ? idsIn(answer) : undefined;
+    const response = await this.get(`health/service/${service}?passing`).catch(() => undefined);
+    return response?.status === 200 ? idsIn(response) : undefined;
   }
 }
 
@@ -73,7 +77,7 @@ export function idsIn({ text }: ApiResponse): readonly string[] {
   return (JSON.parse(text) as ServiceEntry[]).map(({ Service }) => Service.ID).toSorted();
 }
 
-/** One of our agents, and a client of its `-consul-addr`. */
+/** One of our agents, and a client for its Consul-compatible API. */
 export interface OurMember {
   readonly agent: AgentProcess;
   readonly api: ConsulApi;
@@ -85,8 +89,8 @@ export class ConsulLab {
   readonly agents: AgentGroup = new AgentGroup();
   readonly #programs: RunningProgram[] = [];
 
-  run(executable: string, words: readonly string[], env?: Record<string, string>): RunningProgram {
-    const program = new RunningProgram(executable, words, env);
+  run(executable: string, args: readonly string[], env?: Record<string, string>): RunningProgram {
+    const program = new RunningProgram(executable, args, env);
     this.#programs.push(program);
     return program;
   }
@@ -146,8 +150,8 @@ export class ConsulLab {
     });
     const apis = await Promise.all(starts);
     await until("Consul has checked all its nodes", async () => {
-      const answer = await apis[0]?.get("health/state/passing");
-      return answer?.text.match(/serfHealth/g)?.length === nodes.length;
+      const response = await apis[0]?.get("health/state/passing");
+      return response?.text.match(/serfHealth/g)?.length === nodes.length;
     });
     return apis;
   }

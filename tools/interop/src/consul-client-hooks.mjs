@@ -1,6 +1,7 @@
 /**
- * A Mocha preload for the acceptance tests of the npm package `consul`. Those tests detect agent
- * startup with a key/value write, which our agent rejects, so this patch substitutes a read.
+ * A Mocha preload script for running the acceptance tests of the npm package `consul` against our
+ * agent. Those tests wait for an agent to start by attempting a key/value write, which our agent
+ * rejects. This script replaces the write with a request for the leader's address.
  */
 import { createRequire } from "node:module";
 

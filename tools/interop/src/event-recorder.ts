@@ -9,7 +9,7 @@ export interface RecordedEvent {
   readonly payload: string;
 }
 
-/** Listens to one agent until it is closed. */
+/** Subscribes to all events of one agent, and stores them until the recorder is disposed. */
 export class EventRecorder implements AsyncDisposable {
   readonly agent: AgentProcess;
   readonly client: RpcClient;
@@ -56,7 +56,7 @@ export class EventRecorder implements AsyncDisposable {
     );
   }
 
-  /** Tags of a member as this agent knows them. */
+  /** Returns the named member's tags from this agent's member list. */
   async tagsOf(name: string): Promise<Readonly<Record<string, string>> | undefined> {
     return (await this.client.members()).find((member) => member.name === name)?.tags;
   }

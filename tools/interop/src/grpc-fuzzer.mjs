@@ -1,5 +1,6 @@
-// Fuzzes the gRPC health check with random HTTP/2 responses, and prints a count per result. It runs
-// as a separate process because it looks for crashes. Arguments: the seed and the case count.
+// Fuzzes the gRPC health check with random HTTP/2 responses, and prints how often each check result
+// occurred. The fuzzer looks for crashes, so it runs in a separate process from the test.
+// Arguments: the random seed and the number of cases.
 import { once } from "node:events";
 import { createServer } from "node:net";
 import { setTimeout as delay } from "node:timers/promises";
@@ -26,7 +27,7 @@ const SERVING = [
 const PUSHED = { ":method": "GET", ":scheme": "http", ":authority": "x", ":path": "/" };
 
 const byte = fc.oneof(fc.constant(0), fc.nat(9), fc.nat(255));
-const odd = fc.oneof(
+const unexpectedFrame = fc.oneof(
   fc.constantFrom(
     ...SERVING,
     frame(5, 4, 1, [0, 0, 0, 2], fields(PUSHED)),
@@ -49,9 +50,12 @@ const odd = fc.oneof(
         .map((body) => frame(type, flags, stream, body)),
     ),
 );
-/** Mutates a valid response: inserts or replaces frames, changes bytes and adds a pause. */
-const answer = fc.record({
-  edits: fc.array(fc.tuple(fc.nat(8), fc.nat(4), odd), { maxLength: 6 }),
+/**
+ * Generates random mutations of the valid `SERVING` response: inserted or replaced frames, changed
+ * bytes, a pause partway through, and a way to end the connection.
+ */
+const response = fc.record({
+  edits: fc.array(fc.tuple(fc.nat(8), fc.nat(4), unexpectedFrame), { maxLength: 6 }),
   changes: fc.oneof(fc.constant([]), fc.array(fc.tuple(fc.nat(150), byte), { maxLength: 3 })),
   pauseAt: fc.nat(300),
   ending: fc.constantFrom("end", "end", "resetAndDestroy", "pause"),
@@ -85,9 +89,9 @@ async function resultFor({ edits, changes, pauseAt, ending }) {
 }
 
 const counts = { passing: 0, critical: 0, late: 0 };
-const answers = fc.sample(answer, { seed, numRuns: count, unbiased: true }).values();
+const responses = fc.sample(response, { seed, numRuns: count, unbiased: true }).values();
 const work = async () => {
-  for (const each of answers) counts[await resultFor(each)] += 1;
+  for (const each of responses) counts[await resultFor(each)] += 1;
 };
 await Promise.all(Array.from({ length: 8 }, work));
 console.log(JSON.stringify(counts));

@@ -1,4 +1,7 @@
-/** Runs the container of `packaging/kubernetes/serf.yaml` in pods, with its flags and files. */
+/**
+ * Runs agents in simulated pods, with the flags and files that `packaging/kubernetes/serf.yaml`
+ * gives its container.
+ */
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { parseAllDocuments } from "yaml";
@@ -15,7 +18,7 @@ interface Container {
   readonly readinessProbe: Probe;
 }
 
-/** The parts of the manifests that are used here. */
+/** The fields of a Kubernetes manifest that this file reads. */
 interface Manifest {
   readonly data?: Readonly<Record<string, string>>;
   readonly spec?: {
@@ -26,10 +29,10 @@ interface Manifest {
 /** The parameters of a pod to start. */
 export interface MemberPlan {
   readonly name: string;
-  /** The host part of the pod's IP address. */
+  /** The last number of the pod's IP address. */
   readonly number: number;
   readonly role: "balancer" | "web";
-  /** Default `prod`. */
+  /** The pod's Kubernetes namespace. Default `prod`. */
   readonly namespace?: string;
 }
 
@@ -44,7 +47,10 @@ const KEY = "5K9OtfP7efFrNKe5WCQvXvnaXJ5cWP0SvXiwe0kkjM4=";
 const TEMPLATE =
   '{% for m in members %}{% if m.tags.role == "web" and m.status == "alive" %}{{ m.name }} {% endif %}{% endfor %}';
 
-/** Agents that share a network and a gossip key. Load balancer pods also run `serf render`. */
+/**
+ * A cluster of agents in simulated pods, all with the same gossip key. Load balancer pods also run
+ * `serf render`.
+ */
 export class KubernetesCluster {
   readonly #network: PodNetwork;
   readonly #container: Container;
@@ -61,7 +67,7 @@ export class KubernetesCluster {
     if (container === undefined) throw new Error("the manifests have no container");
     this.#container = container;
     const config = manifests.flatMap(({ data = {} }) => Object.entries(data));
-    for (const folder of ["config", "secret"]) mkdirSync(this.#path(folder));
+    for (const directory of ["config", "secret"]) mkdirSync(this.#path(directory));
     for (const [name, content] of config) writeFileSync(this.#path(`config/${name}`), content);
     writeFileSync(this.#path("secret/keyring"), JSON.stringify([KEY]), { mode: 0o440 });
     writeFileSync(this.#path("secret/token"), TOKEN, { mode: 0o440 });
@@ -69,7 +75,10 @@ export class KubernetesCluster {
     writeFileSync(this.#path("rendered"), "");
   }
 
-  /** Every list that a `serf render` has written so far. */
+  /**
+   * Every version of the web server list that `serf render` has written so far, on any load
+   * balancer. Each version is a string of member names separated by spaces.
+   */
   get renderedLists(): readonly string[] {
     return readFileSync(this.#path("rendered"), "utf8")
       .split("\n")
@@ -84,12 +93,15 @@ export class KubernetesCluster {
       .join("\n");
   }
 
-  /** Starts an agent in a new pod. As in Kubernetes, its address is published only afterwards. */
+  /**
+   * Starts an agent in a new pod. As in Kubernetes, the pod's address appears in DNS only after the
+   * agent has been launched.
+   */
   async add(plan: MemberPlan): Promise<PodMember> {
     return this.#run(plan, await this.#network.addPod(plan.number));
   }
 
-  /** Kills the programs of a pod, and starts them again. */
+  /** Kills a pod's processes and starts them again in the same pod. */
   async restart(member: PodMember): Promise<PodMember> {
     await member.pod.stop("SIGKILL");
     this.#members.delete(member);
@@ -137,8 +149,8 @@ export class KubernetesCluster {
 
   #run(plan: MemberPlan, pod: Pod): PodMember {
     const { name, namespace = "prod", number, role } = plan;
-    const words = this.#container.args.map((word) =>
-      word
+    const args = this.#container.args.map((arg) =>
+      arg
         .replace("$(POD_NAME)", name)
         .replace("$(POD_NAMESPACE)", namespace)
         .replace("$(POD_IP)", this.#network.address(number))
@@ -147,7 +159,7 @@ export class KubernetesCluster {
     const member = {
       ...plan,
       pod,
-      agent: pod.start(ourProgram(), [...words, `-tag=role=${role}`]),
+      agent: pod.start(ourProgram(), [...args, `-tag=role=${role}`]),
     };
     if (role === "balancer") {
       const [template, list, rendered] = ["servers.liquid", "servers", "rendered"].map((file) =>

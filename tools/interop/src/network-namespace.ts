@@ -34,8 +34,8 @@ export class NetworkNamespace {
   }
 
   /** Runs a command in the namespace and returns its output. */
-  run(...words: readonly string[]): Promise<string> {
-    return outputOf("nsenter", this.#enter(words));
+  run(...args: readonly string[]): Promise<string> {
+    return outputOf("nsenter", this.#enter(args));
   }
 
   shell(script: string): Promise<string> {
@@ -43,8 +43,8 @@ export class NetworkNamespace {
   }
 
   /** Starts a background process in the namespace. `close` kills it. */
-  start(...words: readonly string[]): RunningProgram {
-    const program = new RunningProgram("nsenter", this.#enter(words));
+  start(...args: readonly string[]): RunningProgram {
+    const program = new RunningProgram("nsenter", this.#enter(args));
     this.#programs.push(program);
     return program;
   }
@@ -53,7 +53,7 @@ export class NetworkNamespace {
     await Promise.all([...this.#programs, this.#holder].map((program) => program.kill()));
   }
 
-  #enter(words: readonly string[]): readonly string[] {
-    return [`--target=${this.#holder.pid}`, "--net", "--mount", "--", ...words];
+  #enter(args: readonly string[]): readonly string[] {
+    return [`--target=${this.#holder.pid}`, "--net", "--mount", "--", ...args];
   }
 }

@@ -11,30 +11,43 @@ export interface OutputForm {
   readonly stderr: string;
 }
 
-/** Usage texts start with this line and run to the end. */
+/**
+ * Matches the first line of a usage message. Everything after that line is dropped before
+ * comparing.
+ */
 const usageStart = /^(?:==> )?Usage: serf .*$/m;
 
-/** @param names - extra replacements, such as a placeholder for an agent's address. */
+/**
+ * Normalises the standard output and standard error of one command.
+ *
+ * @param replacements - additional strings to replace, such as an agent's address with a
+ *   placeholder.
+ */
 export function normaliseOutput(
   result: CommandResult,
-  names: readonly (readonly [text: string, word: string])[],
+  replacements: readonly (readonly [text: string, word: string])[],
 ): OutputForm {
   let stdout = result.stdout;
   let stderr = result.stderr;
-  for (const [text, word] of names) {
-    stdout = stdout.replaceAll(text, word);
-    stderr = stderr.replaceAll(text, word);
+  for (const [text, placeholder] of replacements) {
+    stdout = stdout.replaceAll(text, placeholder);
+    stderr = stderr.replaceAll(text, placeholder);
   }
-  return { exitCode: result.exitCode, stdout: form(stdout), stderr: form(stderr) };
+  return {
+    exitCode: result.exitCode,
+    stdout: normaliseText(stdout),
+    stderr: normaliseText(stderr),
+  };
 }
 
-function form(text: string): string {
+function normaliseText(text: string): string {
   const usage = usageStart.exec(text);
   const body = usage === null ? text : `${text.slice(0, usage.index)}${usage[0]}\n`;
   return (
     sortTags(body)
       .replaceAll(/127\.0\.0\.1:\d+/g, "ADDRESS")
-      // Older releases leave the port out here.
+      // The wording of these two errors varies between builds of HashiCorp Serf. In particular,
+      // older releases leave the port out of "Failed to join".
       .replaceAll("address tcp/", "lookup tcp/")
       .replaceAll("Failed to join 127.0.0.1: ", "Failed to join ADDRESS: ")
       .replaceAll(/"port": \d+/g, '"port": PORT')

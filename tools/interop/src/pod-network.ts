@@ -15,7 +15,7 @@ import type { Program } from "./programs.ts";
 /** The IP version. IPv6 pods get global addresses from the documentation range. */
 export type Family = "IPv4" | "IPv6";
 
-/** A program in a pod. */
+/** A process that was started in a pod. */
 export interface PodProcess {
   readonly child: ChildProcess;
   /** Standard output and standard error so far. */
@@ -24,9 +24,12 @@ export interface PodProcess {
   readonly ended: Promise<number | null>;
 }
 
-/** A network and a mount namespace. */
+/** A simulated pod: a network namespace, a mount namespace, and the processes that run in them. */
 export class Pod {
-  /** Holds the namespaces open. It exits when the test process dies and its stdin closes. */
+  /**
+   * The process that keeps the namespaces alive. It exits when its stdin closes, so it cannot
+   * outlive the test process.
+   */
   readonly #holder = spawn("unshare", ["--net", "--mount", "sh", "-c", "echo; exec cat"]);
   readonly #isOpen = once(this.#holder.stdout, "data");
   readonly #processes: PodProcess[] = [];
@@ -38,17 +41,17 @@ export class Pod {
   /** Runs a shell script in the pod and returns its output. */
   async shell(script: string): Promise<string> {
     await this.#isOpen;
-    const words = [...this.#entering, "sh", "-ec", script];
-    return (await promisify(execFile)("nsenter", words)).stdout;
+    const args = [...this.#entering, "sh", "-ec", script];
+    return (await promisify(execFile)("nsenter", args)).stdout;
   }
 
   /** Starts a process. Await a `shell` call first, to ensure that the namespaces exist. */
   start(
     program: Pick<Program, "executable" | "words">,
-    words: readonly string[],
+    args: readonly string[],
     env = {},
   ): PodProcess {
-    const line = [...this.#entering, program.executable, ...program.words, ...words];
+    const line = [...this.#entering, program.executable, ...program.words, ...args];
     const child = spawn("nsenter", line, { env: { ...process.env, ...env } });
     let output = "";
     for (const stream of [child.stdout, child.stderr])
@@ -80,7 +83,9 @@ export class Pod {
 
 const SWITCH_NUMBER = 254;
 
-/** The switch, its name server, and its pods. */
+/**
+ * A simulated pod network: a bridge, a DNS server (dnsmasq), and the pods connected to the bridge.
+ */
 export class PodNetwork implements AsyncDisposable {
   /** A temporary directory for the test, which is removed on disposal. */
   readonly folder: string = mkdtempSync(join(tmpdir(), "pods-"));
@@ -95,7 +100,11 @@ export class PodNetwork implements AsyncDisposable {
     this.#family = family;
   }
 
-  /** @param nameServerFlags - for dnsmasq, such as SRV records. */
+  /**
+   * Creates the bridge and starts the DNS server.
+   *
+   * @param nameServerFlags - extra flags for dnsmasq, for example to define SRV records.
+   */
   static async start(family: Family, nameServerFlags: readonly string[] = []): Promise<PodNetwork> {
     const network = new PodNetwork(family);
     await network.switch.shell(`ip link set lo up; ip link add switch type bridge
@@ -109,13 +118,18 @@ export class PodNetwork implements AsyncDisposable {
     const hosts = `--addn-hosts=${join(network.folder, "hosts")}`;
     const flags = ["-d", "-C", "/dev/null", "-R", "-h", "--local=/#/", hosts, ...nameServerFlags];
     const server = network.switch.start({ executable: "dnsmasq", words: flags }, []);
-    // Wait for dnsmasq's first output. An earlier SIGHUP from `publish` would kill it.
+    // Wait for dnsmasq's first output. `publish` reloads dnsmasq with SIGHUP, which would kill it
+    // if the signal arrived before it had started up.
     await once(server.child.stderr ?? server.child, "data");
     network.#nameServer = server;
     return network;
   }
 
-  /** @param number - 1 to 253. */
+  /**
+   * Returns the IP address of the pod with the given host number.
+   *
+   * @param number - 1 to 253.
+   */
   address(number: number): string {
     return this.#family === "IPv4" ? `10.77.0.${number}` : `2001:db8::${number}`;
   }
@@ -127,7 +141,8 @@ export class PodNetwork implements AsyncDisposable {
     await pod.shell(`ip link set lo up; mount --bind ${this.resolverFile} /etc/resolv.conf`);
     await this.switch.shell(`ip link add pod${pod.pid} type veth peer name eth0 netns ${pod.pid}
       ip link set pod${pod.pid} master switch up`);
-    // Derive the MAC address from the IP address, so that ARP caches stay valid when it is reused.
+    // Derive the MAC address from the IP address, so that ARP caches stay valid when a new pod
+    // reuses an IP address.
     await pod.shell(`ip link set eth0 address 02:00:00:00:00:${number.toString(16)} up
       ip addr add ${this.#withPrefix(number)} dev eth0
       ip route add default via ${this.address(SWITCH_NUMBER)}`);
@@ -158,7 +173,10 @@ export class PodNetwork implements AsyncDisposable {
   }
 }
 
-/** Checks the prerequisites for pods, and warns if any is missing. Skipped tests fail in CI. */
+/**
+ * Returns whether this machine can run simulated pods, and warns if it cannot. The caller then
+ * skips its tests, which `tools/run/test.mjs` counts as a failure in CI.
+ */
 export async function canRunPods(): Promise<boolean> {
   try {
     await promisify(execFile)("unshare", [

@@ -18,7 +18,10 @@ export class ProgramError extends Error {
   override readonly name = "ProgramError";
 }
 
-/** Returns our built CLI, or the binary in `SERF_OURS`. `npm test` runs the build first. */
+/**
+ * Returns our built CLI, or the binary that the environment variable `SERF_OURS` names. The CLI
+ * must already be built, which `npm test` does automatically.
+ */
 export function ourProgram(): Program {
   const script = join(root, "apps", "cli", "bin", "serf.js");
   const built = join(root, "apps", "cli", "dist", "bundle", "serf.cjs");
@@ -29,8 +32,8 @@ export function ourProgram(): Program {
 }
 
 function onPath(name: string): string | undefined {
-  for (const folder of (process.env["PATH"] ?? "").split(delimiter)) {
-    const candidate = join(folder, name);
+  for (const directory of (process.env["PATH"] ?? "").split(delimiter)) {
+    const candidate = join(directory, name);
     try {
       accessSync(candidate, constants.X_OK);
       return candidate;
@@ -42,7 +45,7 @@ function onPath(name: string): string | undefined {
 }
 
 /**
- * Locates HashiCorp Serf through `SERF_REFERENCE` or `PATH`.
+ * Locates HashiCorp Serf through the environment variable `SERF_REFERENCE`, or else on `PATH`.
  *
  * A missing binary causes a warning that tests are skipped, or an error if `CI` is set.
  *

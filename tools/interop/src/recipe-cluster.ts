@@ -1,4 +1,7 @@
-/** Fixtures for the recipe tests: a mixed Serf cluster and third-party servers. */
+/**
+ * Fixtures for testing `examples/recipes`: a cluster that mixes our agents with HashiCorp Serf, and
+ * third-party servers.
+ */
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -31,7 +34,11 @@ export interface RecipeMember {
   readonly services?: readonly string[];
 }
 
-/** Starts one agent with the environment of a recipe, and `serf check` if it needs one. */
+/**
+ * Starts one agent with the environment variables that the recipes expect. If the agent is
+ * HashiCorp Serf and has services, this also starts a `serf check` sidecar to run their health
+ * checks.
+ */
 export async function startMember(
   group: AgentGroup,
   program: Program,
@@ -80,16 +87,19 @@ export async function startCluster(
   return agents;
 }
 
-/** Copies a recipe's file with string replacements, such as test ports and paths. */
+/**
+ * Copies a file from `examples/recipes` to the path `to`, and returns that path. Each key of
+ * `changes` is replaced with its value, for example to substitute test ports and paths.
+ */
 export function adapted(
   file: string,
   changes: Readonly<Record<string, string>>,
   to: string,
 ): string {
   let text = readFileSync(join(recipes, file), "utf8");
-  for (const [from, instead] of Object.entries(changes)) {
+  for (const [from, replacement] of Object.entries(changes)) {
     if (!text.includes(from)) throw new Error(`${file} does not hold ${from}`);
-    text = text.replaceAll(from, instead);
+    text = text.replaceAll(from, replacement);
   }
   writeFileSync(to, text);
   return to;

@@ -1,6 +1,7 @@
 /**
- * Runs Debian's Redis and Sentinel on three machines in an isolated network. A group either follows
- * the Redis recipe, with authentication and encryption, or runs without Serf as a baseline.
+ * Runs a Redis replication group (Debian's Redis and Sentinel) on three machines in an isolated
+ * network. A group either follows `examples/recipes/redis`, with authentication and encryption, or
+ * runs without Serf as a baseline.
  */
 import { mkdirSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -13,7 +14,10 @@ const PASSWORD = "choose-a-long-one";
 const TOKEN = "a-token";
 const KEY = "5K9OtfP7efFrNKe5WCQvXvnaXJ5cWP0SvXiwe0kkjM4=";
 const NUMBERS = [1, 2, 3];
-/** A split vote among the Sentinels delays a failover by 30 s. */
+/**
+ * How long to wait for a failover. It allows for split votes among the Sentinels, each of which
+ * delays the failover by 30 s.
+ */
 export const FAILOVER_MS = 100_000;
 
 const [INSTALL = "", , SET_UP_FIRST = "", SET_UP_OTHER = ""] = commandsOf(
@@ -29,7 +33,10 @@ export async function canRunRedis(): Promise<boolean> {
   return !needed.includes(undefined) && canRunPods();
 }
 
-/** One machine of a group. Machine 2 runs HashiCorp Serf. */
+/**
+ * One machine of a Redis replication group. If the group uses Serf, machine 2 runs HashiCorp Serf
+ * and the other machines run our agent.
+ */
 export class RedisMachine {
   readonly address: string;
   readonly #pod: Pod;
@@ -60,7 +67,10 @@ export class RedisMachine {
       ${this.#group.hasSerf ? INSTALL : ""}`);
   }
 
-  /** Runs `setup.sh` as the recipe's page says. */
+  /**
+   * Runs the `setup.sh` command from the recipe's README, in the form for the first machine or for
+   * the other machines.
+   */
   setUp(place: "first" | "other"): Promise<string> {
     return this.shell(place === "first" ? SET_UP_FIRST : SET_UP_OTHER);
   }
@@ -83,10 +93,10 @@ export class RedisMachine {
     return (await this.shell(`timeout 5 redis-cli ${words} || true`)).trim();
   }
 
-  /** The addresses of a service, from this machine's agent. */
+  /** Resolves a service's addresses through this machine's Serf DNS server. */
   async resolve(service: string): Promise<string[]> {
-    const question = `+short +tries=1 +time=1 @127.0.0.1 -p 8653 ${service}.service.serf`;
-    return (await this.shell(`dig ${question} || true`)).match(/^10\..*/gm) ?? [];
+    const digArgs = `+short +tries=1 +time=1 @127.0.0.1 -p 8653 ${service}.service.serf`;
+    return (await this.shell(`dig ${digArgs} || true`)).match(/^10\..*/gm) ?? [];
   }
 
   /** Looks up the primary through Serf's DNS, or through Sentinel in a group without Serf. */
@@ -100,7 +110,10 @@ export class RedisMachine {
     return this.#group.network.switch.shell(`ip link set pod${this.#pod.pid} ${state}`);
   }
 
-  /** Starts the two clients in `redis-writer.mjs`. They keep running after `crash`. */
+  /**
+   * Starts `redis-writer.mjs`, whose two clients write to the primary continuously. `crash` does
+   * not stop this process.
+   */
   startWriter(): PodProcess {
     const words = [`${root}tools/interop/src/redis-writer.mjs`];
     return this.#pod.start({ executable: process.execPath, words }, [this.address, PASSWORD]);
@@ -147,7 +160,10 @@ export class RedisGroup implements AsyncDisposable {
     this.hasSerf = hasSerf;
   }
 
-  /** Creates a group that has completed the first two steps of the recipe. */
+  /**
+   * Creates a group in which the recipe's files are installed, and Redis, Sentinel and the agents
+   * are running. `setup.sh` has not run yet.
+   */
   static async withRecipe(): Promise<RedisGroup> {
     const group = await RedisGroup.#install({ hasSerf: true });
     await Promise.all(group.machines.map((machine) => machine.boot()));
@@ -219,10 +235,10 @@ export class RedisGroup implements AsyncDisposable {
   }
 
   /** Adds a value to the set `marks` from `client`, retrying until a replica confirms the write. */
-  mark(client: RedisMachine, word: string): Promise<void> {
-    return slowly(`${word} is confirmed`, async () => {
+  mark(client: RedisMachine, value: string): Promise<void> {
+    return slowly(`${value} is confirmed`, async () => {
       const [address] = await client.primaryAddresses();
-      const commands = `printf 'sadd marks ${word}\\nset tick 1\\nwait 1 1000\\n'`;
+      const commands = `printf 'sadd marks ${value}\\nset tick 1\\nwait 1 1000\\n'`;
       const script = `${commands} | timeout 5 redis-cli -h ${address} || true`;
       return address !== undefined && /^[01]\nOK\n[12]\n$/.test(await client.shell(script));
     });
@@ -234,10 +250,13 @@ export class RedisGroup implements AsyncDisposable {
   }
 }
 
-/** Polls for up to `FAILOVER_MS`. The interval is long because each poll spawns processes. */
-export async function slowly(what: string, holds: () => Promise<boolean>): Promise<void> {
+/**
+ * Polls until the condition holds, for up to `FAILOVER_MS`. The polling interval is long (300 ms)
+ * because each poll spawns processes.
+ */
+export async function slowly(what: string, condition: () => Promise<boolean>): Promise<void> {
   const deadlineMs = performance.now() + FAILOVER_MS;
-  while (!(await holds())) {
+  while (!(await condition())) {
     if (performance.now() > deadlineMs) throw new Error(`never happened: ${what}`);
     await new Promise((resolve) => setTimeout(resolve, 300));
   }

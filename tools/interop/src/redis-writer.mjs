@@ -1,8 +1,8 @@
 /**
  * Writes to the Redis primary twenty times a second, and prints each write that was acknowledged.
  *
- * `node redis-writer.mjs MACHINE PASSWORD` runs two clients. Before each write, one asks the local
- * agent's DNS for the primary, and the other the local Sentinel.
+ * `node redis-writer.mjs MACHINE PASSWORD` runs two clients. Before each write, one client looks up
+ * the primary in the local agent's DNS, and the other client asks the local Sentinel.
  */
 import { Resolver } from "node:dns/promises";
 import { connect } from "node:net";
@@ -12,8 +12,8 @@ const [machine, password] = process.argv.slice(2);
 const resolver = new Resolver({ timeout: 500, tries: 1 });
 resolver.setServers(["127.0.0.1:8653"]);
 
-/** Sends one command on a connection of its own. @returns the lines of the answer. */
-async function ask(host, port, command) {
+/** Sends one Redis command on a new connection, and returns the lines of the reply. */
+async function sendCommand(host, port, command) {
   const socket = connect({ host, port, signal: AbortSignal.timeout(1_000) });
   socket.end(`AUTH ${password}\r\n${command}\r\n`);
   return Buffer.concat(await socket.toArray())
@@ -25,17 +25,17 @@ async function ask(host, port, command) {
 const finders = {
   dns: async () => (await resolver.resolve4("redis-primary.service.serf"))[0],
   sentinel: async () =>
-    (await ask("127.0.0.1", 26379, "SENTINEL get-master-addr-by-name redis"))[2],
+    (await sendCommand("127.0.0.1", 26379, "SENTINEL get-master-addr-by-name redis"))[2],
 };
 
 async function write(client, findPrimary) {
   for (let number = 0; ; number += 1) {
     const value = `${client}:${machine}:${number}`;
     try {
-      const [answer] = await ask(await findPrimary(), 6379, `SADD written ${value}`);
-      if (answer === ":1") console.log(value);
+      const [reply] = await sendCommand(await findPrimary(), 6379, `SADD written ${value}`);
+      if (reply === ":1") console.log(value);
     } catch {
-      // Ignore the error. Only acknowledged writes are expected to survive.
+      // Ignore a failed write. Only acknowledged writes are expected to survive a failover.
     }
     await sleep(50);
   }

@@ -1,4 +1,4 @@
-/** The program of an earlier release, built from this repository's history. */
+/** Builds earlier releases of our CLI from this repository's git history. */
 import { execFile } from "node:child_process";
 import { existsSync, mkdirSync } from "node:fs";
 import { homedir } from "node:os";
@@ -20,18 +20,18 @@ const BUILD = `test -e built && exit
  * `~/.cache`. Requires Linux and a clone with full history.
  */
 export async function releasedCheckout(commit: string): Promise<string> {
-  const folder = join(homedir(), ".cache", "serf-ts", commit);
-  if (existsSync(join(folder, "built"))) return folder;
-  mkdirSync(folder, { recursive: true });
+  const directory = join(homedir(), ".cache", "serf-ts", commit);
+  if (existsSync(join(directory, "built"))) return directory;
+  mkdirSync(directory, { recursive: true });
   const env = Object.fromEntries(
     Object.entries(process.env).filter(([name]) => !/^(TURBO|npm)_/.test(name)),
   );
-  const words = [`${folder}.lock`, "sh", "-ec", BUILD, "build", root, commit];
-  await promisify(execFile)("flock", words, { cwd: folder, env });
-  return folder;
+  const args = [`${directory}.lock`, "sh", "-ec", BUILD, "build", root, commit];
+  await promisify(execFile)("flock", args, { cwd: directory, env });
+  return directory;
 }
 
-/** The `serf` program of a commit. */
+/** Returns our `serf` CLI as it was at the given commit, building it if necessary. */
 export async function releasedProgram(commit: string): Promise<Program> {
   const script = join(await releasedCheckout(commit), "apps", "cli", "bin", "serf.js");
   return { name: "ours", executable: process.execPath, words: [script] };

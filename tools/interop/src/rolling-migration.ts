@@ -1,4 +1,7 @@
-/** Follows docs/migration.md: swaps one member's implementation while HashiCorp Serf observes. */
+/**
+ * Performs the migration described in docs/migration.md. One member is switched between Serf
+ * implementations, while a neighbour that runs HashiCorp Serf observes it.
+ */
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { waitTimeoutMs, until } from "@x/test-support";
@@ -7,13 +10,21 @@ import type { Program } from "./programs.ts";
 
 const NAME = "ip-10-0-1-185.eu-west-1.compute.internal";
 const KEY = "5K9OtfP7efFrNKe5WCQvXvnaXJ5cWP0SvXiwe0kkjM4=";
-/** Must be well below 30 s, when a push/pull or the reaper would mask a rejected alive message. */
+/**
+ * How long the neighbour may take to see a change. It must be well below 30 s. After that time, a
+ * periodic push/pull or the reaping of the old member could hide the fact that an alive message was
+ * rejected.
+ */
 const PROPAGATION_TIMEOUT_MS = 15_000;
 
-/** A way to give an agent its address. */
+/** One way to configure an agent's address: an IP version and the flags to pass. */
 export interface Addressing {
   readonly family: Family;
-  /** @param host - the pod's address, in brackets if it is IPv6. */
+  /**
+   * Returns the agent's address flags.
+   *
+   * @param host - the pod's address, in brackets if it is IPv6.
+   */
   readonly flags: (host: string) => readonly string[];
 }
 
@@ -37,10 +48,12 @@ export interface ReplacementOutcome {
 }
 
 /**
- * Runs each implementation in turn as the same member, with the same flags and files. At each step,
- * the neighbour must promptly see a tag change, and then sends the member one user event.
+ * Runs each implementation in turn as the same member, with the same flags and files. In each step,
+ * the member changes a tag and its HashiCorp Serf neighbour must see the change promptly. The
+ * neighbour then sends a user event, which the member must handle.
  *
- * @param options.awaitsFailure - waits between steps until the neighbour detects the failure.
+ * @param options.awaitsFailure - whether to wait between steps until the neighbour has marked the
+ *   stopped member as failed.
  * @throws {Error} if a step times out.
  */
 export async function replaceInTurn(
@@ -54,19 +67,19 @@ export async function replaceInTurn(
   const file = (name: string): string => join(network.folder, name);
   const host = (number: number): string =>
     family === "IPv6" ? `[${network.address(number)}]` : network.address(number);
-  const ask = (where: Pod, words: string): Promise<string> =>
-    where.shell(`${reference.executable} ${words}`).catch(() => "");
+  const runCli = (where: Pod, args: string): Promise<string> =>
+    where.shell(`${reference.executable} ${args}`).catch(() => "");
   const handled = (): string[] => readFileSync(file("handled"), "utf8").split("\n").slice(0, -1);
   writeFileSync(file("handled"), "");
   writeFileSync(file("keyring"), JSON.stringify([KEY]));
 
-  const words = ["agent", "-node=lb", `-encrypt=${KEY}`, ...flags(host(1))];
-  const neighbour = watcher.start(reference, words);
+  const args = ["agent", "-node=lb", `-encrypt=${KEY}`, ...flags(host(1))];
+  const neighbour = watcher.start(reference, args);
   await hasStarted(neighbour);
   const lists = (filter: string, withinMs = PROPAGATION_TIMEOUT_MS): Promise<void> =>
     until(
       `the neighbour lists ${filter}`,
-      async () => (await ask(watcher, `members -name=${NAME} ${filter}`)).includes(NAME),
+      async () => (await runCli(watcher, `members -name=${NAME} ${filter}`)).includes(NAME),
       withinMs,
     );
 
@@ -86,9 +99,9 @@ export async function replaceInTurn(
       neighbour.child.kill("SIGCONT");
     }
     await hasStarted(agent);
-    await ask(pod, `tags -set step=${step}`);
+    await runCli(pod, `tags -set step=${step}`);
     await lists(`-status=alive -tag step=${step}`);
-    await ask(watcher, `event -coalesce=false event-${step}`);
+    await runCli(watcher, `event -coalesce=false event-${step}`);
     await until("the handler runs", () => handled().includes(`event-${step} ${step}`));
     // Pause the neighbour so that it cannot detect the downtime during the swap.
     if (!awaitsFailure) neighbour.child.kill("SIGSTOP");

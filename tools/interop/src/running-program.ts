@@ -8,7 +8,7 @@ export function cleanEnvironment(extra: Record<string, string> = {}): NodeJS.Pro
   return { ...process.env, SERF_RPC_ADDR: "", SERF_RPC_AUTH: "", SERF_RPC_AUTH_FILE: "", ...extra };
 }
 
-/** A program that runs until it is stopped. */
+/** A long-running child process whose output is collected. */
 export class RunningProgram {
   readonly #child: ChildProcess;
   readonly #title: string;
@@ -19,12 +19,12 @@ export class RunningProgram {
 
   constructor(
     executable: string,
-    words: readonly string[],
+    args: readonly string[],
     env: Record<string, string> = {},
-    title: string = words.join(" "),
+    title: string = args.join(" "),
   ) {
     this.#title = title;
-    this.#child = spawn(executable, words, {
+    this.#child = spawn(executable, args, {
       stdio: ["ignore", "pipe", "pipe"],
       env: cleanEnvironment(env),
     });
@@ -39,8 +39,8 @@ export class RunningProgram {
   }
 
   /** Starts a long-running subcommand, such as `serf ui`. */
-  static serf(program: Program, words: readonly string[]): RunningProgram {
-    return new RunningProgram(program.executable, [...program.words, ...words]);
+  static serf(program: Program, args: readonly string[]): RunningProgram {
+    return new RunningProgram(program.executable, [...program.words, ...args]);
   }
 
   get pid(): number {
@@ -54,12 +54,12 @@ export class RunningProgram {
       const found = text.exec(this.output);
       return found?.[1] ?? found?.[0];
     };
-    const isThere = (): boolean => {
+    const hasMatched = (): boolean => {
       const found = find() !== undefined;
       if (!found && this.exitCode !== undefined) throw new Error(`ended with ${this.exitCode}`);
       return found;
     };
-    await until(`${this.#title} prints ${text}`, isThere, withinMs).catch((cause: Error) => {
+    await until(`${this.#title} prints ${text}`, hasMatched, withinMs).catch((cause: Error) => {
       const message = `${this.#title} prints ${text}: ${cause.message}; its output was:\n${this.output}`;
       throw new Error(message, { cause });
     });
@@ -70,7 +70,7 @@ export class RunningProgram {
     this.#child.kill(signal);
   }
 
-  /** Waits until the process is gone. @returns its exit code. */
+  /** Waits for the process to exit, and returns the exit code. */
   async ends(withinMs?: number): Promise<number> {
     await until(`${this.#title} ends`, () => this.exitCode !== undefined, withinMs);
     return this.exitCode ?? -1;
@@ -84,11 +84,11 @@ export class RunningProgram {
 }
 
 /** Runs a command and returns its standard output. */
-export function outputOf(executable: string, words: readonly string[]): Promise<string> {
+export function outputOf(executable: string, args: readonly string[]): Promise<string> {
   return new Promise((resolve, reject) => {
     const options = { timeout: waitTimeoutMs, maxBuffer: 1 << 26 };
-    execFile(executable, words, options, (error, stdout, stderr) => {
-      if (error) reject(new Error(`${executable} ${words.join(" ")}: ${error.message}${stderr}`));
+    execFile(executable, args, options, (error, stdout, stderr) => {
+      if (error) reject(new Error(`${executable} ${args.join(" ")}: ${error.message}${stderr}`));
       else resolve(stdout);
     });
   });
@@ -101,10 +101,14 @@ export interface CurlResponse {
   readonly body: string;
 }
 
-/** Sends a request with `curl`. @param words - extra arguments, such as `-X PATCH`. */
-export async function curl(url: string, ...words: readonly string[]): Promise<CurlResponse> {
+/**
+ * Sends an HTTP request with `curl`.
+ *
+ * @param args - extra arguments for `curl`, such as `-X PATCH`.
+ */
+export async function curl(url: string, ...args: readonly string[]): Promise<CurlResponse> {
   const format = "\n%{http_code} %{content_type}";
-  const text = await outputOf("curl", ["-sSg", "-w", format, ...words, url]);
+  const text = await outputOf("curl", ["-sSg", "-w", format, ...args, url]);
   const end = text.lastIndexOf("\n");
   const [status = "", ...type] = text.slice(end + 1).split(" ");
   return { status: Number(status), type: type.join(" "), body: text.slice(0, end) };

@@ -1,4 +1,8 @@
-/** Injects faults into one site per product, and measures failed requests or detection times. */
+/**
+ * Runs the fault-injection benchmark. It builds one load-balanced website (a `Site`) for each
+ * service discovery product, injects faults into it, and measures failed requests or detection
+ * times.
+ */
 import { join } from "node:path";
 import { figureNames, TUNED_CONFIG } from "../../../bench/src/metric-definitions.ts";
 import type { Values } from "../../../bench/src/results.ts";
@@ -13,26 +17,38 @@ import type { Outcome } from "./request-table.ts";
 import { Site } from "./load-balanced-site.ts";
 import { withTraffic } from "./load-generator.ts";
 
-/** Three web servers, the balancer, and Consul's server. */
+/**
+ * Hosts per site: three web servers, the load balancer, and a spare machine for Consul's server.
+ */
 const SITE_HOST_COUNT = 5;
 const KINDS = ["ours", "reference", "consul", "tuned"] as const;
 type Kind = (typeof KINDS)[number];
-/** Each product has a site of its own. */
+/** The number of test hosts that the benchmark needs in order to run one site for each product. */
 export const SITES_HOST_COUNT = KINDS.length * SITE_HOST_COUNT;
 
-/** Traffic continues for this long after recovery, to cover HAProxy's final reload. */
-const AFTER_MS = 1_000;
 /**
- * The minimum pause between timed faults. It keeps each victim below the threshold of flap damping.
+ * How long requests continue after the site has recovered, so that failures during HAProxy's final
+ * reload are counted too.
+ */
+const TRAFFIC_AFTER_RECOVERY_MS = 1_000;
+/**
+ * The minimum pause between faults when measuring detection times. With a shorter pause, a server
+ * could fail often enough to trigger flap damping.
  */
 const SETTLE_MS = 3_000;
-/** A random delay of up to one probe round (three peers) puts a timed fault at a random phase. */
+/**
+ * The maximum random delay before a fault whose detection is timed. A member takes this long to
+ * probe its three peers, so faults occur at a random point in the probe cycle.
+ */
 const JITTER_MS = 3_000;
 
 /** The parameters of a benchmark run. */
 export interface Plan {
   readonly hosts: readonly TestHost[];
-  /** Some of `ours`, `reference`, `consul` and `tuned`. Other names are ignored. */
+  /**
+   * The products to measure: any of `ours`, `reference` (HashiCorp Serf), `consul` and `tuned` (our
+   * agent with `TUNED_CONFIG`). Other names are ignored.
+   */
   readonly clusters: readonly string[];
   readonly chosen: readonly Disturbance[];
   readonly runs: number;
@@ -40,13 +56,16 @@ export interface Plan {
   readonly folder: string;
 }
 
-/** Counts failed requests. Each run has new sites, and logs its outcomes to standard error. */
+/**
+ * Injects each fault under client traffic, and counts the failed requests. Every run starts fresh
+ * sites. Each outcome is also logged to standard error.
+ */
 export async function measureRequests(plan: Plan): Promise<readonly Outcome[]> {
   const clusters = plan.clusters.filter((kind) => kind !== "tuned");
   const all: Outcome[] = [];
   for (let run = 1; run <= plan.runs; run += 1) {
-    const folder = join(plan.folder, `services-${run}`);
-    const bySite = await withSites({ ...plan, clusters, folder }, async (site) => {
+    const directory = join(plan.folder, `services-${run}`);
+    const bySite = await withSites({ ...plan, clusters, folder: directory }, async (site) => {
       const outcomes: Outcome[] = [];
       for (const [index, disturbance] of plan.chosen.entries()) {
         if (disturbance.suits?.(site.product) === false) continue;
@@ -61,14 +80,16 @@ export async function measureRequests(plan: Plan): Promise<readonly Outcome[]> {
 }
 
 /**
- * Repeats each fault on the same sites, without client traffic. Logs each result to standard error.
+ * Measures how long each product takes to detect each fault. All runs reuse the same sites, and
+ * there is no client traffic. Each result is also logged to standard error.
  */
 export async function measureDetection(plan: Plan): Promise<Values> {
   const values: Values = {};
   await withSites({ ...plan, folder: join(plan.folder, "detection") }, async (site, kind) => {
     for (const disturbance of plan.chosen) {
       if (disturbance.suits?.(site.product) === false) continue;
-      // The probe interval has no effect on health checks.
+      // `tuned` changes only the probe interval, which affects the detection of a dead machine but
+      // not health checks.
       if (kind === "tuned" && disturbance.name !== "machine-killed") continue;
       for (let run = 0; run < plan.runs; run += 1) {
         await pause(SETTLE_MS + JITTER_MS * Math.random());
@@ -88,18 +109,19 @@ export async function measureDetection(plan: Plan): Promise<Values> {
 }
 
 /**
- * Calls `use` with the site of each installed product. The sites run concurrently, since they
- * mostly wait.
+ * Starts a site for each selected product that is installed, and calls `use` with it. The sites run
+ * concurrently, since they spend most of their time waiting.
  *
- * @throws {Error} if a site does not recover, after all sites have been shut down.
+ * @throws {Error} if a site does not recover. The error is thrown after all sites have been shut
+ *   down.
  */
 async function withSites<Result>(
-  { clusters, folder, hosts }: Plan,
+  { clusters, folder: directory, hosts }: Plan,
   use: (site: Site, kind: Kind) => Promise<Result>,
 ): Promise<readonly Result[]> {
   const sites = await Promise.allSettled(
     KINDS.filter((kind) => clusters.includes(kind)).map(async (kind, index) => {
-      const machines = machinesOn(hosts.slice(index * SITE_HOST_COUNT), join(folder, kind));
+      const machines = machinesOn(hosts.slice(index * SITE_HOST_COUNT), join(directory, kind));
       const product = productOf(kind, machines);
       if (product === undefined) return [];
       const site = new Site(product, machines);
@@ -117,7 +139,10 @@ async function withSites<Result>(
   });
 }
 
-/** The victim rotates, because flap damping would hold a server that failed every time. */
+/**
+ * Picks the web server to inject a fault into, in round-robin order. If the same server failed
+ * every time, flap damping would take it out of rotation.
+ */
 function victimOf({ webs }: Site, turn: number): Machine {
   return webs[turn % webs.length] as Machine;
 }
@@ -129,13 +154,13 @@ async function measure(site: Site, disturbance: Disturbance, victim: Machine): P
   const routes = await withTraffic(site.routes, async () => {
     extras = (await disturbance.run(site, victim)) ?? {};
     await site.recovery();
-    await pause(AFTER_MS);
+    await pause(TRAFFIC_AFTER_RECOVERY_MS);
   });
   return { product: site.product.title, disturbance: disturbance.title, routes, extras };
 }
 
-function machinesOn(hosts: readonly TestHost[], folder: string): Machines {
-  const machines = hosts.slice(0, SITE_HOST_COUNT).map((host) => new Machine(host, folder));
+function machinesOn(hosts: readonly TestHost[], directory: string): Machines {
+  const machines = hosts.slice(0, SITE_HOST_COUNT).map((host) => new Machine(host, directory));
   const [balancer, server] = machines.slice(-2) as [Machine, Machine];
   return { webs: machines.slice(0, -2), balancer, server };
 }

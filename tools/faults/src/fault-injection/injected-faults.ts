@@ -1,4 +1,7 @@
-/** The injected faults, in table order. Each `run` function repairs its fault before returning. */
+/**
+ * The faults that the benchmark injects into a load-balanced site, in the order of the results
+ * table. Each `run` function repairs its fault before returning.
+ */
 import {
   DISCOVERY_LIMIT_MS,
   type FigureName,
@@ -18,7 +21,7 @@ import { answers } from "./load-generator.ts";
  */
 export type Extras = Readonly<Partial<Record<FigureName | "reloads", number>>>;
 
-/** One row of the table. */
+/** A fault scenario, which produces one row of the results table. */
 export interface Disturbance {
   readonly name: string;
   readonly title: string;
@@ -27,13 +30,19 @@ export interface Disturbance {
   readonly run: (site: Site, victim: Machine) => Promise<Extras | void>;
 }
 
-/** How long a fault continues after DNS reflects it, so that slower routes are measured too. */
+/**
+ * How long a fault continues after DNS has dropped the affected server. This captures the failed
+ * requests of HAProxy and Traefik, which can react later than DNS.
+ */
 const LINGER_MS = 5_000;
 const FLAP_MS = 3_000;
 const FLAP_COUNT = 20;
-/** Longer than any product needs to declare members failed. */
+/**
+ * The duration of long-lasting faults. It exceeds the time that any product needs to declare a
+ * member failed.
+ */
 const LONG_FAULT_MS = 20_000;
-/** The default of `ready_timeout`. */
+/** The default value of the agent's `ready_timeout` setting. */
 const READY_TIMEOUT_MS = 60_000;
 
 /** Returns the milliseconds until the machine disappears from DNS responses. */
@@ -50,7 +59,10 @@ async function goneFromTraefik({ balancer, product, webs }: Site): Promise<Extra
   return { "machine-killed-traefik": goneMs };
 }
 
-/** Waits until DNS drops the victim, plus `LINGER_MS`. Returns the detection time in ms. */
+/**
+ * Waits until the victim disappears from DNS, and then for a further `LINGER_MS`. Returns the
+ * milliseconds until it disappeared.
+ */
 async function waitForDetection(site: Site, victim: Machine): Promise<number> {
   const goneMs = await goneFromDns(site, "web", victim);
   await pause(LINGER_MS);
@@ -112,7 +124,8 @@ async function withServices(
   servicesOf: (web: Machine) => readonly CheckedService[],
   during: () => Promise<void>,
 ): Promise<void> {
-  // Update one server at a time, because a new Consul check starts as critical.
+  // Update one server at a time. A new Consul check starts as critical, so updating all servers at
+  // once would leave none to serve requests.
   const declare = async (declared?: typeof servicesOf): Promise<void> => {
     for (const web of site.webs) {
       site.product.declare(web, declared?.(web));

@@ -13,13 +13,19 @@ import { type CheckAnswer, WEB_SERVER } from "./web-server.ts";
 /** Must match the port in the HAProxy recipe's template. */
 const HAPROXY_PORT = 8080;
 
-/** A site that uses one product for service discovery. */
+/**
+ * A load-balanced website whose proxies and DNS find the web servers through one service discovery
+ * product.
+ */
 export class Site {
   readonly product: Product;
   readonly webs: readonly Machine[];
   readonly balancer: Machine;
   readonly server: Machine;
-  /** Makes the DNS client use SRV records instead of assuming port 80. */
+  /**
+   * Whether requests that are routed by DNS look up SRV records, instead of using A records and
+   * port 80.
+   */
   usesSrv = false;
   readonly #resolver = new Resolver({ timeout: 1_000, tries: 1 });
 
@@ -32,7 +38,9 @@ export class Site {
   }
 
   /**
-   * The routes from a client to a web server. DNS clients use the first address and never retry.
+   * The ways in which a client can reach a web server: through HAProxy, through Traefik, or
+   * directly after a DNS lookup. A DNS client uses the first address in the response and never
+   * retries.
    */
   get routes(): Routes {
     const haproxy = { host: this.balancer.host.address, port: HAPROXY_PORT };
@@ -47,7 +55,7 @@ export class Site {
     };
   }
 
-  /** How often HAProxy has been reloaded. */
+  /** The number of times that HAProxy has been reloaded. */
   get reloadCount(): number {
     return this.#read("reloads").length;
   }
@@ -77,9 +85,9 @@ export class Site {
   }
 
   /** Changes every web server's health check response. Client requests are unaffected. */
-  async answerChecks(answer: CheckAnswer): Promise<void> {
+  async answerChecks(response: CheckAnswer): Promise<void> {
     for (const { host } of this.webs) {
-      await (await fetch(`http://${host.address}/answer-checks/${answer}`)).text();
+      await (await fetch(`http://${host.address}/answer-checks/${response}`)).text();
     }
   }
 
@@ -90,7 +98,10 @@ export class Site {
     );
   }
 
-  /** @returns the addresses of a service; `undefined` if the DNS server has failed to answer. */
+  /**
+   * Resolves a service's IPv4 addresses through the load balancer's DNS server. Returns an empty
+   * array if there are none, or `undefined` if the lookup fails.
+   */
   async lookUp(service: string): Promise<readonly string[] | undefined> {
     try {
       return await this.#resolver.resolve4(`${service}.service.${this.product.domain}`);
@@ -100,7 +111,7 @@ export class Site {
     }
   }
 
-  /** Waits until DNS and the proxies have all three servers. */
+  /** Waits until DNS, HAProxy and Traefik all list the three web servers. */
   async recovery(): Promise<void> {
     const inHaproxy = (): boolean =>
       !this.product.hasHaproxy ||
@@ -114,8 +125,8 @@ export class Site {
   }
 
   /**
-   * Waits until the load balancer's agent lists every web server as alive. DNS cannot show this,
-   * because the last-resort fallback also returns instances on failed members.
+   * Waits until the load balancer's agent lists every web server as alive. Checking DNS would not
+   * be enough, because DNS falls back to instances on failed members when no instance is usable.
    */
   async reunion(): Promise<void> {
     for (const { name } of this.webs) {
@@ -159,8 +170,8 @@ export class Site {
     return this.product.hasHaproxy ? readFileSync(join(this.balancer.folder, file), "utf8") : "";
   }
 
-  async #until(what: string, holds: () => Promise<boolean>): Promise<void> {
-    if ((await timeUntil(holds)) !== undefined) return;
+  async #until(what: string, condition: () => Promise<boolean>): Promise<void> {
+    if ((await timeUntil(condition)) !== undefined) return;
     throw new Error(`${this.product.title}: never true: ${what}. See ${this.balancer.folder}/..`);
   }
 }

@@ -10,7 +10,10 @@ export interface Target {
 
 export type RouteName = "haproxy" | "traefik" | "dns";
 
-/** A target resolver for each route. A request fails if its resolver returns `undefined`. */
+/**
+ * For each way of reaching the site, a function that returns the destination of the next request.
+ * The request counts as failed if the function returns `undefined`.
+ */
 export type Routes = Readonly<Partial<Record<RouteName, () => Promise<Target | undefined>>>>;
 
 /** Request statistics for one route. */
@@ -21,12 +24,20 @@ export interface RouteResults {
   readonly lastFailureMs: number;
 }
 
-/** 50 requests a second on each route, GET and POST in turn. */
-const PAUSE_MS = 20;
-/** Long enough for HAProxy to give up on one server and ask the next. */
+/**
+ * The interval between requests on each route (50 per second). Requests alternate between GET and
+ * POST.
+ */
+const REQUEST_INTERVAL_MS = 20;
+/**
+ * The request timeout. It is long enough for HAProxy to time out on one server and retry on
+ * another.
+ */
 const TIMEOUT_MS = 3_000;
 
-/** Whether a request on a new connection gets the status 200 in time. */
+/**
+ * Sends a request on a new connection, and returns whether it gets status 200 within `TIMEOUT_MS`.
+ */
 export function answers(target: Target, method = "GET"): Promise<boolean> {
   return new Promise((resolve) => {
     const options = { ...target, method, agent: false, signal: AbortSignal.timeout(TIMEOUT_MS) };
@@ -36,7 +47,10 @@ export function answers(target: Target, method = "GET"): Promise<boolean> {
   });
 }
 
-/** Sends requests while `during` runs, and waits for their answers. */
+/**
+ * Sends requests on every route while `during` runs, waits for the outstanding responses, and
+ * returns statistics for each route.
+ */
 export async function withTraffic(
   routes: Routes,
   during: () => Promise<void>,
@@ -51,17 +65,17 @@ export async function withTraffic(
       return target !== undefined && (await answers(target, method)) ? undefined : sentMs;
     };
     const next = (): void => void outcomes.push(send(outcomes.length % 2 === 0 ? "GET" : "POST"));
-    return { name, outcomes, timer: setInterval(next, PAUSE_MS) };
+    return { name, outcomes, timer: setInterval(next, REQUEST_INTERVAL_MS) };
   });
   try {
     await during();
   } finally {
     for (const { timer } of flows) clearInterval(timer);
   }
-  const figures = flows.map(async ({ name, outcomes }): Promise<[string, RouteResults]> => {
+  const results = flows.map(async ({ name, outcomes }): Promise<[string, RouteResults]> => {
     const failures = (await Promise.all(outcomes)).filter((sentMs) => sentMs !== undefined);
     const lastFailureMs = failures.at(-1) ?? 0;
     return [name, { sentCount: outcomes.length, failedCount: failures.length, lastFailureMs }];
   });
-  return Object.fromEntries(await Promise.all(figures));
+  return Object.fromEntries(await Promise.all(results));
 }

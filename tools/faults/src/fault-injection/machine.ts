@@ -8,7 +8,10 @@ import { switchAddress, type TestHost } from "../namespace-network.ts";
 /** An executable and its arguments. */
 export type CommandLine = readonly string[];
 
-/** Manages a host's processes. Each process is identified by a title, which also names its log. */
+/**
+ * Starts and stops the processes on one test host. The caller identifies each process by a `title`,
+ * and its output goes to `TITLE.log`.
+ */
 export class Machine {
   readonly host: TestHost;
   readonly name: string;
@@ -16,10 +19,10 @@ export class Machine {
   readonly folder: string;
   readonly #running = new Map<string, ChildProcess>();
 
-  constructor(host: TestHost, parentFolder: string) {
+  constructor(host: TestHost, parentDirectory: string) {
     this.host = host;
     this.name = `ip-${host.address.replaceAll(".", "-")}.eu-west-1.compute.internal`;
-    this.folder = join(parentFolder, this.name);
+    this.folder = join(parentDirectory, this.name);
     mkdirSync(this.folder, { recursive: true });
     writeFileSync(join(this.folder, "resolv.conf"), `nameserver ${switchAddress}\n`);
   }
@@ -28,8 +31,8 @@ export class Machine {
     const log = openSync(join(this.folder, `${title}.log`), "a");
     const setUp = `echo "$0" > /proc/sys/kernel/hostname
       mount --bind resolv.conf /etc/resolv.conf; exec "$@"`;
-    const words = ["--uts", "--mount", "sh", "-ec", setUp, this.name, ...line];
-    const child = this.host.spawn("unshare", words, {
+    const args = ["--uts", "--mount", "sh", "-ec", setUp, this.name, ...line];
+    const child = this.host.spawn("unshare", args, {
       cwd: this.folder,
       env: { ...process.env, SERF_RPC_ADDR: "", SERF_RPC_AUTH: "", SERF_RPC_AUTH_FILE: "" },
       stdio: ["ignore", log, log],
@@ -46,7 +49,11 @@ export class Machine {
     return exitCode === 0;
   }
 
-  /** @throws {Error} if the command fails. */
+  /**
+   * Runs a command and waits for it to exit.
+   *
+   * @throws {Error} if the command fails.
+   */
   async run(line: CommandLine): Promise<void> {
     if (!(await this.succeeds(line))) throw new Error(`${line.join(" ")} failed in ${this.folder}`);
   }

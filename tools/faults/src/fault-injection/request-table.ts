@@ -61,6 +61,6 @@ export function requestTable(
   ];
 }
 
-function unique(texts: readonly string[]): readonly string[] {
-  return [...new Set(texts)];
+function unique(values: readonly string[]): readonly string[] {
+  return [...new Set(values)];
 }

@@ -24,15 +24,16 @@ export function traefikOn({ host }: Machine): Target {
 export async function serverCountInTraefik({ host }: Machine): Promise<number> {
   const url = `http://${host.address}:${API_PORT}/api/http/services/web@consulcatalog`;
   const text = await fetch(url).then(
-    (answer) => answer.text(),
+    (response) => response.text(),
     () => "",
   );
   return text.match(/"url"/g)?.length ?? 0;
 }
 
 /**
- * Starts Traefik with the recipe's settings. The routing rule and retry policy are moved from
- * service tags into Traefik's files, so that all routes can share the same service definitions.
+ * Starts Traefik with the configuration from `examples/recipes/traefik`. The routing rule and retry
+ * policy are set in Traefik's files instead of in service tags. The services therefore need no
+ * Traefik tags, and one definition works for HAProxy, Traefik and DNS.
  */
 export function startTraefik(balancer: Machine): void {
   const retry = { http: { middlewares: { again: { retry: { attempts: 3 } } } } };
