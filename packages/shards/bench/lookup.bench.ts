@@ -4,7 +4,8 @@ import { bench, describe } from "vitest";
 import { Ownership } from "@x/shards";
 
 for (const memberCount of [10, 1_000]) {
-  // `hashring` caches the last 5,000 keys, so test key sets both below and above that size.
+  // `hashring` caches the last 5,000 keys. Measure one key set that fits in that cache and one that
+  // does not.
   for (const keyCount of [1_000, 200_000]) {
     describe(`${memberCount} members, ${keyCount} keys in turn`, () => {
       const names = Array.from({ length: memberCount }, (_, index) => `worker-${index}`);

@@ -18,7 +18,10 @@ const FAULT_MS = 120_000;
 interface Cluster {
   readonly network: SerfTestNetwork;
   readonly first: StartedSerf;
-  /** Stops counting the first member as an owner. */
+  /**
+   * Stops counting the first member as an owner of keys. Scenarios call this when they simulate
+   * that member's death.
+   */
   readonly stopFirst: () => void;
 }
 
@@ -41,7 +44,10 @@ function partitionMinority(network: SerfTestNetwork): void {
   network.clock.startTimer(() => network.heal(), FAULT_MS);
 }
 
-/** Returns the longest total time, in ms, that any key spent with two owners and with no owner. */
+/**
+ * Runs one scenario, and returns two durations in ms: the longest total time that any key had more
+ * than one owner, and the longest total time that any key had no owner.
+ */
 async function measure(
   seed: number,
   [, minMembers, begin]: (typeof SCENARIOS)[number],

@@ -8,7 +8,10 @@ import { createTestNetwork as createSwimNetwork } from "@x/swim/testing";
 const NAMES = ["ip-10-0-1-185.eu-west-1.compute.internal", "web-2", "web-3"] as const;
 const [FIRST] = NAMES;
 
-/** Returns an array that collects the eligible members after each change. */
+/**
+ * Returns an array that gains one entry on each ownership change: the members that may then own
+ * keys.
+ */
 function record(shards: Shards): (readonly string[])[] {
   const seen: (readonly string[])[] = [];
   void (async () => {

@@ -7,7 +7,8 @@ import { followShards, type Shards } from "@x/shards";
 const NAMES = ["ip-10-0-1-185.eu-west-1.compute.internal", "web-2", "web-3", "web-4", "web-5"];
 const FAULTS = ["restart", "crash", "pause"] as const;
 /**
- * Disables flap damping, a local decision that can make members disagree for 30 s (see the README).
+ * Options that disable flap damping. Each member applies flap damping independently, so members
+ * could otherwise disagree about a key's owner for 30 s (see the README).
  */
 const UNDAMPED = { flapFailureLimit: 0 };
 const SEED_COUNT = Math.ceil(Number(process.env["SIM_SEEDS"] ?? 20) / 10);
@@ -74,7 +75,8 @@ it.each(seeds)(
           if (isLong && views.get(name)?.members.includes(name) === true)
             ownedAfterPause.push(name);
         } else await start(name);
-        // Extend the fault window, because peers may learn of the failure after the recovery.
+        // Treat the fault as lasting 2 s longer, because peers may learn of the failure only after
+        // the member has recovered.
         if (fault !== "restart")
           faultWindows.push({ name, fromMs, untilMs: network.clock.nowMs() + 2_000 });
         healthy.add(name);

@@ -17,7 +17,10 @@ const NAMES = ["m0", "m1", "m2", "m3", "m4"];
 const KEY = new Uint8Array(32).fill(7);
 const PERIODS = { coalescePeriodMs: 2_000, quiescentPeriodMs: 500 };
 
-/** Makes a random member send an event, send a query or change its tags every two seconds. */
+/**
+ * Every two seconds until `untilMs`, makes a random member send an event, send a query or change
+ * its tags.
+ */
 function generateTraffic(cluster: WatchedCluster, random: SeededRandom, untilMs: number): void {
   if (cluster.nowMs >= untilMs) return;
   cluster.after(2_000, () => generateTraffic(cluster, random, untilMs));
@@ -67,7 +70,9 @@ function runFaultPlan(seed: number, plan: readonly Fault[]): WatchedCluster {
   return cluster;
 }
 
-/** Returns whether all members agree on the tags and on the member Lamport clock. */
+/**
+ * Returns whether all members agree on each other's tags and on the Lamport time for membership.
+ */
 function haveOneView(cluster: WatchedCluster): boolean {
   const views = NAMES.map((name) => {
     const core = cluster.core(name);
@@ -80,8 +85,9 @@ function haveOneView(cluster: WatchedCluster): boolean {
 function planOf(seed: number): Fault[] {
   const random = new SeededRandom(seed).fork("faults");
   const plan = randomFaults(random, { members: NAMES, count: 5, withinMs: 40_000 });
-  // Corrupt packets only in encrypted clusters (even seeds). Without authentication, a changed byte
-  // can produce any valid message.
+  // Keep packet corruption only for encrypted clusters (even seeds), which detect it. Without
+  // encryption, a changed byte can turn a packet into a different valid message, and no guarantee
+  // would hold.
   return seed % 2 === 0 ? plan : plan.filter((fault) => !isCorruption(fault));
 }
 
@@ -89,7 +95,10 @@ function isCorruption(fault: Fault): boolean {
   return fault.kind === "impair" && (fault.rule.corruptRatio ?? 0) > 0;
 }
 
-/** Shrinks a failing plan, and returns an error that includes the minimal plan. */
+/**
+ * Reduces a failing fault plan to the smallest plan that still fails, and returns an error that
+ * includes this plan.
+ */
 function shrunk(seed: number, plan: readonly Fault[], error: Error): Error {
   const items = smallestFailing(plan, (part) => runFaultPlan(seed, part));
   return new Error(`${error.message}\nsmallest plan that fails: ${JSON.stringify(items)}`, {

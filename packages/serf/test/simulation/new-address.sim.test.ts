@@ -9,7 +9,8 @@ function restarted(setup: ClusterSetup, pauseMs: number): Cluster {
     network: { latency: { kind: "uniform", minMs: 0.5, maxMs: 20 } },
     ...setup,
   }).form();
-  // Change the tags to raise m1's incarnation above the value that a new process starts with.
+  // A tag change raises m1's incarnation. The restarted process starts with a lower incarnation, so
+  // its alive message looks stale to its peers.
   cluster.call("m1", (core, nowMs) => core.setTags({ role: "web" }, nowMs, () => {}));
   cluster.simulation.runFor(3_000);
   cluster.simulation.crash("m1");

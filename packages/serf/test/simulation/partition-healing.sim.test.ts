@@ -73,7 +73,8 @@ describe("the two sides of a healed partition", () => {
 
   it.runIf(campaign.runsAllSeeds)("were tested with many different splits, and with leaves", () => {
     expect(campaign.counted("partitions")).toBeGreaterThan(15);
-    // The four remaining members each see both leaves. Each leaving member sees one or two.
+    // Each seed yields at least 8 leave events, because the four remaining members each see both
+    // leaves. The two leaving members add one or two events each.
     expect(campaign.counted("departures")).toBeGreaterThanOrEqual(8 * campaign.seedCount);
   });
 });

@@ -59,7 +59,8 @@ describe("a partition of twelve members", () => {
     apart.heal();
     simulation.runUntil(() => cluster.agreesOn(NAMES), { withinMs: 3_600_000 });
 
-    // Each side initially makes about two attempts per minute, and the partition lasts ten minutes.
+    // Each of the two sides initially makes about two rejoin attempts per minute. Over the ten
+    // minutes of the partition, that gives at most 40 attempts.
     expect(triedCount).toBeGreaterThan(0);
     expect(triedCount).toBeLessThanOrEqual(40);
   });

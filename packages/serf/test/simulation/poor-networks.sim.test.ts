@@ -1,4 +1,7 @@
-/** Tests each fast path on a network where it fails, to verify that its fallback works. */
+/**
+ * Tests that events and direct queries fall back to another transport on networks that block their
+ * usual path, for example UDP.
+ */
 import type { LinkRule } from "@x/simulator";
 import { describe, expect, it } from "vitest";
 import { CONNECTIONS_PER_SECOND } from "../../src/events/pending-repair-requests.ts";
@@ -114,7 +117,8 @@ it("connection attempts are rate-limited while missing events cannot be fetched"
   simulation.impair({ ...NO_UDP, from: ["m0"] }).forMs(2_000);
   send(cluster, "m0", 3);
   simulation.runFor(2_000);
-  // The peers learn that the events exist, but m0 can no longer send them the payloads.
+  // Let only small datagrams from m0 through, and block TCP connections to it. Its peers then learn
+  // that the events exist, but cannot fetch them from m0.
   simulation.impair({ from: ["m0"], to: "all", dropsDatagram: (bytes) => bytes > 300 });
   simulation.impair({ from: "all", to: ["m0"], connections: "dropped" });
   const before = simulation.traffic("m1").streamsDialled;

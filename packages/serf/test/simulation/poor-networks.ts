@@ -1,4 +1,7 @@
-/** Network faults that last for a whole history. A single-member fault affects the member `odd`. */
+/**
+ * Network faults that last for a whole simulation run. A fault that affects a single member is
+ * applied to the member passed to `begin` as `odd`.
+ */
 import type { LinkRule } from "@x/simulator";
 import { TokenBucket } from "@x/swim/core/internal";
 import type { SerfSimulation } from "../support/cluster.ts";
@@ -19,11 +22,15 @@ function around(simulation: SerfSimulation, name: string, effect: Partial<LinkRu
   ];
 }
 
-/** Time allowed for anti-entropy, which may need three requests with a 1 s timeout each. */
+/**
+ * The time allowed for recovering events through anti-entropy, which may need three requests with a
+ * 1 s timeout each.
+ */
 const REPAIR_MS = 14_000;
 /**
- * Time allowed when only push/pull reveals new events. Each member starts a push/pull every 30 s,
- * but the chosen peer may lack the events too.
+ * The time allowed for recovering events when a member can learn of them only through push/pull.
+ * Each member starts a push/pull every 30 s. One interval is not always enough, because the chosen
+ * peer may lack the events too.
  */
 const PUSH_PULL_MS = 55_000;
 

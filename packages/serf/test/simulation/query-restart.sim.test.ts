@@ -2,7 +2,10 @@ import { describe, expect, it } from "vitest";
 import type { QueryParameters } from "../../src/queries/query-parameters.ts";
 import { Cluster } from "../support/cluster.ts";
 
-/** m0 sends a query. m1 receives it, and restarts without a snapshot instead of responding. */
+/**
+ * Sends a query from m0, and restarts m1 without a snapshot after it has received the query but
+ * before it responds. Returns how many times m1 received the query across both processes.
+ */
 function runCountAfterRestart(name: string, parameters: QueryParameters): number {
   const cluster = new Cluster({ seed: 1, memberCount: 4 }).form();
   const { simulation } = cluster;
@@ -24,7 +27,7 @@ describe.each([
     expect(runCountAfterRestart("upgrade", { filterNodes, ack })).toBe(1);
   });
 
-  it("reaches the new process if it is built in", () => {
+  it("reaches the new process if it is a built-in query", () => {
     expect(runCountAfterRestart("serf.version", { filterNodes, ack: true })).toBe(2);
   });
 });

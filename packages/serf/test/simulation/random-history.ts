@@ -1,10 +1,12 @@
 /**
  * Randomised fault injection for event delivery. Members start, join, send events and queries,
- * leave, crash and restart, while the network is partitioned at random.
+ * leave, crash and restart, while the network is partitioned at random. One such random run is
+ * called a history.
  *
- * Some members join in a chain, as a separate cluster, or through a standard-gossip peer. Some stay
- * down for over an hour, or receive replayed datagrams. Half of the histories also have a permanent
- * fault from `poor-networks.ts`. `checkers/delivery-guarantees.ts` checks the result.
+ * Some members join through a peer that is still joining, form a separate cluster that merges
+ * later, or join through a standard-gossip peer. Some stay down for over an hour, or receive
+ * replayed datagrams. Half of the histories also have a permanent fault from `poor-networks.ts`.
+ * `checkers/delivery-guarantees.ts` checks the result.
  */
 import { SeededRandom, type Outage } from "@x/simulator";
 import { Cluster } from "../support/cluster.ts";
@@ -20,15 +22,22 @@ import { POOR_NETWORKS, type PoorNetwork } from "./poor-networks.ts";
 import { DatagramReplayer } from "./datagram-replayer.ts";
 
 const PLAIN = "plain";
-/** The members that a `PoorNetwork` fault affects. */
+/**
+ * The members that a `PoorNetwork` fault affects. `OTHER` matters only for a fault between two
+ * members.
+ */
 const [ODD, OTHER] = ["ip-10-0-1-1", "ip-10-0-1-2"];
 const ACTION_COUNT = 12;
 const MAX_MEMBERS = 6;
-/** Time for members to reconnect and then skip the events that no member still has. */
+/**
+ * How long the cluster runs after the last event is sent. In this time, members must reconnect,
+ * fetch the events that they missed, and skip those that no member still has.
+ */
 const SETTLE_MS = 150_000;
 
 /**
- * Runs one history, and returns how often each kind of action and check occurred.
+ * Runs one random sequence of actions and faults, and returns how often each kind of action and
+ * check occurred.
  *
  * @throws {Error} if a delivery guarantee is violated.
  */
@@ -152,8 +161,9 @@ class History {
   }
 
   /**
-   * Replays recorded datagrams to a member. Islands are excluded from recording and replay, because
-   * membership updates would merge them too early.
+   * Replays recorded datagrams to a member. Members of a separate cluster (an `Island`) are not
+   * recorded, and receive no replays until they have merged. Replayed membership updates would
+   * otherwise merge the clusters too early.
    */
   #replay(life: Life): void {
     if (life.island?.mergedMs === Infinity) return;
@@ -177,7 +187,10 @@ class History {
     this.checker.count("long absences");
   }
 
-  /** Starts a standard-gossip peer that seeds some joins. It never sends events or stops. */
+  /**
+   * Starts a peer that uses standard gossip and acts as the seed for some joins. It never sends
+   * events and never stops.
+   */
   #startPlain(): void {
     const cluster = this.#cluster;
     const swim = { eagerGossip: false, advertiseEndpoint: { address: "10.0.0.1", port: 7_946 } };
@@ -230,7 +243,11 @@ class History {
     return `ip-10-0-1-${this.#lives.size}`;
   }
 
-  /** @param previous - the earlier process whose snapshot the new process restores. */
+  /**
+   * Starts a process, and joins it to the cluster unless it is the first member.
+   *
+   * @param previous - the earlier process whose snapshot the new process restores.
+   */
   #start(name: string, previous: Life | undefined): Life {
     const isFirst = this.#lives.size === 0;
     const life = this.#launch(name, previous);
@@ -306,7 +323,8 @@ class History {
     this.checker.disturb(this.#nowMs, this.#nowMs + forMs);
     this.#cutOff(side);
     this.#cluster.simulation.after(forMs, () => this.#partition?.outage.heal());
-    // Send events just before and after the partition heals, which is the hardest case.
+    // Send events just before and just after the partition heals, which is the hardest case for
+    // event delivery.
     for (const life of this.#living()) {
       const atMs = forMs + random.between(-5_000, 2_000);
       this.#cluster.simulation.after(atMs, () => this.#send(life));

@@ -25,7 +25,7 @@ function restart(cluster: Cluster, snapshot: MemorySnapshot): void {
 }
 
 describe("recovery from a snapshot (Serf specification §19)", () => {
-  it("rejoins by itself after a failure and a force-leave, and sees no old event", () => {
+  it("rejoins automatically after a failure and a force-leave, and receives no old events", () => {
     const snapshot = new MemorySnapshot();
     const cluster = formed(snapshot, 41);
     cluster.simulation.crash("m2");
@@ -89,7 +89,8 @@ describe("recovery from a snapshot (Serf specification §19)", () => {
     cluster.runFor(1_000);
     for (const name of cluster.names) cluster.crash(name);
 
-    // Each member rejoins through just one peer, so several separate clusters form at first.
+    // A restarted member stops rejoining as soon as it reaches one peer, so several separate
+    // clusters form at first.
     for (const name of cluster.names) cluster.restart(name);
 
     cluster.runUntil(converged, { withinMs: 20_000 });

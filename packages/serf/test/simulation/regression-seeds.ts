@@ -1,4 +1,7 @@
-/** Seeds that once failed, by scenario. Keep each seed, with a note on the bug that it found. */
+/**
+ * Seeds that have found a bug, by scenario. They run in addition to the usual seeds. When you add a
+ * seed, note the bug that it found.
+ */
 export const regressionSeeds = {
   "talk under loss": [],
   "a restart from a snapshot": [],

@@ -2,7 +2,10 @@
 import { Campaign } from "@x/simulator";
 import { regressionSeeds } from "./regression-seeds.ts";
 
-/** Creates a campaign of 100 seeds for the scenario in `<file>.sim.test.ts`. */
+/**
+ * Creates a `Campaign` that runs the scenario in `<file>.sim.test.ts` with 100 seeds and its
+ * regression seeds.
+ */
 export function campaignOf(story: keyof typeof regressionSeeds, file: string): Campaign {
   return new Campaign({
     file: `packages/serf/test/simulation/${file}.sim.test.ts`,

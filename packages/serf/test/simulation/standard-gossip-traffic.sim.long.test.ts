@@ -1,6 +1,6 @@
 /**
- * A high event rate among eager peers must not overload HashiCorp Serf members, which cannot apply
- * backpressure to the sender.
+ * Tests that a high event rate among members with eager gossip does not overload peers with
+ * standard gossip, such as HashiCorp Serf. These peers cannot apply backpressure to the sender.
  */
 import { expect, it } from "vitest";
 import { StreamingCluster } from "./event-stream-scenario.ts";
@@ -9,8 +9,8 @@ const FLOOD_SECONDS = 4;
 /** SWIM options of a standard-gossip peer. `Cluster` replaces the placeholder address. */
 const PLAIN = { eagerGossip: false, advertiseEndpoint: { address: "10.0.0.1", port: 7_946 } };
 
-// Each limit is the rate that a standard-gossip peer received from release c1e7e54 in this
-// scenario, plus 3% for random variation.
+// `limitPerSecond` is the number of datagrams per second that a standard-gossip peer received in
+// this scenario with release c1e7e54, plus 3% for random variation.
 it.each([
   { memberCount: 4, plainCount: 2, perSecond: 4_000, limitPerSecond: 424 },
   { memberCount: 16, plainCount: 8, perSecond: 1_000, limitPerSecond: 122 },
@@ -30,7 +30,8 @@ it.each([
       names
         .filter(isPlain)
         .reduce((sum, name) => sum + simulation.traffic(name).datagramsReceived, 0);
-    // Wait until all members have pinged each other, which identifies the standard-gossip peers.
+    // Wait until all members have pinged each other, because pings are how a member learns which
+    // peers use standard gossip.
     simulation.runFor(memberCount * 2_000);
     const before = receivedCount();
 

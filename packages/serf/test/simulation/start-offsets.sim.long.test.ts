@@ -1,6 +1,6 @@
 /**
- * Tests how a member chooses its start offset in a sender session, one case at a time.
- * `random-history.ts` combines these cases.
+ * Tests how a member chooses its start offset, which is the first event that it delivers from a
+ * sender session. Each test covers one case, and `random-history.ts` combines these cases.
  */
 import type { RecoveredState } from "@x/serf";
 import { describe, expect, it } from "vitest";
@@ -67,7 +67,10 @@ class Scenario extends Cluster {
     return this;
   }
 
-  /** Lists a member's events, then its losses: `-3` for three events, `-?` for an unknown count. */
+  /**
+   * Lists the events that a member delivered, followed by its loss reports. A report appears as
+   * `-3` if three events were lost, and as `-?` if the count is unknown.
+   */
   got(name: string): string {
     const losses = this.reports.flatMap(({ name: by, report }) =>
       by === name && report.kind === "events-lost"
@@ -132,7 +135,8 @@ describe("when two clusters merge", () => {
     expect([scenario.got("b1"), scenario.got("b2")]).toEqual(["new", "new"]);
   });
 
-  // Restart a member on each side, because only the cluster with the higher ID changes its ID.
+  // In a merge, only the cluster with the higher ID changes its ID. Restarting a member on each
+  // side covers both the side that changes its ID and the side that keeps it.
   it.each([5, 2 * SETTLE_MS + 5_000])(
     "a member that restarts %i ms later gets no old events",
     (ms) => {
@@ -297,7 +301,8 @@ describe("a new member that joins through a standard-gossip peer", () => {
   it.each([1, 2])(
     "catches up after a partition during which it synced with another new member (%i)",
     (seed) => {
-      // With a single buffer slot, the standard-gossip peer forwards only the last event.
+      // With a single slot in its event buffer, the standard-gossip peer passes on only the latest
+      // event. The earlier events must therefore be recovered through anti-entropy.
       const options = { eventBufferSlots: 1 };
       const scenario = new Scenario(3, {
         seed,
@@ -334,7 +339,8 @@ describe("a new member that joins through a standard-gossip peer", () => {
     const sorted = (name: string): string => scenario.got(name).split(" ").toSorted().join(" ");
     scenario.wait(100_000);
     expect(sorted("new1")).toBe("a b c");
-    // new2 never got the seed's member list, so it may learn the merge time too late.
+    // Only new1 received the seed's member list, so new2 may date the merge too late. It then skips
+    // `a` and `b`, and must report a loss.
     expect(["a b c", "-? c"]).toContain(sorted("new2"));
   });
 
@@ -343,7 +349,8 @@ describe("a new member that joins through a standard-gossip peer", () => {
     (seed) => {
       const scenario = new Scenario(2, {
         seed,
-        // Reconnect attempts are random, and one must succeed while the events are still retained.
+        // Reconnect often. Attempts pick their target at random, and one must succeed before the
+        // events expire from the event log.
         options: { eventBufferSlots: 1, reconnectIntervalMs: 5_000 },
         optionsOf: (name) => (name === "m1" ? PLAIN : {}),
       });

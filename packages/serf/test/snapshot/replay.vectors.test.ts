@@ -4,7 +4,11 @@ import { readVectorFile, readVectors, record, type VectorCase } from "../support
 
 const cases = readVectors("snapshot/replay.json");
 
-/** Deviation: we keep the query clock after a leave, whereas HashiCorp Serf resets it to 0. */
+/**
+ * The query clock that we expect in the cases where it differs from the recorded result.
+ *
+ * Deviation: we keep the query clock after a leave, whereas HashiCorp Serf resets it to 0.
+ */
 const KEPT_QUERY_CLOCKS: Readonly<Record<string, string>> = {
   "08-left.snap rejoin=false": "6",
   "09-restarted-after-leave.snap rejoin=false": "6",

@@ -9,7 +9,10 @@ function replay(text: string): SnapshotState {
   return replaySnapshot(new TextEncoder().encode(text), options).state;
 }
 
-/** Returns the snapshot contents after one event with an event ID and one without. */
+/**
+ * Returns the contents of a snapshot that has recorded two user events: one with an event ID and
+ * one without.
+ */
 function written(): string {
   const log = new SnapshotLog(new SnapshotState(options));
   log.recordCluster(77, 0);

@@ -5,7 +5,7 @@ import type { ConflictMember, SerfMessage } from "../../src/wire/message.ts";
 
 export const lamportTime = fc.bigInt({ min: 0n, max: 2n ** 64n - 1n });
 
-/** Generates an arbitrary byte array. */
+/** Generates a byte array of at most `maxLength` bytes. */
 export const bytes = (maxLength = 64): fc.Arbitrary<Uint8Array> => fc.uint8Array({ maxLength });
 
 /** Generates any name that a peer could send, including invalid UTF-8. */

@@ -71,7 +71,9 @@ export class Cluster {
       readonly options?: Partial<SerfOptionsInput>;
       readonly recovered?: RecoveredState;
       readonly environment?: Partial<SerfEnvironment>;
-      /** Machine name in the simulation, for when two members share a name. Default `name`. */
+      /**
+       * The machine's name in the simulation. Set it if two members share a name. Default `name`.
+       */
       readonly machine?: string;
     } = {},
   ): void {
@@ -154,7 +156,10 @@ export class Cluster {
     return this.core(by).member(of)?.status;
   }
 
-  /** Lists the kinds of member events that `by` received for the member `about`, in order. */
+  /**
+   * Lists, in order, the kinds of the events that the member `by` received about the member
+   * `about`.
+   */
   story(by: string, about: string): readonly string[] {
     return this.told.flatMap(({ name, event }) => {
       if (name !== by || !("members" in event)) return [];

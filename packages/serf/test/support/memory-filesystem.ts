@@ -14,13 +14,13 @@ export class MemoryFilesystem implements SnapshotFilesystem {
   freeBytes = Infinity;
   /** Bytes that can still be written before the process is killed, in the middle of a write. */
   bytesUntilKill = Infinity;
-  /** Operations that fail. */
+  /** The operations that currently fail. Tests add to this set to inject I/O errors. */
   readonly faults: Set<Fault> = new Set();
   /** The error code that the operations in `faults` fail with. */
   faultCode = "EIO";
   /** If set, appends block until this promise resolves. */
   hang: Promise<void> | undefined;
-  /** Operations performed, in order. */
+  /** A log of the file operations performed so far, in order. */
   readonly log: string[] = [];
   #directory = new Map<string, Inode>();
   #durableDirectory = new Map<string, Inode>();
@@ -146,7 +146,9 @@ export class MemoryFilesystem implements SnapshotFilesystem {
   }
 }
 
-/** Yields 7-byte chunks, so that almost every line is split across reads. */
+/**
+ * Splits a file into 7-byte chunks, so that the reader has to handle lines that span several reads.
+ */
 async function* pieces(bytes: Uint8Array): AsyncGenerator<Uint8Array> {
   for (let start = 0; start < bytes.length; start += 7) yield bytes.subarray(start, start + 7);
 }

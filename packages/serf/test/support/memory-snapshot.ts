@@ -1,9 +1,15 @@
-/** An in-memory snapshot that survives simulated restarts. It uses the real log and parser. */
+/**
+ * An in-memory snapshot that survives simulated restarts. It is written by the real `SnapshotLog`
+ * and read by the real parser.
+ */
 import type { RecoveredState, SnapshotRecorder } from "../../src/serf-context.ts";
 import { SnapshotLog } from "../../src/snapshot/snapshot-log.ts";
 import { replaySnapshot, SnapshotState } from "../../src/snapshot/snapshot-state.ts";
 
-/** A no-op recorder. Tests spread it and override the methods that they observe. */
+/**
+ * A snapshot recorder that does nothing. Tests copy it and override the methods whose calls they
+ * want to observe.
+ */
 export const NO_DISK: SnapshotRecorder = {
   record() {},
   recordClock() {},
@@ -31,7 +37,10 @@ export class MemorySnapshot {
     return replaySnapshot(this.#bytes, { rejoinAfterLeave: this.#rejoinAfterLeave }).state.copy();
   }
 
-  /** Opens a recorder for one process. Every record is stored immediately. */
+  /**
+   * Opens the snapshot for one process to write to. Every record is stored immediately, without
+   * buffering.
+   */
   open(): SnapshotRecorder {
     const { state } = replaySnapshot(this.#bytes, { rejoinAfterLeave: this.#rejoinAfterLeave });
     const log = new SnapshotLog(

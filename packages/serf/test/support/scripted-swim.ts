@@ -58,7 +58,7 @@ export class ScriptedSwim {
   /** Messages sent with `askReliable`, which reads the response from the same connection. */
   readonly asked: SentMessage[] = [];
   readonly joins: PendingJoin[] = [];
-  /** Calls to `sendState`, which the test completes by calling `settled`. */
+  /** The recorded `sendState` calls. A test completes one by calling its `settled` callback. */
   readonly states: HandedState[] = [];
   readonly leaves: ((outcome: { readonly timedOut: boolean }) => void)[] = [];
   /** The timeout passed to each `leave` call. */
@@ -71,10 +71,12 @@ export class ScriptedSwim {
   /** Number of alive or suspect members. */
   memberCount = 1;
   estimatedSize = 1;
-  /** Whether every member is known to be an eager peer. */
+  /** Whether every member is known to use eager gossip. */
   isEveryonePrompt = false;
   streamFailure: StreamFailure | undefined;
-  /** Whether pings succeed or time out. Both outcomes are reported synchronously. */
+  /**
+   * If `true`, pings succeed. If `false`, they time out. Either outcome is reported synchronously.
+   */
   answersPings = true;
 
   constructor(options: SerfOptions) {

@@ -25,11 +25,14 @@ export function series(first: number, last: number): UserEventMessage[] {
 }
 
 /**
- * A receiving member with one peer. Its clock starts well above 0, so that tests catch code that
- * confuses a timestamp with an age.
+ * A member that receives events in tests, and has one peer, `bar`. Its clock starts well above 0,
+ * so that tests catch code that confuses a timestamp with an age.
  */
 export class Listener extends SerfParts {
-  /** The session positions that the member has written to its snapshot. */
+  /**
+   * The positions that the member has written to its snapshot. Each records how far the member has
+   * got in one sender session.
+   */
   readonly positions: readonly RunPosition[];
 
   constructor({ environment, options = {} }: SerfPartsSetup = {}) {
@@ -48,7 +51,10 @@ export class Listener extends SerfParts {
     return this;
   }
 
-  /** Applies a peer's report about session A. */
+  /**
+   * Applies a session report about session A as if a peer had sent it. The argument overrides
+   * fields of a default report.
+   */
   learn(told: Partial<SessionReport>): this {
     const numbers = { begin: 1, first: 1, next: 1, end: 1, goneBelow: 1 };
     const times = { beganAgeMs: 0, lastAgeMs: 0, lastTime: 0n, skippedAgeMs: Infinity };
@@ -64,19 +70,25 @@ export class Listener extends SerfParts {
     return this.settle();
   }
 
-  /** Returns this member's report about session A for a peer that joined `ageMs` ago. */
+  /**
+   * Returns the session report about session A that this member would send to a peer that joined
+   * `ageMs` ago.
+   */
   tell(ageMs: number = 0): SessionReport | undefined {
     return this.userEvents.runs.find(A)?.report(this.nowMs - ageMs, this.nowMs);
   }
 
-  /** The names of the delivered events. */
+  /** The names of the delivered user events, separated by commas. */
   get delivered(): string {
     return this.settle()
       .events.flatMap((one) => (one.kind === "user" ? one.name : []))
       .join();
   }
 
-  /** The cause and count of each `events-lost` report. A trailing `+` marks a lower bound. */
+  /**
+   * The cause and count of each `events-lost` report, such as `missed 3`. A trailing `+` means that
+   * more events may have been lost.
+   */
   get losses(): string {
     return this.settle()
       .reports.flatMap((one) =>

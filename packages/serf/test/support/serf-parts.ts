@@ -1,5 +1,6 @@
 /**
- * The parts of one Serf member, with a scripted SWIM and a clock that the test controls.
+ * A unit test harness that wires up the internal components of one Serf member. SWIM is replaced by
+ * `ScriptedSwim`, and the test controls the clock.
  */
 import type { Member as SwimMember, Swim } from "@x/swim";
 import { ResponseSender } from "../../src/queries/response-sender.ts";
@@ -28,7 +29,10 @@ import { ScriptedSwim, swimMember } from "./scripted-swim.ts";
 
 export interface SerfPartsSetup {
   readonly options?: Partial<SerfOptionsInput>;
-  /** Environment overrides. `snapshot` needs only the methods that the test observes. */
+  /**
+   * Overrides for the member's environment. `snapshot` needs only the methods whose calls the test
+   * observes.
+   */
   readonly environment?: Partial<Omit<SerfEnvironment, "snapshot">> & {
     readonly snapshot?: Partial<SnapshotRecorder>;
   };
@@ -108,7 +112,9 @@ export class SerfParts {
     return this.context.nowMs;
   }
 
-  /** Drains the outbox into `events` and `reports`. */
+  /**
+   * Moves the events and reports that the member has emitted so far into `events` and `reports`.
+   */
   settle(): this {
     for (const directive of this.context.outbox.take()) {
       if (directive.kind === "emit") this.events.push(directive.event);
@@ -200,7 +206,10 @@ export class SerfParts {
     }));
   }
 
-  /** Formats every event so far as `kind name,name`, in order. */
+  /**
+   * Returns one string per event emitted so far, in order. Each has the event's kind followed by
+   * its name or its members' names, such as `member-join a,b`.
+   */
   story(): string[] {
     return this.events.map((event) =>
       "members" in event

@@ -10,13 +10,14 @@ import {
 import { hashedDocument } from "@x/serf/services/node";
 
 /**
- * An instance to announce, passing by default. `undefined` marks the slot of a removed instance.
+ * A service instance to announce. Its state is `passing` by default. `undefined` stands for the
+ * empty position that a removed instance leaves in the member's list.
  */
 export type Offer = (InstanceFieldsInput & Partial<Omit<AnnouncedInstance, "fields">>) | undefined;
 
 /** The tags and service document that a member publishes for its instances. */
 export interface Offering {
-  /** The service tags, merged with the member's other tags. */
+  /** All of the member's tags: those that announce its instances, and `otherTags`. */
   readonly tags: TaggedMember["tags"];
   readonly document: HashedDocument;
 }

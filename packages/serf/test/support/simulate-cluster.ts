@@ -36,7 +36,10 @@ class ClusterCheckers {
     return snapshot;
   }
 
-  /** Opens a snapshot recorder that also shows events to the checker before they are coalesced. */
+  /**
+   * Opens a member's snapshot for writing. The snapshot sees each event before it is coalesced, so
+   * the recorder also passes the event to the `CoalescersLoseNothing` checker.
+   */
   openSnapshot(name: string): SnapshotRecorder {
     const port = this.snapshotOf(name).open();
     return {
@@ -81,7 +84,7 @@ export class WatchedCluster extends Cluster implements FaultTarget {
     return this.simulation.nowMs;
   }
 
-  /** The numbers of event and query deliveries, and of leaves, that the checkers have observed. */
+  /** How many deliveries (of events and queries) and how many leaves the checkers have observed. */
   get sightings(): { readonly deliveries: number; readonly departures: number } {
     const { deliveredOnce, leftIsNotFailed } = this.#checkers;
     return { deliveries: deliveredOnce.deliveryCount, departures: leftIsNotFailed.departureCount };
@@ -142,8 +145,9 @@ export class WatchedCluster extends Cluster implements FaultTarget {
   }
 
   /**
-   * Waits for the next snapshot clock write, then checks a settled cluster for events lost in a
-   * coalescer, member changes without an event, and state missing from a snapshot.
+   * Lists violations of the invariants that hold only once the cluster has settled: events lost in
+   * a coalescer, member changes without an event, and state missing from a snapshot. It first runs
+   * the simulation until the snapshots have recorded the current Lamport clocks.
    */
   quietProblems(): readonly string[] {
     const living = this.running().filter((name) => this.core(name).state !== "shutdown");

@@ -42,7 +42,7 @@ function withMap(type: number, field: string, count: number): Uint8Array {
   writer.writeMapHeader(1);
   writer.writeString(field);
   writer.writeMapHeader(count);
-  // Each entry is an empty key and an empty or zero value.
+  // Each entry has an empty string as its key (0xa0) and nil as its value (0xc0).
   for (let index = 0; index < count; index++) writer.writeBytes(new Uint8Array([0xa0, 0xc0]));
   return writer.finish();
 }

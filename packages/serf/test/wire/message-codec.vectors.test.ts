@@ -67,7 +67,7 @@ describe("messages encoded by HashiCorp Serf", () => {
     cases
       .filter(({ input }) => "filterNodes" in input)
       .map((vector) => [vector.name, vector] as const),
-  )("%s has the filters its options ask for", (_name, { input }) => {
+  )("%s encodes the filters that its options specify", (_name, { input }) => {
     const filterNodes = input["filterNodes"] as readonly string[] | null;
     const filterTags = input["filterTags"] as Readonly<Record<string, string>> | null;
 

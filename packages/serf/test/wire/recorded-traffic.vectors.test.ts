@@ -34,7 +34,7 @@ function settingsOf(vector: VectorCase): PacketSettings {
   };
 }
 
-/** All records in a decoded vector that have `key`, outermost first. */
+/** Returns every object nested in `value` that has the property `key`, outermost first. */
 function recordsWith(key: string, value: unknown): readonly JsonRecord[] {
   if (Array.isArray(value)) return value.flatMap((item) => recordsWith(key, item));
   if (typeof value !== "object" || value === null) return [];
@@ -110,7 +110,8 @@ describe("packets recorded between HashiCorp Serf agents", () => {
     for (const { body, payload } of payloads) {
       const { type, body: inner } = record(payload);
       const recorded = messageOf(String(type), inner ?? null);
-      // The recording does not distinguish the empty key of a list request from nil.
+      // A key list request carries an empty key on the wire, but the recording's JSON shows it as
+      // nil. Restore the empty key before comparing.
       const message =
         recorded.kind === "key-request" ? { ...recorded, key: recorded.key ?? noKey } : recorded;
       const bytes = String(record(body)["Payload"]);

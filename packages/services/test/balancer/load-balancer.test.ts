@@ -16,7 +16,10 @@ function setUp(instances: Listed[], { seed = 1, retries = 3, localTags = {} } = 
     random: new SeededRandom(seed).toFunction(),
   };
   const balancer = new LoadBalancer(catalogue, options);
-  /** Runs concurrent calls in lockstep. @returns the ports that each call tried. */
+  /**
+   * Starts `count` calls at once, and advances them in turn by one attempt each until all have
+   * finished. Returns the ports that each call tried.
+   */
   const burst = (count: number, outcomes: Record<number, AttemptOutcome> = {}, nowMs = 0) => {
     const calls = Array.from({ length: count }, () => ({
       attempt: balancer.start(nowMs),
@@ -34,7 +37,7 @@ function setUp(instances: Listed[], { seed = 1, retries = 3, localTags = {} } = 
     }
     return calls.map(({ ports }) => ports);
   };
-  /** Runs calls one after another. @returns the port of every attempt. */
+  /** Runs calls one after another, and returns the port of every attempt in a flat array. */
   const series = (...[length, ...rest]: Parameters<typeof burst>) =>
     Array.from({ length }, () => burst(1, ...rest)).flat(2);
   return { catalogue, balancer, burst, series };
@@ -43,14 +46,17 @@ function setUp(instances: Listed[], { seed = 1, retries = 3, localTags = {} } = 
 const countOf = (port: number, ports: number[]) => ports.filter((each) => each === port).length;
 
 describe("power of two choices", () => {
-  it.each(["series", "burst"] as const)("gives a 5 percent canary its share of a %s", (mode) => {
-    const ports = setUp([{ weight: 95 }, { weight: 5 }])
-      [mode](10_000)
-      .flat();
-    expect(countOf(2, ports) / 100).toBeCloseTo(5, 0);
-  });
+  it.each(["series", "burst"] as const)(
+    "gives a canary with 5% of the weight its share of a %s of calls",
+    (mode) => {
+      const ports = setUp([{ weight: 95 }, { weight: 5 }])
+        [mode](10_000)
+        .flat();
+      expect(countOf(2, ports) / 100).toBeCloseTo(5, 0);
+    },
+  );
 
-  it("sends less to an instance with requests in flight", () => {
+  it("sends fewer requests to an instance with requests in flight", () => {
     const { balancer, series } = setUp(alike(3));
     const busy = Number(balancer.start(0)?.backend.instance.port);
     expect(countOf(busy, series(3_000))).toBeLessThan(500);

@@ -13,7 +13,10 @@ import { webCatalogue } from "../support/listed-services.ts";
 setFlagsFromString("--expose-gc");
 const collectGarbage = runInNewContext("gc") as () => void;
 
-/** Unassigned and below the ephemeral range, so no other test can be listening there. */
+/**
+ * A server that refuses connections. Port 4 is unassigned and below the ephemeral range, so no
+ * other test can be listening on it.
+ */
 const DEAD = { port: 4 };
 const SOURCE = { rtts: async () => [], close: async () => {} };
 const POST = { method: "POST", body: "order" };
@@ -39,7 +42,8 @@ const resetting = () => serve((response) => response.destroy());
 const frozen = () => serve(() => {});
 
 /**
- * The client tries the first server first, unless that server is ejected. Timers fire on `timeOut`.
+ * Creates a client that prefers the first of `servers`, unless that server has been ejected. The
+ * client's timers fire only when the test calls `timeOut()`.
  */
 function clientOf(servers: { port: number }[], options: ServiceClientOptions = {}) {
   const instances = servers.map(({ port }, index) => ({ port, tags: { rank: String(index) } }));
@@ -113,7 +117,7 @@ describe("retries of fetch", () => {
   });
 
   it.each([{ headers: { "bad name": "" } }, { body: "in a GET" }, { headers: { upgrade: "x" } }])(
-    "does not hold the invalid request %j against an instance",
+    "does not count the invalid request %j as a failure of the instance",
     async (init) => {
       const first = await serve();
       const client = clientOf([first, DEAD], { retries: 0 });
@@ -193,7 +197,7 @@ describe("timeouts and aborts", () => {
     expect(await client.nextPort()).toBe(good.port);
   });
 
-  it("ends the timeout at the headers, while the caller can still abort the body", async () => {
+  it("stops the timeout when the headers arrive, while the caller can still abort the body", async () => {
     const client = clientOf([await serve((response) => response.write("…"))]);
     const caller = new AbortController();
     const body = (await client.fetch("/", { attemptTimeoutMs: 100, signal: caller.signal })).text();
@@ -203,7 +207,7 @@ describe("timeouts and aborts", () => {
     await expect(body).rejects.toThrow("caller gave up");
   });
 
-  it("keeps a caller's timeout signal alive, and does not hold it against the instance", async () => {
+  it("keeps a caller's timeout signal alive, and does not count its abort as a failure of the instance", async () => {
     const bad = await frozen();
     const client = clientOf([bad, await serve()], { attemptTimeoutMs: 60_000 });
     const call = client.fetch("/", { signal: AbortSignal.timeout(100) });

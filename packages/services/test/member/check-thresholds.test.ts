@@ -4,7 +4,10 @@ import { hasFirstFailure, judge, type Judgement } from "../../src/member/check-t
 
 const STATES: Readonly<Record<string, CheckState>> = { p: "passing", w: "warning", c: "critical" };
 
-/** Returns the state after each result. Results and states are abbreviated to their initials. */
+/**
+ * Returns the check's state after each result. Results and states are written as one letter each:
+ * `p` for passing, `w` for warning and `c` for critical.
+ */
 function statesAfter(results: string, counts = { rise: 2, fall: 2 }): string {
   let judged: Judgement = { state: "critical", results: [] };
   return results.replaceAll(/./g, (letter) => {

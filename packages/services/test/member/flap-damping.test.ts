@@ -2,8 +2,9 @@ import { describe, expect, it } from "vitest";
 import { holdAfterChange, holdAt, NO_HOLD } from "../../src/member/flap-damping.ts";
 
 /**
- * Applies flap damping to a timeline with one letter per second, where `p` is usable and `c` is
- * unusable. Seconds in which the instance is held appear as `c` in the result.
+ * Applies flap damping to an instance's health over time, written as one letter per second: `p` for
+ * usable and `c` for unusable. In the result, the seconds during which flap damping holds the
+ * instance also appear as `c`.
  */
 function shownAfter(states: string): string {
   let hold = NO_HOLD;

@@ -28,7 +28,7 @@ beforeEach(() => {
   for (const name of ["own", "other-balancer"]) addMember(name, []);
 });
 
-/** Delivers a member's tags to the catalogue without delivering its document. */
+/** Gives the catalogue a member's tags, but not the service document that they refer to. */
 function announce(name: string, offers: readonly Offer[], otherTags = {}): Offering {
   const given = offering(offers, otherTags);
   const member = { name, status: "alive", address: "10.0.0.1", tags: given.tags };
@@ -49,7 +49,10 @@ function setStatus(status: string, ...names: string[]): void {
   catalogue.update({ members: members.map((member) => ({ ...member, status })) }, nowMs);
 }
 
-/** Summarises a service as its fallback mode and the members that receive traffic. */
+/**
+ * Describes where a service's traffic goes, as the fallback in use (or `usable` if there is none)
+ * followed by the members that receive traffic. Returns `none` if no member does.
+ */
 function traffic(name = "web"): string {
   const { serving = [], lastResort = "usable" } = catalogue.service(name) ?? {};
   return serving.length === 0

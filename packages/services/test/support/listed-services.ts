@@ -4,7 +4,10 @@ import { offering } from "./service-fixtures.ts";
 
 export type Listed = Partial<InstanceFieldsInput> & { tags?: TaggedMember["tags"] };
 
-/** Puts each instance on its own member. The port defaults to the position, counted from 1. */
+/**
+ * Creates a catalogue with the given `web` instances, each on its own member. An instance's port
+ * defaults to its position in the array, counted from 1.
+ */
 export function webCatalogue(instances: readonly Listed[], localTags = {}) {
   const catalogue = new Catalogue({ fetchesDocuments: true });
   const members = [{ name: "local", status: "alive", tags: localTags }];

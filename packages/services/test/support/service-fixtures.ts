@@ -1,4 +1,4 @@
-/** Members with instances, for tests of the catalogue. */
+/** Fixtures for catalogue tests: members that announce service instances. */
 import {
   type AnnouncedInstance,
   announcement,
@@ -9,12 +9,15 @@ import {
 } from "@x/services/internal";
 import { hashedDocument } from "@x/services/node";
 
-/** A test instance, which is passing by default. `undefined` represents a removed instance. */
+/**
+ * A service instance to announce. Its state is `passing` by default. `undefined` stands for the
+ * empty position that a removed instance leaves in the member's list.
+ */
 export type Offer = (InstanceFieldsInput & Partial<Omit<AnnouncedInstance, "fields">>) | undefined;
 
 /** The tags and service document that a member publishes. */
 export interface Offering {
-  /** All of the member's tags, including `otherTags`. */
+  /** All of the member's tags: those that announce its instances, and `otherTags`. */
   readonly tags: TaggedMember["tags"];
   readonly document: HashedDocument;
 }

@@ -32,7 +32,7 @@ export class TestMember {
     return { monotonicMs: this.nowMs, unixMs: 1.8e12 + this.nowMs };
   }
 
-  /** Each instance's id and state. */
+  /** The ID and state of each instance, as one comma-separated string. */
   get states(): string {
     return this.state.instances
       .map(({ definition, state }) => `${definition.fields.id} ${state}`)
@@ -54,7 +54,10 @@ export class TestMember {
     if (faults !== "") throw new Error(faults);
   }
 
-  /** Advances virtual time, applying a `time` change only at the deadlines from `waitMsOf`. */
+  /**
+   * Advances virtual time by `ms`. A `time` change is applied only at the deadlines that `waitMsOf`
+   * returns, so a test fails if a deadline is missing.
+   */
   wait(ms: number): void {
     const endMs = this.nowMs + ms;
     for (let waitMs; this.nowMs + (waitMs = waitMsOf(this.state, this.now)) <= endMs;) {

@@ -1,8 +1,9 @@
 /**
  * Randomised fault injection for membership. Members start, change tags, leave, crash, restart,
  * change address, and are force-left or pruned. Meanwhile, other members are paused, suspended or
- * partitioned, or have UDP blocked. In a third of the histories, some members model HashiCorp Serf.
- * `membership-guarantees.ts` checks the result.
+ * partitioned, or have UDP blocked. One such random run is called a history. In a third of the
+ * histories, some members are models of HashiCorp Serf. `membership-guarantees.ts` checks the
+ * result.
  */
 import { resolveSerfOptions, Serf, type SerfEvent, type SerfReport } from "@x/serf";
 import { SeededRandom, Simulation } from "@x/simulator";
@@ -21,13 +22,14 @@ type Core = Serf | HashiCorpMemberModel;
 const ACTIONS = ["stop", "stop", "force", "away", "away", "away", "tags", "start"];
 const ACTION_COUNT = 8;
 const MAX_HOSTS = 9;
-/** Minimum number of members that keep running. */
+/** A history stops a member only if at least this many members keep running. */
 const MIN_RUNNING = 4;
 /** Time allowed for every member to learn of a join. */
 const JOIN_MS = 5_000;
 /**
- * Replaces `JOIN_MS` when a member reuses the name or address of a process whose exit may not have
- * been detected yet.
+ * The time allowed for every member to learn of a join, if the member recently crashed or has just
+ * changed address. It is longer than `JOIN_MS`, because the peers may first have to detect that the
+ * earlier process has stopped.
  */
 const SUCCESSION_MS = 100_000;
 
@@ -43,7 +45,8 @@ interface Host {
 }
 
 /**
- * Runs one history, and returns how often each kind of action and check occurred.
+ * Runs one random sequence of actions and faults, and returns how often each kind of action and
+ * check occurred.
  *
  * @throws {Error} if a membership guarantee is violated.
  */
@@ -63,7 +66,7 @@ class MemberHistory {
   readonly #hosts: Host[] = [];
   readonly #endpoints = new Map<string, Endpoint>();
   #lifeCount = 0;
-  /** Time of the last scheduled action. */
+  /** The time of the latest action so far, including actions that are scheduled for the future. */
   #busyUntilMs = 0;
 
   constructor(seed: number) {
@@ -111,7 +114,8 @@ class MemberHistory {
   }
 
   /**
-   * Creates both machines up front, so that a partition also applies to members started during it.
+   * Adds a host, and creates both of its simulated machines in a stopped state. A partition covers
+   * only the machines that exist when it begins, so a machine created later would escape it.
    */
   #addHost(name: string, isOurs: boolean): void {
     const machines = [`${name}a`, `${name}b`] as const;
@@ -146,8 +150,8 @@ class MemberHistory {
     const { checker } = this;
     const earlier = host.life;
     if (earlier?.stoppedMs === Infinity) return;
-    // Only our members move. A HashiCorp Serf agent would lose the name conflict vote against its
-    // old address and shut down.
+    // Only members that run our implementation change address. A HashiCorp Serf agent would lose
+    // the name conflict vote against its old address and shut down.
     const moves = earlier !== undefined && host.isOurs && random.chance(0.3);
     if (moves) host.machine = host.machines[host.machine === host.machines[0] ? 1 : 0];
     if (random.chance(0.5)) host.snapshot = new MemorySnapshot({ rejoinAfterLeave: true });
@@ -196,7 +200,8 @@ class MemberHistory {
       core.join([target], { ignoreOldEvents: true }, nowMs, ({ joinedCount }) => {
         if (joinedCount === 0) return again();
         this.#note(`${life.title} has joined ${seed.name}`);
-        // A seed that has missed updates passes on a stale member list, so allow more time.
+        // A seed that has missed updates gives the new member a stale member list. In that case,
+        // allow more time before the checker expects the new member's list to be correct.
         const isSeedUpToDate =
           this.#nowMs > (seed.life?.settledMs ?? 0) &&
           !this.checker.isDisturbed(seed.name, this.#nowMs);
@@ -281,7 +286,8 @@ class MemberHistory {
     for (const way of cut) simulation.impair({ ...way, ...loss }).forMs(forMs);
     const pause = /pause|suspend/.test(kind) ? simulation.pause(host.machine) : undefined;
     if (pause !== undefined) host.isPaused = true;
-    // Schedule membership changes during the outage, because missed updates are the hardest case.
+    // Schedule stops and force-leaves during the outage. The affected member then misses these
+    // updates, which is the hardest case to recover from.
     for (const action of ["stop", "force"]) {
       if (random.chance(0.5)) this.#later(random.between(0, forMs / 2), () => this.#act(action));
     }

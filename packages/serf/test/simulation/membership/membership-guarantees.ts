@@ -1,19 +1,21 @@
 /**
- * Checks a history against the membership guarantees in the README, by comparing what really
- * happened to each process with the member lists of our members.
+ * Checks a simulation run against the membership guarantees in the README. It compares what really
+ * happened to each process with the member lists of the members that run our implementation.
  */
 import type { Member, SerfEvent } from "@x/serf";
 
 /** Time allowed for every member to learn that a process has started or stopped. */
 const PROPAGATION_MS = 10_000;
 /**
- * Time allowed to undo the force-leave of a live member. A member that misses the refutation waits
- * for `stuckLeavingMs` and then for its next reaper pass.
+ * The time allowed for a live member to be listed as alive again after a force-leave. A peer that
+ * misses the member's refutation corrects its list only after `stuckLeavingMs`, at its next reaper
+ * pass.
  */
 const REFUTATION_MS = 76_000;
 /**
- * Time allowed to recover from a network fault. It covers a reconnect, an unconfirmed suspicion and
- * a flap damping hold.
+ * The time allowed to recover from a network fault. It is long enough for a reconnect, the timeout
+ * of a suspicion that no peer confirms, and the period for which flap damping keeps a member listed
+ * as failed.
  */
 export const RECOVERY_MS = 150_000;
 
@@ -28,16 +30,17 @@ const NEXT_EVENTS: Readonly<Record<string, readonly string[]>> = {
   "member-leave": ["member-join", "member-reap"],
 };
 
-/** An observer's view of one member. */
+/** What one member (the observer) knows about another member. */
 interface View {
   status: Status;
   /** The member's address and tags, formatted by `recordOf`. */
   record: string;
   lastEvent: string;
-  /** The latest process that the observer saw alive. `gone` is the latest that it saw end. */
+  /** The member's latest process that the observer listed as alive. */
   alive?: Life | undefined;
+  /** The member's latest process that the observer saw fail, leave or disappear from the list. */
   gone?: Life | undefined;
-  /** The latest process that the observer saw leave. */
+  /** The member's latest process that the observer listed as left. */
   left?: Life | undefined;
 }
 
@@ -55,9 +58,15 @@ export class Life {
   end: "leave" | "crash" | undefined;
   /** Until this time, the process and its peers may have stale views of each other. */
   settledMs = Infinity;
-  /** Until this time, peers may list the process wrongly because of a force-leave. */
+  /**
+   * The deadline for refuting the latest force-leave. Until then, peers may list the process with a
+   * status other than `alive` although it is running.
+   */
   refutedMs = 0;
-  /** The last force-leave issued after the exit, by a member that knew the process was gone. */
+  /**
+   * The latest force-leave that was issued after the process had stopped, by a member that listed
+   * it as failed or left. Once this is a prune, later force-leaves do not replace it.
+   */
   forced: { readonly prune: boolean; readonly by: Life } | undefined;
   /** Names of all members that issued a force-leave for this process. */
   readonly forcedBy: string[] = [];
@@ -91,7 +100,8 @@ export class MembershipGuaranteeChecker {
   readonly lives = new Map<string, Life>();
   readonly #hasHashiCorpMembers: boolean;
   /**
-   * For each member, the end of the outage during which it misses updates or receives them late.
+   * For each member, the time at which its latest pause or partition ends. Until then, the member
+   * misses updates or receives them late.
    */
   readonly #awayUntilMs = new Map<string, number>();
   readonly #earlier = new Map<Life, Life>();
@@ -147,7 +157,10 @@ export class MembershipGuaranteeChecker {
     }
   }
 
-  /** Records and checks a change in the member list of `observer`, even a transient change. */
+  /**
+   * Records and checks a change in the member list of `observer`. It is called for every change, so
+   * that even a briefly wrong status is detected.
+   */
   show(observer: Life, name: string, member: Member | undefined, nowMs: number): void {
     const view = observer.view(name);
     const life = this.lives.get(name);
@@ -156,10 +169,12 @@ export class MembershipGuaranteeChecker {
     view.record = member === undefined ? "" : recordOf(member.endpoint.address, member.tags);
     if (life === undefined || view.status === was || observer.endMs < Infinity) return;
     if (view.status === "alive") {
-      // A member that has just resumed still processes stale packets queued during its pause.
+      // An observer that has just resumed may list a stopped process as alive, because it is still
+      // processing stale packets that were queued during its pause.
       const isLate = nowMs - (this.#awayUntilMs.get(observer.name) ?? -Infinity) < 1_000;
-      // If either member was partitioned, peers may hold a newer alive message for the process than
-      // the observer had when the process ended.
+      // After a pause or partition of either member, the observer may have missed the latest alive
+      // message of the process. That message can still arrive from a peer after the process has
+      // ended, and legitimately revives it in the observer's list.
       const isExcused = isLate || life.wasAway || observer.wasAway;
       if (view.gone === life && nowMs > life.stoppedMs + PROPAGATION_MS && !isExcused) {
         this.#addViolation(
@@ -175,7 +190,7 @@ export class MembershipGuaranteeChecker {
     this.#checkLiving(observer, life, nowMs);
   }
 
-  /** Checks that running members are listed as alive. Call it every second. */
+  /** Checks that running members are listed as alive. Call this once per simulated second. */
   tick(nowMs: number): void {
     for (const observer of this.#running()) {
       for (const life of this.lives.values()) this.#checkLiving(observer, life, nowMs);
@@ -204,7 +219,8 @@ export class MembershipGuaranteeChecker {
   #checkLiving(observer: Life, life: Life, nowMs: number): void {
     if (life.endMs < Infinity || nowMs < Math.max(observer.settledMs, life.settledMs)) return;
     if (this.isDisturbed(observer.name, nowMs) || this.isDisturbed(life.name, nowMs)) return;
-    // A force-leave from a paused or partitioned member may arrive late.
+    // Skip the check while a force-leave may still be in effect. If its sender was paused or
+    // partitioned, the force-leave may arrive late.
     if (nowMs < life.refutedMs || life.forcedBy.some((by) => this.isDisturbed(by, nowMs))) return;
     this.count("looks at living members");
     const { status } = observer.view(life.name);
@@ -216,7 +232,8 @@ export class MembershipGuaranteeChecker {
   #allowedFinalStatuses(observer: Life, life: Life): readonly Status[] {
     const { alive, status } = observer.view(life.name);
     const { forced } = life;
-    // An observer that never saw this process may still list the final status of its predecessor.
+    // An observer that never saw this process alive may not list it at all, or may still list the
+    // final status of an earlier process with the same name.
     if (alive !== life && (status === "absent" || this.#earlier.has(life))) {
       return ["absent", "failed", "left"];
     }
@@ -230,7 +247,8 @@ export class MembershipGuaranteeChecker {
     if (life.forcedBy.length > 0) return ["absent", "failed", "left"];
     if (life.end === "crash") {
       this.count("crashes that were due");
-      // A HashiCorp Serf member that missed the restart can report this crash as a leave.
+      // If an earlier process with this name left, a HashiCorp Serf member that missed the restart
+      // still lists the name as left. It can then make its peers record this crash as a leave.
       return this.#hasHashiCorpMembers && this.#earlier.has(life) ? ["failed", "left"] : ["failed"];
     }
     this.count("leaves that were due");
@@ -238,7 +256,7 @@ export class MembershipGuaranteeChecker {
     return isHeard ? ["left"] : ["left", "failed"];
   }
 
-  /** Returns our running members that have not started to leave. */
+  /** Returns the running processes of our implementation that have not started to leave. */
   #running(): readonly Life[] {
     return [...this.lives.values()].filter(({ endMs, isOurs }) => isOurs && endMs === Infinity);
   }
