@@ -9,7 +9,8 @@
  * Why a broadcast left the queue.
  *
  * - `transmitted`: it reached the retransmit limit. This does not guarantee delivery.
- * - `overheard`: it reached the limit because duplicates from peers were counted (`overhear`).
+ * - `overheard`: it reached the retransmit limit because `overhear` counted duplicates received
+ *   from peers as transmissions.
  * - `invalidated`: a newer broadcast replaced it, or `remove` was called.
  * - `pruned`: the queue was too long, and this broadcast had the lowest priority.
  * - `reset`: `reset` was called.
@@ -40,14 +41,17 @@ export interface Broadcast {
    */
   readonly payload: Uint8Array;
   /**
-   * Identifies the subject of the broadcast. A broadcast with an empty key can invalidate unnamed
-   * broadcasts, but is never invalidated itself.
+   * Identifies what the broadcast is about, such as a member's name. The broadcast replaces any
+   * queued broadcast with the same key. An empty key is a special case: such a broadcast can
+   * replace unnamed broadcasts through `invalidates`, but is never replaced itself.
    */
   readonly key?: string;
   /**
-   * Whether this broadcast invalidates `other`, a queued unnamed broadcast. Prefer `key`, because
-   * `enqueue` calls this for every queued unnamed broadcast, which takes linear time. It must be a
-   * pure function, and is ignored if `key` is non-empty.
+   * Returns whether this broadcast replaces `other`, which is a queued broadcast that also has
+   * `invalidates` and no `key`. It must be a pure function, and is ignored if `key` is non-empty.
+   *
+   * Prefer `key` where possible. `enqueue` calls this function once for every such queued
+   * broadcast, which takes linear time.
    */
   readonly invalidates?: (other: Broadcast) => boolean;
   /**

@@ -1,13 +1,13 @@
 /** SWIM's retransmit limit. The counterpart in memberlist is `retransmitLimit` in `util.go`. */
 
 /**
- * Returns how many times a broadcast is transmitted before it is discarded. That is:
+ * Returns how many times a broadcast is transmitted before it is discarded:
  *
  *     limit(n) = multiplier · ⌈log₁₀(n + 1)⌉
  *
- * Epidemic dissemination takes O(log n) rounds, so this many transmissions per member reach the
- * whole cluster with high probability. The implementation compares exact powers of ten to avoid
- * floating-point errors in the logarithm.
+ * Epidemic dissemination takes O(log n) rounds. If every member transmits a broadcast this many
+ * times, it therefore reaches the whole cluster with high probability. The implementation compares
+ * exact powers of ten to avoid floating-point errors in the logarithm.
  *
  * Source: SWIM (Das, Gupta, Motivala 2002) §4.1; broadcast queue specification §2.
  *

@@ -15,8 +15,8 @@ import { retransmitLimit } from "./retransmit-limit.ts";
 import { QueuedBroadcast, TransmitTier } from "./transmit-tier.ts";
 
 /**
- * The default maximum number of broadcasts in a queue. With payloads of 200 bytes, they need about
- * 40 MB.
+ * The default maximum number of broadcasts in a queue. A full queue of 200-byte payloads uses about
+ * 40 MB of memory.
  */
 export const DEFAULT_QUEUE_LIMIT: number = 131_072;
 
@@ -24,8 +24,9 @@ export const DEFAULT_QUEUE_LIMIT: number = 131_072;
 export const DEFAULT_MAX_PAYLOAD_BYTES: number = 65_507;
 
 /**
- * Thresholds for detecting swapped `overheadBytes` and `limitBytes` arguments. Comparing the two is
- * not enough, because the limit can be below the overhead when a packet is nearly full.
+ * Thresholds for detecting that a caller has swapped the `overheadBytes` and `limitBytes`
+ * arguments: an overhead as large as a packet, together with a limit as small as a header. Checking
+ * only `limitBytes < overheadBytes` would reject valid calls for a nearly full packet.
  */
 const SWAPPED = { minOverheadBytes: 256, maxLimitBytes: 64 };
 
@@ -63,7 +64,10 @@ export class TransmitLimitedQueue {
   /** `#tiers[k]` holds the broadcasts that have been transmitted k times. */
   readonly #tiers: TransmitTier[] = [];
   readonly #named = new Map<string, QueuedBroadcast>();
-  /** The unnamed broadcasts, which are the only candidates for `invalidates`. */
+  /**
+   * The queued broadcasts that have `invalidates` but no `key`. Only these can be replaced through
+   * another broadcast's `invalidates`.
+   */
   readonly #unnamed = new Set<QueuedBroadcast>();
   #size = 0;
   #lastId = 0;
@@ -93,7 +97,7 @@ export class TransmitLimitedQueue {
     return this.#size;
   }
 
-  /** The number of queued broadcasts that have never been taken. O(1). */
+  /** The number of queued broadcasts that have never been transmitted. O(1). */
   get freshSize(): number {
     return this.#tiers[0]?.size ?? 0;
   }
@@ -104,12 +108,13 @@ export class TransmitLimitedQueue {
   }
 
   /**
-   * Queues a broadcast and removes the earlier broadcasts that it invalidates. It gets the full
-   * number of transmissions, even if its predecessor was already sent. If it exceeds
-   * `maxPayloadBytes`, it is not queued and `finished` receives `too-large`. O(log n), plus one
-   * `invalidates` call per queued unnamed broadcast.
+   * Queues a broadcast and removes the earlier broadcasts that it invalidates. The new broadcast
+   * gets the full number of transmissions, even if a broadcast that it replaces was already sent. A
+   * payload larger than `maxPayloadBytes` is not queued, and `finished` receives `too-large`. O(log
+   * n), plus one `invalidates` call per queued unnamed broadcast.
    *
-   * @throws any error of `invalidates` or `finished`. The queue stays consistent.
+   * @throws any error that an `invalidates` or `finished` callback throws. The queue stays
+   *   consistent.
    */
   enqueue(broadcast: Broadcast): void {
     if (broadcast?.payload === undefined) {
@@ -137,8 +142,8 @@ export class TransmitLimitedQueue {
 
   /**
    * Takes as many broadcasts as fit in one packet, preferring the least transmitted, then the
-   * largest, then the newest. Each counts as transmitted even if the packet is lost. O((returned +
-   * tiers) · log n).
+   * largest, then the newest. Each counts as transmitted even if the packet is lost. Takes O((k +
+   * t) · log n) time for k returned broadcasts and t tiers (one per transmit count).
    *
    * @param overheadBytes - the framing overhead per broadcast. Must not be negative.
    * @param limitBytes - the space available, including overhead. If it is 0 or less, nothing is
@@ -200,10 +205,10 @@ export class TransmitLimitedQueue {
 
   /**
    * Takes broadcasts that have never been sent, largest first, for a packet that goes to several
-   * members. O(new broadcasts).
+   * members. The time is linear in the number of unsent broadcasts.
    *
-   * @param choice.isOverheard - if true, takes only broadcasts that `overhear` has credited. If
-   *   false, takes only broadcasts without such credit.
+   * @param choice.isOverheard - if true, takes only broadcasts for which `overhear` has counted a
+   *   duplicate from a peer. If false, takes only the other broadcasts.
    * @param choice.handOuts - the number of recipients, at least 1. Each counts as a transmission.
    * @param overheadBytes - the framing overhead per broadcast. Must not be negative.
    * @param limitBytes - the space available, including overhead.
@@ -267,7 +272,7 @@ export class TransmitLimitedQueue {
   /**
    * Counts a duplicate received from a peer towards a broadcast's retransmit limit, since
    * duplicates show that the broadcast has already spread. A broadcast that reaches the limit this
-   * way is removed when it is next selected. O(1) expected.
+   * way is removed lazily, when `take` next selects it. O(1) expected.
    *
    * Source: feedback and counters in Demers et al. (1987) §1.4, but without a response from the
    * receiver.
@@ -321,8 +326,9 @@ export class TransmitLimitedQueue {
   }
 
   /**
-   * Adds a broadcast's credit to its transmit count and inserts it into the matching tier. The
-   * caller must already have removed it from its old tier.
+   * Adds a broadcast's pending transmissions (`credit`) to its transmit count, and inserts the
+   * broadcast into the tier for the new count. The caller must already have removed the broadcast
+   * from its old tier.
    *
    * @returns false if the broadcast reached the retransmit limit and was dropped instead.
    */
@@ -363,8 +369,8 @@ export class TransmitLimitedQueue {
   }
 
   /**
-   * Rebuilds the key index from the remaining broadcasts, which is much faster than deleting most
-   * keys from a large map.
+   * Rebuilds the key index from the remaining broadcasts. When most broadcasts have been removed,
+   * this is much faster than deleting their keys from a large map one by one.
    */
   #rebuildIndex(removed: readonly QueuedBroadcast[]): void {
     for (const item of removed) if (item.isUnnamed) this.#unnamed.delete(item);

@@ -1,6 +1,7 @@
 /**
- * An intrusive AVL tree of the broadcasts that share a transmit count, ordered largest first and
- * then newest first. memberlist uses a single B-tree for the whole queue.
+ * One tier of the broadcast queue: an intrusive AVL tree of the broadcasts that have been
+ * transmitted the same number of times, ordered largest first and then newest first. memberlist
+ * uses a single B-tree for the whole queue.
  *
  * The tree supports the queue's three operations in worst-case O(log n): finding the first
  * broadcast that fits, finding the last broadcast, and removal. The broadcasts are the tree nodes,
@@ -26,11 +27,14 @@ export class QueuedBroadcast {
   readonly lengthBytes: number;
   /** A sequence number that is unique within the queue. Newer broadcasts have higher IDs. */
   readonly id: number;
-  /** The transmit count. It must not change while the broadcast is in a tier. */
+  /**
+   * How many times the broadcast has been transmitted. This determines its tier, so it must not
+   * change while the broadcast is in a tier.
+   */
   transmits = 0;
   /**
-   * Transmissions credited by `overhear`. They are added to `transmits` when the broadcast is next
-   * selected.
+   * Transmissions that have been counted but not yet added to `transmits`, such as the duplicates
+   * counted by `overhear`. They are added when the broadcast is next selected.
    */
   credit = 0;
   /** The left child. */
@@ -54,7 +58,9 @@ export class QueuedBroadcast {
 export class TransmitTier {
   #root: QueuedBroadcast | undefined = undefined;
   #size = 0;
-  /** Caches the smallest payload length. -1 means that it must be recomputed. */
+  /**
+   * The length of the smallest payload in this tier, cached. -1 means that it must be recomputed.
+   */
   #shortestBytes = -1;
 
   get size(): number {
@@ -110,8 +116,8 @@ export class TransmitTier {
   }
 
   /**
-   * Removes up to `count` broadcasts from the end, and returns them in reverse order. O(min(count ·
-   * log n, n)).
+   * Removes up to `count` broadcasts with the lowest priority, and returns them lowest priority
+   * first. O(min(count · log n, n)).
    */
   removeLast(count: number): QueuedBroadcast[] {
     if (count * REBUILD_FACTOR > this.#size) {
@@ -173,7 +179,7 @@ function treeOf(
   return top;
 }
 
-/** Returns false if the visitor stopped the traversal. */
+/** Visits a subtree in order. Returns false if the visitor stopped the traversal. */
 function visitInOrder(
   node: QueuedBroadcast | undefined,
   visitor: (item: QueuedBroadcast) => boolean,

@@ -1,5 +1,6 @@
 /**
- * The outbound gossip queues for intents, queries and user events, scheduled round-robin.
+ * The outbound gossip queues for intents (join and leave messages), queries and user events,
+ * scheduled round-robin.
  *
  * HashiCorp Serf (`GetBroadcasts` in `delegate.go`) fills each packet with intents, then queries,
  * then events, so a join storm starves user events. Here a different queue goes first in each
@@ -12,8 +13,9 @@
  * - The retransmit limit ignores members that have failed or left.
  * - Nothing is queued while this member has no peers.
  *
- * Deviation: with eager gossip, receiving a duplicate of a join intent counts as one local
- * transmission. `fifo-broadcast-queue.ts` has a similar rule for events and queries.
+ * Deviation: with eager gossip, each received duplicate of a join intent counts as one transmission
+ * towards the intent's retransmit limit. `fifo-broadcast-queue.ts` has a similar rule for events
+ * and queries.
  *
  * Source: Serf specification §7, §8.3, §15; its weaknesses 10 to 12.
  */
@@ -29,45 +31,58 @@ export interface BroadcastQueuesOptions {
   readonly retransmitMultiplier: number;
   /** Returns the number of live members, including the local member. */
   readonly memberCount: () => number;
-  /** How many broadcasts each queue may hold. Read when something is queued. */
+  /**
+   * Returns the maximum number of messages per queue. It is called each time a message is queued.
+   */
   readonly depthLimit: () => number;
   readonly depthWarning: number;
-  /** The longest message that fits into a packet of this member. */
+  /** The size in bytes of the largest message that fits in one of this member's gossip packets. */
   readonly payloadBytesLimit: number;
-  /** Whether received duplicates count as local transmissions. Only true with eager gossip. */
+  /**
+   * Whether duplicates received from peers count towards a message's retransmit limit, as if this
+   * member had sent them. True only with eager gossip.
+   */
   readonly countsDuplicates: boolean;
-  /** The time of the current call. */
+  /** Returns the current time, as passed to the `Serf` call that is in progress. */
   readonly nowMs: () => number;
   readonly report: (report: SerfReport) => void;
   /** Receives the queue depths at each periodic check, and the size of each forwarded message. */
   readonly measure?: (quantity: SerfQuantity, value: number) => void;
 }
 
-/** The member an intent is about. A newer intent with the same subject replaces the older one. */
+/**
+ * The member that a join or leave intent is about. In a queue, a newer intent with the same subject
+ * replaces the older intent.
+ */
 export interface IntentSubject {
   readonly node: string;
   /**
-   * Removes the member immediately. A prune intent can only be replaced by another prune intent.
+   * Whether the intent also prunes the member, which removes it from member lists immediately. A
+   * queued prune intent can only be replaced by another prune intent.
    */
   readonly prune?: boolean;
 }
 
 /**
- * The capacity of the urgent queue, which holds only the local leave and operators' force-leaves.
+ * The capacity of the top-priority queue, which holds only this member's own leave intent and the
+ * force-leaves that operators request on this member.
  */
 const URGENT_LIMIT = 1_024;
 
-/** The verdict on a message that SWIM must not forward. */
+/** The result that tells the SWIM layer not to forward a received message. */
 export const NOT_FORWARDED: NewsVerdict = { kind: "refused" };
 const DUPLICATE: NewsVerdict = { kind: "duplicate" };
 
-const WAITING = {
+const DEPTH_METRICS = {
   intent: "intents-waiting",
   event: "events-waiting",
   query: "queries-waiting",
 } as const;
 
-/** The three queues of one member, and a fourth one for urgent intents. */
+/**
+ * A member's outbound queues for intents, queries and user events, plus a top-priority queue for
+ * the leaves and force-leaves that originate on this member.
+ */
 export class BroadcastQueues {
   readonly #options: BroadcastQueuesOptions;
   readonly #urgent: TransmitLimitedQueue;
@@ -76,7 +91,10 @@ export class BroadcastQueues {
     readonly query: FifoBroadcastQueue;
     readonly event: FifoBroadcastQueue;
   };
-  /** The queues in HashiCorp Serf's priority order. The starting index rotates with each packet. */
+  /**
+   * The queues in HashiCorp Serf's priority order. Each packet is filled starting at `#leadIndex`,
+   * which rotates from packet to packet.
+   */
   readonly #roundRobinOrder: readonly (TransmitLimitedQueue | FifoBroadcastQueue)[];
   #leadIndex = 0;
   #localBroadcastCount = 0;
@@ -126,7 +144,10 @@ export class BroadcastQueues {
     return this.#queues.event.freshSize / this.#options.depthLimit();
   }
 
-  /** Returns and resets the count of new local broadcasts, which should be gossiped immediately. */
+  /**
+   * Returns how many broadcasts this member has queued for immediate gossip since the last call,
+   * and resets the count.
+   */
   takeLocalBroadcastCount(): number {
     const count = this.#localBroadcastCount;
     this.#localBroadcastCount = 0;
@@ -134,8 +155,8 @@ export class BroadcastQueues {
   }
 
   /**
-   * Returns whether a join intent was queued since the last call. Joins can wait for the next
-   * round.
+   * Returns whether `queueJoin` has queued an intent since the last call. These intents are tracked
+   * separately from other broadcasts, because they can wait for the next gossip round.
    */
   takeNewJoin(): boolean {
     const hadNewJoin = this.#hasNewJoin;
@@ -159,7 +180,10 @@ export class BroadcastQueues {
     this.queueLocal("intent", payload, intentKey(intent));
   }
 
-  /** Queues a join intent at normal priority, because SWIM already spreads the join quickly. */
+  /**
+   * Queues a join intent without triggering immediate gossip. The intent can wait for the next
+   * gossip round, because SWIM already spreads the join quickly.
+   */
   queueJoin(intent: IntentSubject, payload: Uint8Array): void {
     if (this.#queue("intent", payload, intentKey(intent))) this.#hasNewJoin = true;
   }
@@ -169,7 +193,10 @@ export class BroadcastQueues {
     if (this.#queue(queue, payload, key)) this.#localBroadcastCount += 1;
   }
 
-  /** Queues a received message for rebroadcast, and returns the verdict for SWIM. */
+  /**
+   * Queues a received message for rebroadcast. The result tells the SWIM layer whether to forward
+   * the message, and lets it count each forwarded message as sent.
+   */
   forward(queue: QueueName, received: Uint8Array, key: string): NewsVerdict {
     if (!this.#queue(queue, unshareBytes(received), key)) return NOT_FORWARDED;
     const countAsSent = (): void => {
@@ -179,13 +206,19 @@ export class BroadcastQueues {
     return { kind: "new", countAsSent };
   }
 
-  /** Counts a received duplicate of an event or query, and returns the verdict for SWIM. */
+  /**
+   * Counts a received duplicate of an event or query towards that message's retransmit limit. The
+   * result tells the SWIM layer that the message is a duplicate.
+   */
   noteDuplicate(queue: "event" | "query", key: string): NewsVerdict {
     if (this.#options.countsDuplicates) this.#queues[queue].noteDuplicate(key);
     return DUPLICATE;
   }
 
-  /** Counts a received duplicate of a member's latest join intent as one transmission. */
+  /**
+   * Counts a received duplicate of a member's latest join intent as one transmission, provided that
+   * this member has already sent the intent at least once.
+   */
   noteDuplicateJoin(intent: IntentSubject): void {
     if (this.#options.countsDuplicates) this.#queues.intent.overhear(intentKey(intent), 1, 1);
   }
@@ -224,11 +257,14 @@ export class BroadcastQueues {
     return [...queries, ...event.takeFresh(overheadBytes, freeBytes, copies)];
   }
 
-  /** Reports long queues and dropped messages; empties all queues if no other member is left. */
+  /**
+   * Runs the periodic queue check, which reports long queues and dropped messages. It also empties
+   * all queues if no other member is left.
+   */
   check(): void {
     for (const name of ["intent", "event", "query"] as const) {
       const depth = this.depth(name);
-      this.#options.measure?.(WAITING[name], depth);
+      this.#options.measure?.(DEPTH_METRICS[name], depth);
       if (depth >= this.#options.depthWarning) {
         this.#options.report({ kind: "queue-deep", queue: name, depth });
       }
@@ -247,9 +283,10 @@ export class BroadcastQueues {
     for (const queue of this.#roundRobinOrder) queue.reset();
   }
 
-  /** Returns whether the message was queued. */
+  /** Queues a message and enforces the depth limit. Returns whether the message was queued. */
   #queue(name: QueueName, payload: Uint8Array, key: string): boolean {
-    // Members that join later receive intents and events in the push/pull of their join.
+    // With no peers, there is nobody to gossip to. A member that joins later receives the intents
+    // and events in its initial push/pull.
     if (this.isAlone) return false;
     if (payload.length > this.#options.payloadBytesLimit) {
       this.#options.report({ kind: "broadcast-too-large", queue: name, bytes: payload.length });
@@ -268,13 +305,16 @@ export class BroadcastQueues {
     return true;
   }
 
-  /** Whether there is no other member. */
+  /** Whether this member has no live peers. */
   get isAlone(): boolean {
     return this.#options.memberCount() <= 1;
   }
 }
 
-/** The key of an intent in its queue. */
+/**
+ * Returns the queue key of an intent. A prune intent gets a separate key, so that an ordinary
+ * intent about the same member cannot replace it.
+ */
 export function intentKey({ node, prune }: IntentSubject): string {
   return prune === true ? `${node}\n` : node;
 }

@@ -1,4 +1,4 @@
-/** Fills in the optional options and snapshot methods that a caller of `new Serf` may omit. */
+/** Supplies defaults for the options and snapshot methods that a caller of `new Serf` may omit. */
 import type { SnapshotPort, SnapshotRecorder } from "./serf-context.ts";
 import { DEFAULTS, type ResolvedSerfOptions, type SerfOptions } from "./serf-options.ts";
 
@@ -9,8 +9,9 @@ export function completeOptions(options: SerfOptions): ResolvedSerfOptions {
 }
 
 /**
- * Replaces the port's missing methods with no-ops. Without their data, a restarted member
- * deduplicates by Lamport time alone, as HashiCorp Serf does.
+ * Replaces the optional methods that a `SnapshotPort` omits with no-ops. Without the data that
+ * those methods save, a restarted member deduplicates by Lamport time alone, as HashiCorp Serf
+ * does.
  */
 export function completeSnapshot(port: SnapshotPort): SnapshotRecorder {
   return {

@@ -3,7 +3,8 @@
  * coordinate. The counterpart in HashiCorp Serf is `ping_delegate.go`.
  *
  * Deviation: the local coordinate is saved in the snapshot, so that estimates are accurate right
- * after a restart. HashiCorp Serf stopped doing so in 2017 and ignores such lines.
+ * after a restart. HashiCorp Serf stopped saving it in 2017, and ignores coordinate lines in a
+ * snapshot.
  *
  * Source: Serf specification §16 rules 4 to 6.
  */
@@ -61,7 +62,10 @@ export class CoordinateExchange {
     return estimatedRttSeconds(a, b) * 1_000;
   }
 
-  /** The payload of the next ack. It is encoded again only after the coordinate has moved. */
+  /**
+   * Returns the encoded local coordinate, to be attached to a ping's ack. The encoding is cached
+   * until the coordinate changes.
+   */
   ackPayload(): Uint8Array {
     const { coordinate } = this.#client;
     if (this.#payload === undefined || this.#encodedCoordinate !== coordinate) {

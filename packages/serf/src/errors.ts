@@ -1,16 +1,19 @@
-/** The errors of this package. Input from the network never throws: it is counted and reported. */
+/**
+ * The errors of this package. Invalid input from the network never causes an exception. It is
+ * counted and reported instead.
+ */
 
 /**
- * Why an operation has failed.
+ * Identifies why an operation failed.
  *
- * Callers branch on the code, never on the text. Later versions may add codes.
+ * Branch on this code, never on the error message. Later versions may add codes.
  */
 export type SerfErrorCode =
   /** No seed responded to the `join`. `failures` has the reason for each seed. */
   | "join-failed"
-  /** The operation needs a member that has neither left nor been shut down. */
+  /** The operation is not allowed, because the local member has left or has been shut down. */
   | "not-alive"
-  /** `leave` was called while a leave is running. */
+  /** `leave` was called while another leave was in progress. */
   | "leave-in-progress"
   /** The broadcast did not finish retransmitting within the broadcast timeout. */
   | "broadcast-timeout"
@@ -26,46 +29,52 @@ export type SerfErrorCode =
   | "query-unsupported"
   /** This member has too many queries in flight. */
   | "query-limit"
-  /** A delivered query can be answered only once. */
+  /** This member has already responded to the query. Only one response is allowed. */
   | "response-already-sent"
+  /** A query response exceeds the size limit. */
   | "response-too-large"
-  /** The query has ended. */
+  /** It is too late to respond, because the query's deadline has passed. */
   | "past-deadline"
-  /** The target member is unknown. */
+  /** The member that a query is addressed to is not in the member list. */
   | "no-such-member"
   /**
-   * The target member has failed or left. If that happened during the call, its handler may have
-   * run.
+   * The queried member has failed or left. If it did so while the query was in flight, its handler
+   * may have run.
    */
   | "member-failed"
   /**
-   * The target member did not respond in time. Its handler may have run or may still be running.
+   * The queried member did not respond in time. Its handler may have run or may still be running.
    */
   | "query-timeout"
   /**
-   * The target's handler threw, or the target rejected the request. `cause` has the remote error's
-   * name, message and code.
+   * The queried member's handler threw, or that member rejected the request. `cause` has the remote
+   * error's name, message and code.
    */
   | "answer-failed"
   /** The response is not valid MessagePack, or `parseAnswer` rejected it. */
   | "answer-undecodable"
-  /** No member owns the key that was asked for, or the members disagree about it. */
+  /**
+   * `@x/shards` found no owner for the requested key, or members disagree about who owns the key.
+   */
   | "no-owner"
-  /** The key is not valid base64. */
+  /** An encryption key is not valid base64. */
   | "invalid-base64"
   /** The local member's name is empty, too long, or contains invalid characters. */
   | "invalid-name";
 
 /**
- * HashiCorp Serf's message prefix for a rejected response. Source: RPC specification §5.1, respond.
+ * The prefix of the error message when a query response cannot be sent. The wording is HashiCorp
+ * Serf's. Source: RPC specification §5.1, respond.
  */
 export const RESPOND_ERROR_PREFIX = "failed to respond to key query:";
 
-/** An operation of Serf failed. */
+/** The error thrown when a Serf operation fails. `code` identifies the cause. */
 export class SerfError extends Error {
   override readonly name = "SerfError";
   readonly code: SerfErrorCode;
-  /** For `join-failed`: one line for each address that did not answer. Otherwise empty. */
+  /**
+   * For `join-failed`, one message for each address that did not respond. Empty for other codes.
+   */
   readonly failures: readonly string[];
 
   constructor(

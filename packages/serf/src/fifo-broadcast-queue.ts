@@ -2,25 +2,33 @@
  * A broadcast queue for user events or queries. First transmissions are in FIFO order, and
  * retransmissions go through a standard `TransmitLimitedQueue`.
  *
- * Deviation: HashiCorp Serf sends the longest and newest message first, which reverses a burst.
+ * Deviation: HashiCorp Serf sends the longest and newest message first, so a burst of messages goes
+ * out in reverse order.
  *
- * Deviation: with eager gossip, each received duplicate after the first counts as a local
- * transmission. The broadcast tree reaches every member, so duplicates show that the message is
- * spreading. Under packet loss few duplicates arrive, and this member retransmits in full.
+ * Deviation: with eager gossip, each received duplicate after the first counts towards the
+ * message's retransmit limit. The broadcast tree reaches every member, so duplicates show that the
+ * message is spreading. Under packet loss few duplicates arrive, so this member still makes the
+ * full number of retransmissions.
  *
  * Source: Serf specification §7.
  */
 import { TransmitLimitedQueue, type TransmitLimitedQueueOptions } from "@x/gossip-broadcast";
 
-/** The size at which `#duplicateKeys` is cleared. Clearing costs one extra send per message. */
+/**
+ * The size at which `#duplicateKeys` is cleared, to bound its memory. After that, each message's
+ * next duplicate is ignored as if it were the first, which costs one extra transmission.
+ */
 export const DUPLICATE_KEY_LIMIT = 1_024;
 
-/** The queue is backlogged once it has held `BACKLOG_COUNT` retransmissions for `BACKLOG_MS`. */
+/**
+ * The queue counts as backlogged once at least `BACKLOG_COUNT` messages have been awaiting
+ * retransmission for longer than `BACKLOG_MS`.
+ */
 const BACKLOG_COUNT = 64;
 const BACKLOG_MS = 2_000;
 /**
- * The cap on queued retransmissions. HashiCorp Serf rejects messages more than 512 Lamport times
- * old anyway.
+ * The maximum number of messages that may await retransmission. Keeping more would not help,
+ * because HashiCorp Serf rejects messages that are more than 512 Lamport times old.
  */
 const RETRANSMIT_BACKLOG_LIMIT = 512;
 
@@ -47,7 +55,7 @@ export class FifoBroadcastQueue {
     return this.#unsent.size;
   }
 
-  /** @param key - identifies the message. */
+  /** Queues a message for its first transmission. `key` identifies the message. */
   add(key: string, payload: Uint8Array): void {
     if (this.#retransmits.size === 0) this.#duplicateKeys.clear();
     this.#unsent.set(key, payload);
@@ -62,9 +70,13 @@ export class FifoBroadcastQueue {
     this.#retransmits.countAsSent(key, copies);
   }
 
-  /** Counts a received duplicate. Has no effect unless the message awaits retransmission. */
+  /**
+   * Counts a received duplicate towards the message's retransmit limit. Has no effect unless the
+   * message awaits retransmission.
+   */
   noteDuplicate(key: string): void {
-    // The first copy does not count, since it may be the only one that arrived.
+    // The first duplicate counts as zero transmissions. It may be the only copy that got through,
+    // so it does not show that the message is spreading.
     if (!this.#retransmits.overhear(key, this.#duplicateKeys.has(key) ? 1 : 0)) {
       this.#duplicateKeys.delete(key);
       return;
@@ -76,9 +88,9 @@ export class FifoBroadcastQueue {
   /** Fills one packet with unsent messages first, then with retransmissions. */
   take(overheadBytes: number, limitBytes: number): Uint8Array[] {
     const { keys, payloads, freeBytes } = this.#peekFresh(overheadBytes, limitBytes);
-    const repeated = this.#retransmits.take(overheadBytes, freeBytes);
+    const retransmissions = this.#retransmits.take(overheadBytes, freeBytes);
     for (const key of keys) this.countAsSent(key);
-    return [...payloads, ...repeated];
+    return [...payloads, ...retransmissions];
   }
 
   /** Like `take`, but only messages that were never sent. They count as sent `copies` times. */

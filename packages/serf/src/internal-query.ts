@@ -32,7 +32,10 @@ export class InternalQueries {
     this.#keys = keys;
   }
 
-  /** Receives every delivered query. */
+  /**
+   * Handles a received query: responds to it if it is internal, and otherwise passes it to the
+   * application.
+   */
   receive(query: DeliveredQuery, nowMs: number): void {
     const { name, lamportTime } = query.message;
     // A direct query does not consume a Lamport time, so its time is not saved in the snapshot.
@@ -58,13 +61,14 @@ export class InternalQueries {
     const operation = KEY_OPERATIONS.find((known) => KEY_QUERIES[known] === name);
     if (operation !== undefined) return this.#keys.answer(operation, query, nowMs);
     if (name === "_serf_conflict") return this.#respondToConflict(query, nowMs);
-    // A ping needs only the ack, which is sent separately.
+    // A `_serf_ping` query needs no response. Its ack is sent separately.
     if (name !== "_serf_ping") this.#context.report({ kind: "internal-query-unknown", name });
   }
 
   #respondToConflict(query: DeliveredQuery, nowMs: number): void {
     const disputed = decodeName(query.payload);
-    // The two members that share the name have no vote.
+    // Do not vote on this member's own name. The two members that claim a name take no part in the
+    // vote.
     if (disputed === this.#context.name) return;
     this.#context.report({ kind: "conflict-query-received", name: disputed });
     const entry = this.#context.registry.find(disputed);

@@ -1,4 +1,7 @@
-/** Delays acks and responses by a jitter (`jitter.ts`), so that they do not flood the requester. */
+/**
+ * Adds a random delay (jitter) to query acks and responses, so that the replies of a large cluster
+ * do not all reach the requester at once. `core/jitter.ts` in `@x/swim` computes the delay.
+ */
 import type { TimerTable } from "@x/swim/core/internal";
 
 /** The maximum number of delayed replies. Further replies are sent immediately. */
@@ -9,7 +12,7 @@ type Send = (nowMs: number) => void;
 /** Sends each reply after its delay, or earlier if this member leaves or shuts down. */
 export class JitteredReplies {
   readonly #timers: TimerTable;
-  /** Oldest first. */
+  /** The replies whose delay has not yet elapsed, oldest first. */
   readonly #waiting = new Set<Send>();
   #isClosed = false;
 
@@ -17,7 +20,10 @@ export class JitteredReplies {
     this.#timers = timers;
   }
 
-  /** Calls `send` once: after `waitMs`, or now if that is 0. */
+  /**
+   * Calls `send` once, after `waitMs`. Calls it immediately if `waitMs` is 0, too many replies are
+   * already delayed, or `close` has been called.
+   */
   add(send: Send, waitMs: number, nowMs: number): void {
     if (waitMs <= 0 || this.#isClosed || this.#waiting.size >= JITTERED_REPLY_LIMIT) {
       return send(nowMs);

@@ -6,14 +6,17 @@
 import type { Endpoint, ProtocolVersions } from "@x/swim";
 
 /**
- * Whether a member is alive, has left or has failed.
+ * A member's status in the member list.
  *
- * `leaving`: it has announced its leave. `left`: it left by itself or by a force-leave. `failed`:
- * it no longer answers. `none`: it is not in the table yet.
+ * - `alive`: the member is part of the cluster.
+ * - `leaving`: the member has announced that it is leaving.
+ * - `left`: the member left gracefully, or was removed by a force-leave.
+ * - `failed`: the member stopped responding.
+ * - `none`: the member has not been added to the member list yet.
  */
 export type MemberStatus = "none" | "alive" | "leaving" | "left" | "failed";
 
-/** Key and value pairs that a member announces about itself: at most 512 bytes encoded. */
+/** The key/value pairs that a member advertises about itself, up to 512 bytes when encoded. */
 export type Tags = Readonly<Record<string, string>>;
 
 /** An immutable snapshot of a member. A change creates a new object. */
@@ -24,6 +27,9 @@ export interface Member {
   readonly addressBytes: Uint8Array;
   readonly tags: Tags;
   readonly status: MemberStatus;
-  /** `protocol*` are SWIM's versions, `delegate*` Serf's. */
+  /**
+   * The protocol versions that the member supports and uses. The `protocol*` fields describe the
+   * SWIM protocol, and the `delegate*` fields describe the Serf protocol.
+   */
   readonly versions: ProtocolVersions;
 }

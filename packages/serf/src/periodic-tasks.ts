@@ -1,17 +1,23 @@
-/** Background maintenance: reaping, queue depth checks, and saving the member clock. */
+/**
+ * Background maintenance: reaping expired members, checking queue depths, and saving the membership
+ * Lamport clock to the snapshot.
+ */
 import type { Reaper } from "./members/reaper.ts";
 import type { SerfContext } from "./serf-context.ts";
 
 /**
- * The delay before a changed member clock is saved to the snapshot. Source: Serf specification §14.
+ * The delay between a change of the membership Lamport clock and saving it to the snapshot. Source:
+ * Serf specification §14.
  */
 const SNAPSHOT_CLOCK_INTERVAL_MS = 500;
 
-/** The regular timers of one member. */
+/** Runs a member's periodic maintenance tasks. */
 export class PeriodicTasks {
   readonly #context: SerfContext;
   readonly #reaper: Reaper;
-  /** The last saved value of the member clock, or `undefined` while a save is scheduled. */
+  /**
+   * The last saved value of the membership Lamport clock, or `undefined` while a save is scheduled.
+   */
   #recordedTime: bigint | undefined = 0n;
 
   constructor(context: SerfContext, reaper: Reaper) {
@@ -28,7 +34,10 @@ export class PeriodicTasks {
     });
   }
 
-  /** Schedules a save only if the clock has changed, to avoid waking an idle member. */
+  /**
+   * Schedules saving the membership Lamport clock to the snapshot, if the clock has changed. A
+   * periodic timer would needlessly wake an idle member.
+   */
   recordClockSoon(): void {
     const { clocks, nowMs, snapshot, timers } = this.#context;
     if (snapshot === undefined) return;
@@ -40,7 +49,7 @@ export class PeriodicTasks {
     });
   }
 
-  /** @param intervalMs - 0 means never. */
+  /** Runs `action` every `intervalMs`, or never if the interval is 0. */
   #every(intervalMs: number, action: (nowMs: number) => void): void {
     if (intervalMs === 0) return;
     const { timers } = this.#context;

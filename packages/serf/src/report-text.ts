@@ -11,8 +11,8 @@ import { isSwimReport, type SerfReport } from "./serf-report.ts";
 
 const LISTED_NAMES = 3;
 
-/** `a, b, c and 4 more`. */
-function someNames(names: readonly string[]): string {
+/** Formats a list of names, truncated like this: `a, b, c and 4 more`. */
+function truncatedNameList(names: readonly string[]): string {
   const listed = names.slice(0, LISTED_NAMES).join(", ");
   const moreCount = names.length - LISTED_NAMES;
   return moreCount > 0 ? `${listed} and ${moreCount} more` : listed;
@@ -66,7 +66,7 @@ const TEXTS: ReportTexts<SerfReport> = {
   "partition-healed": (report) =>
     `The partition has healed after ${Math.round(report.lastedMs / 1000)}s: ${report.members.length} back, ${report.missingCount} still missing`,
   "clusters-merged": (report) =>
-    `Two clusters have become one: ${someNames(report.names)} joined the ${report.ownCount} members here`,
+    `Two clusters have become one: ${truncatedNameList(report.names)} joined the ${report.ownCount} members here`,
   "address-misleads": (report) => misleadingAddressText(report, "the advertise option", "member"),
   "member-suspected": (report) =>
     `${report.member.name} is suspected of having failed: waiting for it to refute the suspicion`,
@@ -146,7 +146,8 @@ const TEXTS: ReportTexts<SerfReport> = {
 };
 
 /**
- * Formats the `address-misleads` warning. `setting` is the library option or agent flag to suggest.
+ * Formats the warning that a peer advertises an address that points to this machine
+ * (`address-misleads`). `setting` is the library option or agent flag that the warning suggests.
  */
 export function misleadingAddressText(
   { endpoint, name }: Extract<SerfReport, { kind: "address-misleads" }>,

@@ -24,20 +24,25 @@ import {
 } from "./serf-report.ts";
 import { JitteredReplies } from "./jittered-replies.ts";
 
-/** The information that the snapshot keeps about a query. */
+/** A delivered query as the snapshot records it, which is only by its Lamport time. */
 export interface QuerySighting {
   readonly kind: "query";
   readonly lamportTime: LamportTime;
 }
 
-/** A member's delivery offset in the events of one sender session. */
+/**
+ * How far this member has got in delivering the user events of one sender session. A sender session
+ * is a period in which a member numbers its events consecutively, normally one process lifetime.
+ */
 export interface RunPosition {
   readonly id: number;
   /** The sequence number of the next event to deliver. */
   readonly next: number;
   /** The Lamport time of the session's last event. */
   readonly lastTime: LamportTime;
-  /** The cluster in which the session began. Defaults to the snapshot's cluster. */
+  /**
+   * The ID of the cluster in which the session began. Defaults to the cluster ID in the snapshot.
+   */
   readonly home?: number;
 }
 
@@ -48,35 +53,50 @@ export interface CallPosition {
 }
 
 /**
- * Stores what a member needs after a restart. Never waits or throws; reports its localClock errors.
+ * The interface through which a member saves the state that it needs after a restart. Its methods
+ * must not block or throw. An implementation reports its own errors.
  */
 export interface SnapshotPort {
-  /** @param memberTime - the member clock, which is written too if it has changed. */
+  /**
+   * Records a delivered event or query.
+   *
+   * @param memberTime - the membership Lamport clock, which is also saved if it has changed.
+   */
   record(event: SerfEvent | QuerySighting, memberTime: LamportTime): void;
-  /** Records the member clock. Called within half a second after the clock changes. */
+  /** Records the membership Lamport clock. Called within half a second after the clock changes. */
   recordClock(memberTime: LamportTime): void;
   recordCoordinate(coordinate: Coordinate): void;
-  /** Records that a member known before the restart is no longer expected. */
+  /**
+   * Removes a member that was known before the restart, once it is no longer expected to come back.
+   */
   recordGone?(name: string): void;
   /**
-   * Records that a member known before the restart is failed or missing. Stores the current date,
-   * unless the absence is already dated.
+   * Records that a member known before the restart has failed or is missing. The current wall-clock
+   * time is saved as the start of its absence, unless a start time is already saved.
    */
   recordAbsent?(name: string): void;
   /**
-   * Called before `record` for each event that belongs to a sender session, and when events are
-   * skipped.
+   * Records how far a sender session's events have been delivered. Called before `record` for each
+   * event of a session, and when events are skipped.
    */
   recordRun?(position: RunPosition): void;
-  /** Records this member's cluster ID, which is usually unchanged since the previous call. */
+  /** Records this member's cluster ID. It is called repeatedly, usually with the same ID. */
   recordCluster?(id: number): void;
-  /** Records that events up to this time predate this member's joining the cluster. */
+  /** Records that user events up to this Lamport time were sent before this member joined. */
   recordArrival?(eventTime: LamportTime): void;
-  /** Called before a direct query is handled. */
+  /**
+   * Records a direct query just before it is handled, so that a retransmission of the query is not
+   * handled again after a restart.
+   */
   recordCall?(position: CallPosition): void;
-  /** Called before `record` for an event that arrived by push/pull without its event ID. */
+  /**
+   * Records the hash of an event that arrived by push/pull without its event ID. The hash prevents
+   * a second delivery if the event arrives with its ID after a restart. Called before `record`.
+   */
   recordCopy?(hash: number): void;
-  /** Records a graceful leave. `settled` is called when it is on the disk, or has failed. */
+  /**
+   * Records a graceful leave. Calls `settled` once the write has reached the disk or has failed.
+   */
   recordLeave(settled: () => void): void;
 }
 
@@ -85,33 +105,42 @@ export type SnapshotRecorder = Required<SnapshotPort>;
 
 /** The state recovered from the snapshot after a restart. */
 export interface RecoveredState {
-  /** Name (may be empty) → `ip:port` of alive members, in the order first written. */
+  /**
+   * The members that were alive, as a map from name to `ip:port`, in the order in which they were
+   * first saved. A name may be empty.
+   */
   readonly alive: ReadonlyMap<string, string>;
-  /** Like `alive`, but for failed members. */
+  /** The members that had failed, as a map from name to `ip:port`. */
   readonly failed: ReadonlyMap<string, string>;
   /**
-   * Milliseconds since each member failed or went missing, including local downtime. If a member
-   * has no entry, its reconnect timeout restarts.
+   * How many milliseconds ago each member failed or went missing, including the time that this
+   * member was down. For a member with no entry, the reconnect timeout starts again from zero.
    */
   readonly absentForMs?: ReadonlyMap<string, number> | undefined;
   readonly lamportTime: LamportTime;
   readonly eventLamportTime: LamportTime;
   readonly queryLamportTime: LamportTime;
   readonly coordinate?: Coordinate | undefined;
-  /**
-   * The data stored by `recordCluster` and `recordRun`, with the newest session last. If absent,
-   * `eventLamportTime` applies.
-   */
+  /** The cluster ID that `recordCluster` saved. */
   readonly cluster?: number | undefined;
+  /**
+   * The delivery offsets that `recordRun` saved, with the newest sender session last. Without them,
+   * events that were already delivered are recognised by `eventLamportTime` alone.
+   */
   readonly runs?: readonly RunPosition[] | undefined;
-  /** The last value stored by `recordArrival`. */
+  /**
+   * The last Lamport time that `recordArrival` saved. User events up to this time were sent before
+   * this member joined.
+   */
   readonly arrivalTime?: LamportTime | undefined;
   /**
-   * The highest sequence number stored by `recordCall` for each session, with the newest session
-   * last.
+   * The direct queries that were already handled: the highest sequence number that `recordCall`
+   * saved for each sender session, with the newest session last.
    */
   readonly calls?: readonly CallPosition[] | undefined;
-  /** The recent entries stored by `recordCopy`. */
+  /**
+   * The hashes that `recordCopy` saved for recent events that were delivered without an event ID.
+   */
   readonly copies?: readonly number[] | undefined;
 }
 
@@ -126,20 +155,25 @@ export interface SerfEnvironment extends SwimEnvironment {
   measure?(quantity: SerfQuantity, value: number, subject?: string): void;
   /**
    * Writes the keyring file, primary key first. It must call `settled` once, with an error message
-   * on failure. The keyring changes only on success. Omit it if there is no keyring file.
+   * if the write failed. The in-memory keyring changes only if the write succeeds. Omit this method
+   * if there is no keyring file.
    */
   saveKeyring?(keys: readonly Uint8Array[], settled: (failure?: string) => void): void;
   /**
-   * Runs an application action inside the state machine at the current time, and collects the
-   * resulting directives. If omitted, such actions use the time of the previous call.
+   * Runs `action` with the current time, and then performs the directives that it produced. The
+   * state machine uses this when the application calls it without passing a time, as in
+   * `QueryEvent.respond`. If this method is omitted, such calls use the time of the previous call.
    */
   enter?(action: (nowMs: number) => void): void;
 }
 
-/** The state of one instance. Source: Serf specification §6. */
+/** The lifecycle state of a `Serf` instance. Source: Serf specification §6. */
 export type InstanceState = "alive" | "leaving" | "left" | "shutdown";
 
-/** The three Lamport clocks. Source: Serf specification §4. */
+/**
+ * A member's Lamport clocks, which order intents (`member`), user events and queries. Source: Serf
+ * specification §4.
+ */
 export interface Clocks {
   readonly member: LamportClock;
   readonly event: LamportClock;
@@ -149,7 +183,7 @@ export interface Clocks {
 /** A side effect that the `Serf` state machine asks its driver to perform. */
 export type SerfDirective = Directive<SerfEvent, SerfReport | SwimReport>;
 
-/** Events and reports that wait for the driver. */
+/** Buffers events and reports until the driver collects them with `Serf.takeDirectives`. */
 export class Outbox {
   #directives: SerfDirective[] = [];
 
@@ -172,7 +206,7 @@ export class Outbox {
   }
 }
 
-/** Shared by all parts of one member. */
+/** The state and dependencies that all components of one `Serf` share. */
 export class SerfContext {
   readonly options: ResolvedSerfOptions;
   readonly environment: Omit<SerfEnvironment, "snapshot">;
@@ -196,7 +230,7 @@ export class SerfContext {
     serfReportLevel,
   );
   #state: InstanceState = "alive";
-  /** Time of the last call to the core. */
+  /** The current time, as passed to the most recent call of a `Serf` method. */
   nowMs: number = 0;
 
   constructor(
@@ -234,7 +268,10 @@ export class SerfContext {
     return this.#state;
   }
 
-  /** Leaving or shutting down first flushes the replies that are delayed by jitter. */
+  /**
+   * Sets the lifecycle state. Any state other than `alive` first flushes the query replies that are
+   * delayed by jitter.
+   */
   set state(state: InstanceState) {
     if (state !== "alive") this.replies.close(this.nowMs);
     this.#state = state;
@@ -268,7 +305,8 @@ export class SerfContext {
   }
 
   /**
-   * Witnesses a Lamport time and reports implausible jumps. Returns whether the time was accepted.
+   * Advances one of the clocks past `lamportTime`, and reports implausible jumps. Returns whether
+   * the time was accepted.
    */
   witness(
     clock: keyof Clocks,
@@ -300,8 +338,8 @@ export class SerfContext {
   }
 
   /**
-   * Emits a report. Kinds that peers can trigger are rate-limited, and suppressed reports are
-   * counted.
+   * Emits a report. Report kinds that a peer can trigger are rate-limited, and the suppressed
+   * reports are counted.
    */
   report(report: SerfReport): void {
     for (const passed of this.#reportLimit.pass(report, this.nowMs)) this.outbox.report(passed);

@@ -1,11 +1,14 @@
-/** The events that Serf delivers to its user. Source: Serf specification §13. */
+/** The events that Serf delivers to the application. Source: Serf specification §13. */
 import type { Payload } from "./core/arguments.ts";
 import type { Member } from "./member.ts";
 
-/** Lamport times are unsigned 64-bit numbers. */
+/** A value of a Lamport clock, as an unsigned 64-bit integer. */
 export type LamportTime = bigint;
 
-/** The kinds of membership change. `member-reap`: the member was forgotten after a long absence. */
+/**
+ * The kinds of membership change. `member-reap` means that a member that had failed or left was
+ * removed from the member list, either after a timeout or by a prune.
+ */
 export type MemberEventKind =
   | "member-join"
   | "member-leave"
@@ -20,7 +23,7 @@ export interface MemberEvent {
   readonly members: readonly Member[];
 }
 
-/** A member has sent a user event to all members. */
+/** A user event: a named message that a member has broadcast to the whole cluster. */
 export interface UserEvent {
   readonly kind: "user";
   readonly lamportTime: LamportTime;
@@ -43,18 +46,18 @@ export interface QueryEvent {
    */
   readonly isDirect?: boolean;
   /**
-   * @internal `true` if the response is also relayed through peers, which requires a small
-   *   response.
+   * @internal `true` if the requester asked for copies of the response to be relayed through other
+   *   members. Only small responses can be relayed.
    */
   readonly wantsRelays?: boolean;
   /** Milliseconds from delivery until the response deadline. */
   readonly timeoutMs: number;
   /**
    * Sends the response. It can be called only once.
-   * @throws {SerfError} `response-already-sent` or `-too-large`, `past-deadline`.
+   * @throws {SerfError} `response-already-sent`, `response-too-large` or `past-deadline`.
    */
   respond(this: void, payload: Payload): void;
 }
 
-/** All events. Use `kind` to distinguish them. */
+/** Any event that Serf delivers to the application. Use `kind` to distinguish them. */
 export type SerfEvent = MemberEvent | UserEvent | QueryEvent;

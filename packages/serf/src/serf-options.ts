@@ -42,7 +42,7 @@ export interface CoalescePeriods {
 
 /** The complete settings of one member. */
 export interface SerfOptions {
-  /** Unique in the cluster. */
+  /** The member's name, which must be unique in the cluster. */
   readonly name: string;
   /**
    * The member's tags, up to 512 bytes when encoded. Protocol versions below 3 advertise only
@@ -54,29 +54,30 @@ export interface SerfOptions {
    * the HashiCorp Serf library.
    */
   readonly protocolVersion: number;
-  /** The complete options of the membership layer. */
+  /** The options of the SWIM membership layer, with all defaults applied. */
   readonly swim: SwimOptions;
 
   /**
-   * How long to wait for a leave, force-leave or tag update to finish retransmitting. Default 5 s.
+   * How many milliseconds to wait for a leave, force-leave or tag update to finish retransmitting.
+   * Default 5 s.
    */
   readonly broadcastTimeoutMs: number;
   /**
-   * How long a member keeps answering probes and gossiping after it leaves. Eager gossip sends the
-   * leave immediately, so the default is only a quarter of the gossip interval. Without eager
-   * gossip, the default is 1 s.
+   * How many milliseconds a member keeps answering probes and gossiping after it leaves, so that
+   * the leave can spread. With eager gossip, which sends the leave immediately, the default is a
+   * quarter of the gossip interval. Without eager gossip, the default is 1 s.
    */
   readonly leavePropagateDelayMs: number;
   /**
-   * If a member announces a leave but is still running after this long, its status returns to
-   * `alive`. 0 disables this timeout. Default 60 s.
+   * If a member announces a leave but is still running after this many milliseconds, its status
+   * returns to `alive`. 0 disables this timeout. Default 60 s.
    */
   readonly stuckLeavingMs: number;
 
   /**
    * The number of slots in the user event buffer, from 1 to 65,536. Each slot holds the events of
-   * one recent Lamport time, and a push/pull includes these events. Older events are still
-   * remembered for a minute. Default 512.
+   * one recent Lamport time, and a push/pull includes these events. An event that no longer falls
+   * within these slots is still retained until a minute after it arrived. Default 512.
    */
   readonly eventBufferSlots: number;
   /**
@@ -119,43 +120,51 @@ export interface SerfOptions {
   /** The maximum number of queries that this member can have in flight. Default 4096. */
   readonly outstandingQueryLimit: number;
   /**
-   * When to retry a query to members that have not responded, as fractions of the timeout. Default
-   * [0.4, 0.6, 0.8].
+   * The points in time at which a query is resent to members that have not responded, as fractions
+   * of the query's timeout. Default [0.4, 0.6, 0.8].
    */
   readonly reaskAt: readonly number[];
   /**
-   * Limits how many members a query is resent to in each retry round (see `reaskAt`). The limit
-   * applies per 256 expected responders. 0 disables retries. Default 64.
+   * The maximum number of members that a query is resent to in each retry round (see `reaskAt`).
+   * For larger clusters, the limit is multiplied by ⌈expected responders / 256⌉. 0 disables
+   * retries. Default 64.
    */
   readonly reaskMemberLimit: number;
   /**
-   * The maximum number of this member's responses cached for retried queries. The cache is also
-   * limited to 8 MiB. Default 16,384.
+   * The maximum number of responses that this member caches, so that it can resend them when a
+   * query is retried. The cache is also limited to 8 MiB. Default 16,384.
    */
   readonly recentAnswerLimit: number;
-  /** The rate limit per second for relayed responses and responses to non-members. Default 512. */
+  /**
+   * The maximum combined number of relayed query responses and responses to non-members that this
+   * member sends per second. This limits reflection attacks. Default 512.
+   */
   readonly relaysPerSecond: number;
 
   /**
-   * The interval at which expired member records and expired join and leave messages (intents) are
-   * removed. Default 15 s.
+   * The interval in milliseconds at which expired state is removed: members that have failed or
+   * left, and buffered join and leave messages (intents). Default 15 s.
    */
   readonly reapIntervalMs: number;
   /**
-   * How long to keep reconnecting to a peer before forgetting it. This applies to failed members,
-   * snapshot entries and seeds that did not respond to a `join`. Default 24 h.
+   * How many milliseconds to keep trying to reconnect to a peer before forgetting it. This applies
+   * to failed members, members listed in the snapshot, and seeds that did not respond to a `join`.
+   * Default 24 h.
    */
   readonly reconnectTimeoutMs: number;
-  /** How long a member with the status `left` stays in the member list. Default 24 h. */
+  /**
+   * How many milliseconds a member with the status `left` stays in the member list. Default 24 h.
+   */
   readonly tombstoneTimeoutMs: number;
   /**
-   * Overrides `reconnectTimeoutMs` or `tombstoneTimeoutMs` for individual members. It must not
-   * throw.
+   * Returns how many milliseconds a particular failed or left member stays in the member list. It
+   * receives the timeout that would otherwise apply, which is `reconnectTimeoutMs` or
+   * `tombstoneTimeoutMs`. It must not throw.
    */
   readonly reapTimeoutFor?: (member: Member, timeoutMs: number) => number;
   /**
-   * How long a join or leave message (an intent) is buffered if the member that it refers to is not
-   * yet known. Default 5 min.
+   * How many milliseconds a join or leave message (an intent) is buffered if the member that it
+   * refers to is not yet known. Default 5 min.
    */
   readonly recentIntentTimeoutMs: number;
   /**
@@ -164,35 +173,35 @@ export interface SerfOptions {
    */
   readonly intentNameLimit: number;
   /**
-   * The interval between attempts to reconnect to a failed member. 0 disables reconnects. Default
-   * 30 s.
+   * The interval in milliseconds between attempts to reconnect to a failed member. 0 disables
+   * reconnects. Default 30 s.
    */
   readonly reconnectIntervalMs: number;
   /**
-   * If a member recovers within this time after failing, a diagnostic report identifies it as
-   * flapping. Default 60 s.
+   * If a member recovers within this many milliseconds after failing, a diagnostic report
+   * identifies it as flapping. Default 60 s.
    */
   readonly flapTimeoutMs: number;
   /**
-   * The flap damping threshold. After this many consecutive failures, a member that recovers keeps
-   * the status `failed` until it is stable, unless it restarts or explicitly joins again. Two
-   * refuted suspicions count as one failure. 0 disables damping, which matches HashiCorp Serf.
-   * Default 2.
+   * The number of consecutive failures that triggers flap damping. A damped member keeps the status
+   * `failed` after it recovers, until it has been stable for `flapStableMs`. A restart or an
+   * explicit join ends the damping immediately. Two refuted suspicions count as one failure. 0
+   * disables damping, which matches HashiCorp Serf. Default 2.
    */
   readonly flapFailureLimit: number;
   /**
-   * The maximum gap between failures or suspicions that flap damping counts as consecutive. Default
-   * 2 min.
+   * Flap damping counts failures or suspicions as consecutive if they are at most this many
+   * milliseconds apart. Default 2 min.
    */
   readonly flapWindowMs: number;
   /**
-   * How long a member must stay alive and unsuspected before flap damping shows it as `alive`
-   * again. Default 30 s.
+   * How many milliseconds a member must stay alive and unsuspected before flap damping shows it as
+   * `alive` again. Default 30 s.
    */
   readonly flapStableMs: number;
   /**
-   * The maximum number of members whose failure history is tracked, from 1 to 1,048,576. Default
-   * 4096.
+   * The maximum number of members whose failure history flap damping tracks, from 1 to 1,048,576.
+   * Default 4096.
    */
   readonly flapMemberLimit: number;
   /**
@@ -201,17 +210,17 @@ export interface SerfOptions {
    */
   readonly partitionShare?: number;
   /**
-   * The delay before retrying seeds that did not respond during a successful join. 0 disables these
-   * retries. Default 60 s.
+   * If a join succeeds but some seeds do not respond, those seeds are retried after this many
+   * milliseconds, with exponential backoff. 0 disables these retries. Default 60 s.
    */
   readonly seedRetryMs?: number;
   /**
-   * The initial delay between rejoin attempts. Exponential backoff doubles it up to 64 times the
-   * initial value. Default 2 s.
+   * The initial delay in milliseconds between attempts to rejoin the members in the snapshot after
+   * a restart. The delay doubles with each attempt, up to 64 times this value. Default 2 s.
    */
   readonly rejoinRetryMs: number;
 
-  /** How often the queue lengths are checked. Default 30 s. */
+  /** The interval in milliseconds between checks of the broadcast queues' lengths. Default 30 s. */
   readonly queueCheckIntervalMs: number;
   /** The number of messages in a broadcast queue that triggers a warning. Default 128. */
   readonly queueDepthWarning: number;
@@ -224,11 +233,14 @@ export interface SerfOptions {
   readonly minQueueDepth: number;
 
   /**
-   * If another member uses the same name, the rest of the cluster votes on which of the two members
-   * keeps the name. Default true.
+   * Whether to resolve name conflicts by a vote. If another member uses this member's name, the
+   * rest of the cluster votes on which of the two keeps the name. If this member loses, it shuts
+   * down. Default true.
    */
   readonly resolveNameConflicts: boolean;
-  /** Neither send nor use network coordinates. Default false. */
+  /**
+   * Disables network coordinates, so that this member neither sends nor uses them. Default false.
+   */
   readonly disableCoordinates: boolean;
   /** Restrict member names to letters, digits, `-` and `.`, and to 128 bytes. Default false. */
   readonly validateNames: boolean;
@@ -237,9 +249,9 @@ export interface SerfOptions {
   /** Batches and coalesces the user events that were sent with the `coalesce` flag. Default off. */
   readonly userCoalesce?: CoalescePeriods;
   /**
-   * An admission hook. During a join, it is called with the peer's whole member list for each
-   * push/pull. It is also called with a single member for each alive message. Return a string to
-   * reject those members. It must not throw.
+   * An admission hook that can reject members. During a join's push/pull, it is called with the
+   * peer's whole member list. It is also called with a single member for each alive message. Return
+   * a reason to reject those members, or `undefined` to accept them. It must not throw.
    */
   readonly vetoMembers?: (members: readonly Member[]) => string | undefined;
 }
@@ -255,7 +267,9 @@ export interface SerfOptionsInput extends Partial<Omit<SerfOptions, "name" | "sw
    * `role`.
    */
   readonly tags?: TagsInput;
-  /** `advertiseEndpoint`, `profile`, `keyring` and every other option of the membership layer. */
+  /**
+   * The options of the SWIM membership layer, such as `advertiseEndpoint`, `profile` and `keyring`.
+   */
   readonly swim: Omit<SwimOptionsInput, "name" | "meta">;
 }
 
@@ -339,7 +353,8 @@ export const serfOptionKinds: Readonly<Record<string, ArgumentKind>> = {
 /**
  * Applies defaults to a member's options, then validates and freezes them.
  *
- * @throws {RangeError | TypeError} naming the option, its value and the allowed range.
+ * @throws {RangeError | TypeError} if an option is invalid. The message gives the option, its value
+ *   and the allowed range.
  * @throws {SerfError} `tags-too-large` or `invalid-name`.
  *
  * @example
@@ -357,8 +372,9 @@ export function resolveSerfOptions(input: SerfOptionsInput): ResolvedSerfOptions
   checkBounds(settings);
   const nameProblem = validateMemberName(input.name, settings.validateNames);
   if (nameProblem !== undefined) throw new SerfError("invalid-name", nameProblem);
-  // Disable SWIM's lost-member retries by default. Serf reconnects to failed members itself, and
-  // SWIM would keep retrying members after a force-leave.
+  // Unless the caller configures them, disable the SWIM layer's attempts to reconnect to failed
+  // members. Serf reconnects to failed members itself, and SWIM would keep trying even after a
+  // force-leave.
   const wantsLostMembers =
     (swim.lostMemberLimit ?? swim.lostMemberRetryMs ?? swim.lostMemberTimeoutMs) !== undefined;
   const swimOptions = resolveSwimOptions({
@@ -386,7 +402,11 @@ export function resolveSerfOptions(input: SerfOptionsInput): ResolvedSerfOptions
   return Object.freeze(resolved);
 }
 
-/** Encodes tags. @throws {SerfError} `tags-too-large`, with HashiCorp Serf's message. */
+/**
+ * Encodes tags as SWIM member metadata.
+ *
+ * @throws {SerfError} `tags-too-large`, with the same message as HashiCorp Serf.
+ */
 export function encodeTagsWithinLimit(tags: TagsInput, protocolVersion: number): Uint8Array {
   const meta = encodeTags(normaliseTags("tags", tags), protocolVersion);
   if (meta.length > TAG_BYTES_LIMIT) {
@@ -399,8 +419,8 @@ export function encodeTagsWithinLimit(tags: TagsInput, protocolVersion: number):
 }
 
 /**
- * Validates numeric ranges. Errors that use HashiCorp Serf's wording give the option's name in
- * `cause`.
+ * Validates the ranges of the numeric options. Some error messages copy HashiCorp Serf's wording,
+ * which omits the option's name, so those errors give the name in `cause`.
  */
 function checkBounds(settings: Settings): void {
   const { protocolVersion, userEventSizeLimit } = settings;
@@ -416,16 +436,14 @@ function checkBounds(settings: Settings): void {
       { cause: { option: "userEventSizeLimit" } },
     );
   }
-  for (const [option, [, least, greatest]] of Object.entries(NUMERIC_OPTIONS)) {
+  for (const [option, [, min, max]] of Object.entries(NUMERIC_OPTIONS)) {
     const value = settings[option as keyof typeof NUMERIC_OPTIONS];
-    if (typeof value === "number" && value >= least && value <= greatest) continue;
-    throw new RangeError(
-      `${option} must be between ${least} and ${greatest}, got ${String(value)}`,
-    );
+    if (typeof value === "number" && value >= min && value <= max) continue;
+    throw new RangeError(`${option} must be between ${min} and ${max}, got ${String(value)}`);
   }
   if (!Array.isArray(settings.reaskAt)) throw new TypeError("reaskAt must be an array of numbers");
-  for (const part of settings.reaskAt) {
-    if (part > 0 && part < 1) continue;
-    throw new RangeError(`reaskAt must contain fractions above 0 and below 1, got ${part}`);
+  for (const fraction of settings.reaskAt) {
+    if (fraction > 0 && fraction < 1) continue;
+    throw new RangeError(`reaskAt must contain fractions above 0 and below 1, got ${fraction}`);
   }
 }

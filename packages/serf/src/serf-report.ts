@@ -1,8 +1,9 @@
 /**
- * Reports for the operator: they go to the log and to counters.
+ * The diagnostic reports that Serf emits, which are turned into log lines and metrics.
  *
- * No behaviour depends on a report. Received text in a report has a limited length, but may contain
- * control characters: the printer must escape them.
+ * No behaviour depends on a report. A report can include text received from the network. Such text
+ * is limited in length but may contain control characters, so code that prints a report must escape
+ * them.
  *
  * Source: Serf specification §3, §5, §6, §10, §11, §15, §16.
  */
@@ -11,13 +12,16 @@ import type { Member } from "./member.ts";
 import type { LamportTime } from "./serf-event.ts";
 import type { WireErrorCode } from "@x/swim/wire";
 
-/** One of the three broadcast queues. Local leaves and force-leaves count as intents. */
+/**
+ * The name of one of the three broadcast queues. `intent` holds join and leave messages, and
+ * includes the top-priority leaves and force-leaves that originate on this member.
+ */
 export type QueueName = "intent" | "event" | "query";
 
 /** A membership change, as named in the log. */
 export type MemberChange = "join" | "leave" | "failed" | "update" | "reap";
 
-/** Kinds of messages that arrive from other members. */
+/** The kinds of Serf message that a member can receive from its peers. */
 export type ReceivedKind = "leave" | "join" | "user-event" | "query" | "query-response" | "relay";
 
 /**
@@ -31,51 +35,61 @@ export type LossCause = "missed" | "unsent";
 /** A diagnostic report emitted by `Serf`. `serfReportLevel` returns the log level. */
 export type SerfReport = Readonly<
   /**
-   * A membership change, logged as "EventMemberJoin: bar 127.0.0.1". `isForced` marks a
-   * force-leave.
+   * A membership change, logged as "EventMemberJoin: bar 127.0.0.1". `isForced` is set if a
+   * force-leave or a prune caused the change.
    */
   | { kind: "member-changed"; change: MemberChange; member: Member; isForced: boolean }
-  /** The member failed and was alive again within the flap timeout. */
+  /** A member recovered within `flapTimeoutMs` after it failed. */
   | { kind: "member-flapped"; member: Member }
   /**
-   * Flap damping: the member recovered after repeated failures, but stays failed until it has been
-   * stable for this long.
+   * A member recovered after repeated failures. Flap damping keeps its status at `failed` until it
+   * has been stable for `stableMs`.
    */
   | { kind: "flap-held"; member: Member; failureCount: number; stableMs: number }
-  /** Many members failed together, so the network is probably split. Reported once. */
+  /**
+   * Many members failed together, so the network is probably partitioned. This is reported once per
+   * partition.
+   */
   | {
       kind: "partition-detected";
       /** The members that failed. */
       members: readonly Member[];
-      /** How many members are still present, including this one. */
+      /** The number of members that have neither failed nor left, including the local member. */
       presentCount: number;
     }
   /** The partition has healed: enough of the failed members have recovered. */
   | {
       kind: "partition-healed";
-      /** The members that are back. */
+      /** The members that have recovered. */
       members: readonly Member[];
       missingCount: number;
       lastedMs: number;
     }
-  /** Two clusters merged because a member of one joined the other. */
+  /** Two separate clusters merged, because a member of one cluster joined the other cluster. */
   | {
       kind: "clusters-merged";
-      /** The members of the other cluster. */
+      /** The names of the other cluster's members. */
       names: readonly string[];
-      /** How many members this cluster had. */
+      /** The number of members in this member's cluster before the merge. */
       ownCount: number;
     }
   /**
-   * A peer joined with the local member's address and port, or with a loopback address while the
-   * local address is not loopback.
+   * A peer advertises an address that points to this machine, which is wrong if the peer runs
+   * elsewhere. Either it has the local member's address and port, or it has a loopback address and
+   * the local member does not.
    */
   | { kind: "address-misleads"; name: string; endpoint: Endpoint }
-  /** The member is suspected and can still refute. HashiCorp Serf does not report this. */
+  /**
+   * A member is suspected of having failed, but can still refute the suspicion. HashiCorp Serf does
+   * not report this.
+   */
   | { kind: "member-suspected"; member: Member }
-  /** The member refuted the suspicion. */
+  /** A suspected member proved that it is alive. */
   | { kind: "suspicion-refuted"; member: Member }
-  /** "messageJoinType: baz". The subject is the name of a member, an event or a query. */
+  /**
+   * A message arrived, logged as "messageJoinType: baz". `subject` is the name of the member, event
+   * or query that the message is about.
+   */
   | { kind: "message-received"; messageKind: ReceivedKind; subject: string }
   | {
       kind: "message-rejected";
@@ -93,21 +107,29 @@ export type SerfReport = Readonly<
       to: LamportTime;
     }
   /**
-   * A sender skipped implausibly many sequence numbers. This is treated as a loss of an unknown
-   * number of events.
+   * The sequence numbers of a sender's user events jumped implausibly far ahead. This is treated as
+   * the loss of an unknown number of events.
    */
   | { kind: "event-numbers-jumped"; from: number; to: number }
-  /** "received old event deploy from time 3 (current: 900)": too old to tell whether it is new. */
+  /**
+   * An event or query was dropped, because it is too old to be checked for duplicates. Logged as
+   * "received old event deploy from time 3 (current: 900)".
+   */
   | {
       kind: "message-outdated";
       messageKind: "user-event" | "query";
       /** Name of the event or query. */
       name: string;
       lamportTime: LamportTime;
-      /** This member's clock for events or queries. */
+      /**
+       * The current value of this member's event clock or query clock, according to `messageKind`.
+       */
       currentTime: LamportTime;
     }
-  /** A query with filters that this member cannot apply, so it does not answer. */
+  /**
+   * This member could not evaluate a query's filters. If it received the query, it does not
+   * respond.
+   */
   | {
       kind: "query-filter-unreadable";
       query: string;
@@ -120,47 +142,68 @@ export type SerfReport = Readonly<
   | { kind: "state-exchanged" }
   /** A member that is not in the local member list left or was forced to leave. */
   | { kind: "stranger-left"; name: string }
-  /** "Refuting an older leave intent" about this member. */
+  /**
+   * A leave intent claimed that this member is leaving, so this member refuted it. Logged as
+   * "Refuting an older leave intent".
+   */
   | { kind: "leave-refuted"; lamportTime: LamportTime }
   /** A member announced a leave but did not leave, so it counts as alive again. */
   | { kind: "leaving-recovered"; member: Member }
   | { kind: "intent-buffer-full"; name: string }
-  /** "attempting reconnect to bar 127.0.0.1:21001". */
+  /**
+   * This member is trying to reconnect to a peer, logged as "attempting reconnect to bar
+   * 127.0.0.1:21001".
+   */
   | { kind: "reconnect-attempted"; name: string; endpoint: Endpoint }
   | { kind: "reconnected"; name: string; endpoint: Endpoint }
-  /** "Attempting re-join to previously known node: bar: 127.0.0.1:21001". */
+  /**
+   * After a restart, this member is trying to rejoin through a peer listed in the snapshot. Logged
+   * as "Attempting re-join to previously known node: bar: 127.0.0.1:21001".
+   */
   | { kind: "rejoin-attempted"; name: string; address: string }
-  /** "Re-joined to previously known node: bar: 127.0.0.1:21001". */
+  /**
+   * This member rejoined through a peer listed in the snapshot. Logged as "Re-joined to previously
+   * known node: bar: 127.0.0.1:21001".
+   */
   | { kind: "rejoined"; name: string; address: string }
-  /** "Failed to re-join any previously known node". The next attempt follows after the wait. */
+  /**
+   * No peer listed in the snapshot could be reached, and the next attempt follows in `retryInMs`.
+   * Logged as "Failed to re-join any previously known node".
+   */
   | { kind: "rejoin-failed"; triedCount: number; retryInMs: number }
   | { kind: "leave-timed-out"; stage: "snapshot" | "intent" | "membership" }
-  /** "Shutdown without a Leave". */
+  /** This member shut down without leaving first, logged as "Shutdown without a Leave". */
   | { kind: "shutdown-without-leave" }
   /** Two peers share a name, or a peer uses the local member's name. */
   | {
       kind: "name-conflict";
       name: string;
       isOwn: boolean;
-      /** Whether the members vote about this member's own name. */
+      /**
+       * Whether a conflict over the local member's name is resolved by a vote
+       * (`resolveNameConflicts`).
+       */
       isPutToVote: boolean;
       existing: Endpoint;
       other: Endpoint;
     }
   /**
-   * Peers know this member's name at a different, unresponsive address, probably its address before
-   * a restart.
+   * Peers list this member's name under a different address, which does not respond. It is probably
+   * the address that this member had before a restart.
    */
   | { kind: "name-rival-silent"; other: Endpoint }
   /** The name conflict vote has finished. If this member lost, it shuts down. */
   | { kind: "name-conflict-voted"; agreeingCount: number; voteCount: number; hasWon: boolean }
   /** User events were lost. If `mayBeMore` is set, `count` is only a lower bound. */
   | { kind: "events-lost"; cause: LossCause; count: number; mayBeMore?: boolean }
-  /** A push/pull contained more events than the merge limit, so the oldest were skipped. */
+  /**
+   * A push/pull contained more user events than this member could queue for merging, so the oldest
+   * events were skipped.
+   */
   | { kind: "state-events-dropped"; droppedCount: number }
   | { kind: "queue-deep"; queue: QueueName; depth: number }
   | { kind: "queue-pruned"; queue: QueueName; droppedCount: number }
-  /** A broadcast is too large for this member's packets. */
+  /** A broadcast was dropped, because it does not fit in this member's gossip packets. */
   | { kind: "broadcast-too-large"; queue: QueueName; bytes: number }
   /** An ack or response was dropped, for example because its query had already ended. */
   | {
@@ -175,9 +218,9 @@ export type SerfReport = Readonly<
         | "ack-unwanted"
         | "failure-unwanted";
     }
-  /** The query was retried for members that had not responded. */
+  /** This member resent a query to the members that had not responded. */
   | { kind: "query-reasked"; name: string; memberCount: number }
-  /** A response was retransmitted because the sender retried its query. */
+  /** This member resent a response, because the requester retried its query. */
   | { kind: "answer-repeated"; id: number }
   | { kind: "answer-failed"; query: string; asker: Endpoint | undefined; message: string }
   | {
@@ -185,11 +228,20 @@ export type SerfReport = Readonly<
       reason: "not-an-answer" | "unknown-member" | "rate-limited" | "too-long";
     }
   | { kind: "internal-query-unknown"; name: string }
-  /** "Got conflict resolution query for 'foo'". */
+  /**
+   * A peer asked this member to vote on a name conflict, logged as "Got conflict resolution query
+   * for 'foo'".
+   */
   | { kind: "conflict-query-received"; name: string }
-  /** "Received install-key query": a member asks for a key operation. */
+  /**
+   * A member asked this member to perform a keyring operation, logged as "Received install-key
+   * query".
+   */
   | { kind: "key-query-received"; operation: "install" | "use" | "remove" | "list" }
-  /** The key operation was carried out on this member, or refused with a message. */
+  /**
+   * The result of a keyring operation on this member. `failure` is the error message if the
+   * operation failed.
+   */
   | {
       kind: "key-operation";
       operation: "install" | "use" | "remove" | "list";
@@ -252,8 +304,8 @@ const LEVELS: Readonly<Record<SerfReport["kind"], ReportLevel>> = {
 };
 
 /**
- * The reports that are rate-limited because peers can trigger them at will. Debug-level reports
- * that feed counters are exempt.
+ * The report kinds that are rate-limited, because a peer could otherwise flood the log with them.
+ * Debug-level reports that are counted for metrics are exempt.
  */
 export const rateLimitedReports: ReadonlySet<SerfReport["kind"]> = new Set([
   "message-rejected",
@@ -279,7 +331,7 @@ export const rateLimitedReports: ReadonlySet<SerfReport["kind"]> = new Set([
   "key-operation",
 ]);
 
-/** Whether the report comes from the membership layer. */
+/** Whether the report comes from the SWIM membership layer rather than from Serf. */
 export function isSwimReport(report: SerfReport | SwimReport): report is SwimReport {
   // These two kinds exist in both layers.
   if (report.kind === "name-conflict") return !("isOwn" in report);

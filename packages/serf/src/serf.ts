@@ -84,10 +84,13 @@ export class Serf implements ProtocolCore<SerfEvent, SerfReport | SwimReport> {
   readonly #leaves: LeaveCoordinator;
   readonly #coordinates: CoordinateExchange | undefined;
   readonly #periodicTasks: PeriodicTasks;
-  /** Installs, uses, removes and lists keys on all members. */
+  /**
+   * Manages the encryption keys of the whole cluster: installs, removes and lists keys, and changes
+   * the primary key.
+   */
   readonly keys: KeyManager;
 
-  /** @param given - from `resolveSerfOptions`. */
+  /** @param given - the options, as returned by `resolveSerfOptions`. */
   constructor(given: SerfOptions, environment: SerfEnvironment) {
     const options = completeOptions(given);
     const delegate = createSwimDelegate(options, () => parts);
@@ -124,7 +127,8 @@ export class Serf implements ProtocolCore<SerfEvent, SerfReport | SwimReport> {
     this.#leaves = new LeaveCoordinator(context, membership, this.#userEvents);
     this.#periodicTasks = new PeriodicTasks(context, new Reaper(context, membership, intents));
     this.keys = new KeyManager(context, this.#queries);
-    // Defer the shutdown, because the vote may end while SWIM is still handling a message.
+    // Shut down after losing a name conflict vote. The shutdown is deferred with a timer, because
+    // the vote may end while SWIM is still handling a message.
     const loseName = (nowMs: number): void =>
       void context.timers.set(nowMs, (atMs) => this.#stop("name-conflict", atMs));
     const parts: DelegateParts = {
@@ -145,7 +149,10 @@ export class Serf implements ProtocolCore<SerfEvent, SerfReport | SwimReport> {
     };
   }
 
-  /** Announces this member, sets the timers, and rejoins the members of the snapshot. */
+  /**
+   * Starts this member: announces it and starts its timers. After a restart, also rejoins the
+   * members listed in the snapshot.
+   */
   start(nowMs: number): void {
     const context = this.#enter(nowMs);
     for (const clock of Object.values(context.clocks)) clock.increment();
@@ -167,8 +174,8 @@ export class Serf implements ProtocolCore<SerfEvent, SerfReport | SwimReport> {
   }
 
   /**
-   * Signals that this member will retry until it joins. Until it finds the cluster, its events and
-   * queries are held for a limited time.
+   * Signals that the caller will retry `join` until it succeeds. Until this member has reached the
+   * cluster, its outbound events and queries are held back for a limited time.
    */
   expectCluster(nowMs: number): void {
     this.#enter(nowMs).firstSync.expectJoin(nowMs);
@@ -179,7 +186,7 @@ export class Serf implements ProtocolCore<SerfEvent, SerfReport | SwimReport> {
    * Joins a cluster through the given seeds.
    *
    * @param options - set `isPolled` if the caller retries unreachable seeds itself.
-   * @param settled - receives how many addresses answered.
+   * @param settled - called with the outcome, which includes how many addresses responded.
    * @throws {SerfError} `not-alive`.
    */
   join(
@@ -198,8 +205,9 @@ export class Serf implements ProtocolCore<SerfEvent, SerfReport | SwimReport> {
   }
 
   /**
-   * Flushes accepted events, then leaves the cluster.
-   * @throws {SerfError} `leave-in-progress`, `not-alive` after shutdown.
+   * Sends the user events that are still queued, then leaves the cluster gracefully.
+   *
+   * @throws {SerfError} `leave-in-progress`, or `not-alive` after shutdown.
    */
   leave(nowMs: number, settled: () => void, onUnsent?: UnsentListener): void {
     this.#enter(nowMs);
@@ -223,7 +231,12 @@ export class Serf implements ProtocolCore<SerfEvent, SerfReport | SwimReport> {
     this.#leaves.forceLeave(name, options, nowMs, settled);
   }
 
-  /** Replaces all tags, even on timeout. @throws {SerfError} `tags-too-large`, `not-alive`. */
+  /**
+   * Replaces all of this member's tags and broadcasts the change. The new tags take effect even if
+   * the broadcast times out.
+   *
+   * @throws {SerfError} `tags-too-large` or `not-alive`.
+   */
   setTags(tags: TagsInput, nowMs: number, settled: AnnouncementSettled): void {
     const { options, state } = this.#enter(nowMs);
     if (state === "shutdown") {
@@ -236,7 +249,7 @@ export class Serf implements ProtocolCore<SerfEvent, SerfReport | SwimReport> {
   /**
    * Broadcasts an event to all members. Events above the cluster's rate limit are queued.
    *
-   * @throws {SerfError} `event-too-large`; `event-limit` if 32 MiB of events wait already.
+   * @throws {SerfError} `event-too-large`, or `event-limit` if 32 MiB of events are already queued.
    */
   userEvent(
     name: string,
@@ -252,14 +265,14 @@ export class Serf implements ProtocolCore<SerfEvent, SerfReport | SwimReport> {
   }
 
   /**
-   * Whether the outbound event queue is short. If it is not, senders should wait before sending
-   * more.
+   * A backpressure signal: whether the outbound user event queue is below its high-water mark. If
+   * it is not, call `waitForEventRoom` before sending more events.
    */
   get hasRoomForEvent(): boolean {
     return this.#userEvents.rateLimiter.hasRoom;
   }
 
-  /** @param settled - called once: as soon as `hasRoomForEvent` is true, or on shutdown. */
+  /** Calls `settled` once, as soon as `hasRoomForEvent` is true or this member shuts down. */
   waitForEventRoom(nowMs: number, settled: () => void): void {
     this.#enter(nowMs);
     this.#userEvents.rateLimiter.waitForRoom(settled);
@@ -295,7 +308,7 @@ export class Serf implements ProtocolCore<SerfEvent, SerfReport | SwimReport> {
   get options(): ResolvedSerfOptions {
     return this.#context.options;
   }
-  /** The SWIM core. */
+  /** The underlying SWIM state machine, which handles membership and failure detection. */
   get swim(): Swim {
     return this.#swim;
   }
@@ -303,7 +316,10 @@ export class Serf implements ProtocolCore<SerfEvent, SerfReport | SwimReport> {
     const { keyring } = this.#swim;
     return keyring !== undefined && !keyring.isEmpty;
   }
-  /** The three clocks. The value of each is the next time to use. */
+  /**
+   * The Lamport clocks for intents (`member`), user events and queries. Each value is the time that
+   * the next such message will carry.
+   */
   get lamportTimes(): Readonly<Record<"member" | "event" | "query", bigint>> {
     const { member, event, query } = this.#context.clocks;
     return { member: member.time, event: event.time, query: query.time };
@@ -312,18 +328,22 @@ export class Serf implements ProtocolCore<SerfEvent, SerfReport | SwimReport> {
     const entry = this.#context.registry.find(this.#context.name);
     return entry?.member ?? toMember(this.#swim.localMember, "none");
   }
-  /** Number of members of every status. It is faster than `members().length`. */
+  /**
+   * The number of members, including those that have failed or left. This is faster than
+   * `members().length`.
+   */
   get memberCount(): number {
     return this.#context.registry.size;
   }
 
-  /** Changes whenever the result of `members` may have changed. */
+  /** A counter that changes whenever the result of `members()` may have changed. */
   get memberRevision(): number {
     return this.#context.registry.revision;
   }
 
   /**
-   * Subscribes to member changes. The watcher runs mid-update, so it must defer any real work.
+   * Subscribes to member changes. The watcher is called while the member list is being updated, so
+   * it must defer any real work.
    * @internal
    */
   watchMembers(watcher: MemberWatcher): () => void {
@@ -340,7 +360,10 @@ export class Serf implements ProtocolCore<SerfEvent, SerfReport | SwimReport> {
     return [...this.#context.registry.left].map(({ name }) => name).reverse();
   }
 
-  /** Returns the members listed in the snapshot that have not rejoined or left. */
+  /**
+   * Returns the members that this member knew before it restarted, and that have neither rejoined
+   * nor left since.
+   */
   missingMembers(): readonly MissingMember[] {
     return this.#context.missing.list();
   }
@@ -353,7 +376,7 @@ export class Serf implements ProtocolCore<SerfEvent, SerfReport | SwimReport> {
     return this.#context.registry.find(name)?.member;
   }
 
-  /** Lamport time of the last intent accepted about a member. */
+  /** Returns the Lamport time of the last join or leave intent that was accepted for a member. */
   statusTime(name: string): bigint | undefined {
     return this.#context.registry.find(name)?.statusTime;
   }
@@ -366,7 +389,10 @@ export class Serf implements ProtocolCore<SerfEvent, SerfReport | SwimReport> {
     return this.#coordinates?.coordinateOf(name);
   }
 
-  /** Estimated round-trip time in milliseconds; `to` is this member by default. */
+  /**
+   * Estimates the round-trip time between two members in milliseconds, from their network
+   * coordinates. `to` defaults to this member.
+   */
   rttMs(from: string, to: string = this.#context.name): number | undefined {
     return this.#coordinates?.rttMs(from, to);
   }
@@ -425,7 +451,7 @@ export class Serf implements ProtocolCore<SerfEvent, SerfReport | SwimReport> {
     }
     const directives: SerfDirective[] = outbox.take();
     for (const directive of this.#swim.takeDirectives()) {
-      // SWIM's events have already reached this core through the delegate.
+      // Drop SWIM's member events, because Serf has already handled them through the delegate.
       if (directive.kind !== "emit") directives.push(directive);
     }
     return directives;
@@ -454,7 +480,7 @@ export class Serf implements ProtocolCore<SerfEvent, SerfReport | SwimReport> {
   }
 }
 
-/** Source: Serf specification §16 rule 7. */
+/** Builds the result of `Serf.statistics`. Source: Serf specification §16 rule 7. */
 function serfStatistics(
   context: SerfContext,
   coordinates: CoordinateExchange | undefined,

@@ -14,7 +14,11 @@ export {
 /** The accepted input formats for tags. */
 export type TagsInput = Tags | ReadonlyMap<string, string>;
 
-/** Converts tags to a plain object. @throws {TypeError} if a value is not a string. */
+/**
+ * Converts tags to a plain object.
+ *
+ * @throws {TypeError} if a value is not a string.
+ */
 export function normaliseTags(name: string, tags: TagsInput): Tags {
   const isPlain = isRecord(tags) && !(Symbol.iterator in tags);
   if (!isPlain && !isMap(tags)) {
@@ -32,7 +36,10 @@ export function normaliseTags(name: string, tags: TagsInput): Tags {
   return plain as Tags;
 }
 
-/** Unlike `instanceof`, also recognises a `Map` from another realm, such as a test sandbox. */
+/**
+ * Whether the value is a `Map`. Unlike `instanceof`, this also recognises a `Map` from another
+ * realm, such as a test sandbox.
+ */
 function isMap(value: unknown): value is ReadonlyMap<string, unknown> {
   return Object.prototype.toString.call(value) === "[object Map]";
 }

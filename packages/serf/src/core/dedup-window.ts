@@ -5,9 +5,10 @@
  * all items seen at that time. Items older than the window are rejected, because they can no longer
  * be checked for duplicates.
  *
- * Deviation: HashiCorp Serf limits the number of slots but not their size. Here `weightLimit`
- * bounds the total. When the limit is reached, the oldest slots are evicted and their Lamport times
- * are rejected from then on, so nothing is delivered twice.
+ * Deviation: HashiCorp Serf limits the number of slots but not their size. Here each item has a
+ * weight, and `weightLimit` bounds the total weight. When that limit is reached, the oldest slots
+ * are evicted. Items with their Lamport times are rejected from then on, so nothing is delivered
+ * twice.
  *
  * Source: Serf specification §10.2.
  */
@@ -25,7 +26,7 @@ export type DedupVerdict = "new" | "duplicate" | "before-minimum" | "too-old" | 
 export interface WindowLimits {
   /** The number of Lamport times in the window. HashiCorp Serf's `QueryBuffer` defaults to 512. */
   readonly slotCount: number;
-  /** Limit for the total weight of all remembered items. */
+  /** The maximum total weight of all remembered items, as measured by the `weigh` callback. */
   readonly weightLimit: number;
 }
 
@@ -35,7 +36,7 @@ interface Slot {
   readonly keys: Set<string | number>;
 }
 
-/** A window of recent Lamport times. */
+/** Detects duplicates by remembering the items seen at each recent Lamport time. */
 export class DedupWindow<Item> {
   readonly #weightLimit: number;
   readonly #keyOf: (item: Item) => string | number;
@@ -47,8 +48,8 @@ export class DedupWindow<Item> {
   readonly #slotCount: bigint;
 
   /**
-   * @param keyOf - two items with equal keys at one Lamport time are the same item.
-   * @param weigh - the weight of an item; positive.
+   * @param keyOf - returns an item's key. Items with the same key and Lamport time are duplicates.
+   * @param weigh - returns how much an item counts towards `weightLimit`. Must be positive.
    */
   constructor(
     { slotCount, weightLimit }: WindowLimits,
@@ -73,7 +74,12 @@ export class DedupWindow<Item> {
     if (lamportTime > this.#minimumTime) this.#minimumTime = lamportTime;
   }
 
-  /** Classifies an item and records it if it is new. `clockTime` must exceed `lamportTime`. */
+  /**
+   * Checks whether an item is new, and remembers it if so.
+   *
+   * @param clockTime - the current value of the local Lamport clock, which is the end of the
+   *   window. It must be greater than `lamportTime`.
+   */
   admit(lamportTime: LamportTime, item: Item, clockTime: LamportTime): DedupVerdict {
     if (lamportTime < this.#minimumTime) return "before-minimum";
     if (lamportTime < clockTime - this.#slotCount) return "too-old";

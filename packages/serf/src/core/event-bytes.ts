@@ -1,4 +1,4 @@
-/** How much memory an event needs, for queues that are limited in bytes. */
+/** Estimates the memory use of events, for queues that have a byte limit. */
 
 /** The approximate memory overhead of an event, excluding its name and payload. */
 const OVERHEAD_BYTES = 192;

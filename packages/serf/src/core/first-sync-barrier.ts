@@ -8,14 +8,22 @@
  */
 import type { TimerTable } from "@x/swim/core/internal";
 
-/** The maximum time that events are held for the first sync. */
+/**
+ * How long events and queries are held back at most while they wait for the first push/pull,
+ * measured from the first join request.
+ */
 export const MAX_HOLD_MS = 5_000;
 /**
- * The time allowed for a join to propagate. Events within this margin count as sent after the join.
+ * The time allowed for the cluster to learn about a join. It is a safety margin for comparing an
+ * event's time with a join time. For example, an event that appears to precede a join by less than
+ * this is still delivered to the new member.
  */
 export const JOIN_PROPAGATION_MS = 2_000;
 
-/** Tracks whether the first sync has happened, and how long messages must wait for it. */
+/**
+ * Tracks whether the first sync (push/pull) has happened, and how long outbound events and queries
+ * must wait for it.
+ */
 export class FirstSyncBarrier {
   readonly #timers: TimerTable;
   readonly #waiters = new Set<() => void>();
@@ -36,14 +44,20 @@ export class FirstSyncBarrier {
     return this.#joinRequestedMs !== undefined && this.#atMs === undefined;
   }
 
-  /** The time until which events are held, or -Infinity if no first sync is pending. */
+  /**
+   * The time until which events and queries are held back, or -Infinity if no first sync is
+   * pending.
+   */
   get holdsUntilMs(): number {
     return this.#atMs === undefined
       ? (this.#joinRequestedMs ?? -Infinity) + MAX_HOLD_MS
       : -Infinity;
   }
 
-  /** Starts the hold period when a join is requested. Later calls have no effect. */
+  /**
+   * Records that a join was requested, which starts holding back events and queries. Only the first
+   * call has an effect.
+   */
   expectJoin(nowMs: number): void {
     this.#joinRequestedMs ??= nowMs;
   }

@@ -4,9 +4,9 @@ import { profileTiming } from "@x/swim/core/internal";
 /**
  * Converts a grace period from probe intervals to milliseconds.
  *
- * The period grows when failure detection is tuned to be slower, because it must outlast a
- * suspicion. It does not shrink with faster settings: outages last just as long, and other members
- * may still use the profile's defaults.
+ * If failure detection is tuned to be slower than the profile's defaults, the grace period grows,
+ * because it must outlast a suspicion. Faster settings do not shorten the grace period, because
+ * outages last just as long and other members may still use the defaults.
  */
 export function gracePeriodMs(intervalCount: number, options: SwimOptions): number {
   const defaults = profileTiming(options.profile);

@@ -4,9 +4,9 @@
  *
  * Deviation: HashiCorp Serf accepts any time, so one message with time 2^64 − 1 wraps its clock to
  * 0, and peers then ignore its messages as stale. Here every member accepts all times up to
- * `MAX_UNCHECKED_TIME`, regardless of its own clock, so that a jump cannot split the cluster. Above
- * that value, the clock advances only in steps too small to cause an overflow in practice.
- * Source: Serf specification §20 item 20.
+ * `MAX_UNCHECKED_TIME`, regardless of its own clock, so members cannot disagree about whether such
+ * a jump is valid. Above that value, the clock advances only in steps too small to cause an
+ * overflow in practice. Source: Serf specification §20 item 20.
  *
  * Source: Serf specification §4; Lamport, "Time, Clocks, and the Ordering of Events", 1978.
  */
@@ -14,38 +14,51 @@ import type { LamportTime } from "../serf-event.ts";
 
 /** The greatest Lamport time. */
 export const MAX_LAMPORT_TIME: LamportTime = 2n ** 64n - 1n;
-/** Larger jumps are implausible: counting this far takes eight years at 4,000 messages a second. */
+/**
+ * A clock jump larger than this is reported as implausible. Counting this far would take eight
+ * years at 4,000 messages a second.
+ */
 export const CLOCK_JUMP_THRESHOLD: bigint = 2n ** 40n;
-/** Times up to this value are always accepted. */
+/** Received Lamport times up to this value are always accepted, however far the clock must jump. */
 export const MAX_UNCHECKED_TIME: LamportTime = 2n ** 62n;
 /**
- * The largest step above `MAX_UNCHECKED_TIME`. Reaching `IMPOSSIBLE_TIME` takes 2^38 such steps.
+ * The most that one received time may advance the clock beyond `MAX_UNCHECKED_TIME`. It takes 2^38
+ * such steps to reach `IMPOSSIBLE_TIME`.
  */
 export const STEP_LIMIT: bigint = 2n ** 24n;
-/** The step limit for messages that are not gossiped. It is well within the query dedup window. */
+/**
+ * Replaces `STEP_LIMIT` for messages that are not gossiped, which advance only the receiver's
+ * clock. It is much smaller than the query deduplication window, so after such a step the receiver
+ * does not reject other members' queries as too old.
+ */
 const UNICAST_STEP_LIMIT = 64n;
 /**
  * Times at or above this value are rejected, whether they come from a peer or from the snapshot.
  */
 export const IMPOSSIBLE_TIME: LamportTime = 2n ** 63n;
 /**
- * The highest time that a joining member adopts from its cluster. It leaves room for later steps.
+ * The highest time that a joining member's clock can jump to when it catches up with the cluster.
+ * It leaves room for the clock to keep advancing before it reaches `IMPOSSIBLE_TIME`.
  */
 const MAX_JOIN_TIME: LamportTime = (MAX_UNCHECKED_TIME + IMPOSSIBLE_TIME) / 2n;
 
-/** Where a witnessed time came from. See `LamportClock.witness`. */
+/**
+ * Where a received Lamport time came from: a gossiped message (`message`), a message that is not
+ * gossiped (`private`), the response to this member's join (`join`), or any other push/pull
+ * (`state`).
+ */
 export type TimeSource = "message" | "private" | "state" | "join";
 
-/** One of the three clocks of a member: of intents, of user events, or of queries. */
+/** A Lamport clock. Each member has three: one each for intents, user events and queries. */
 export class LamportClock {
   #time: LamportTime = 0n;
 
-  /** The next time to use. It is 0 at first, so a member increments once when it starts. */
+  /** The Lamport time for the next message. It starts at 0, and `Serf.start` increments it once. */
   get time(): LamportTime {
     return this.#time;
   }
 
-  /** Adds one. @returns the new time. */
+  /** Advances the clock by one, and returns the new time. */
   increment(): LamportTime {
     this.#time += 1n;
     return this.#time;
@@ -54,10 +67,14 @@ export class LamportClock {
   /**
    * Advances the clock past a time received from a peer.
    *
-   * @param source - matters only above `MAX_UNCHECKED_TIME`, where a message that reaches a single
-   *   member must not move that member's clock far ahead of the cluster. `private` (a message that
-   *   is not gossiped) allows only a small step. `join` (the response to a local join) allows a
-   *   jump to `MAX_JOIN_TIME`. `state` (any other push/pull) does not advance the clock.
+   * The source matters only for times above `MAX_UNCHECKED_TIME`. In that range, a message that
+   * reaches only one member must not move that member's clock far ahead of the cluster:
+   *
+   * - `message` (gossiped) allows a step of `STEP_LIMIT`.
+   * - `private` (not gossiped) allows only a step of `UNICAST_STEP_LIMIT`.
+   * - `join` (the response to this member's join) allows a jump up to `MAX_JOIN_TIME`.
+   * - `state` (any other push/pull) does not advance the clock.
+   *
    * @returns whether the time was accepted.
    */
   witness(seen: LamportTime, source: TimeSource = "message"): boolean {
@@ -71,7 +88,10 @@ export class LamportClock {
     return this.restore(seen);
   }
 
-  /** Like `witness`, for a time from this member's own snapshot. */
+  /**
+   * Advances the clock past a time from this member's own snapshot, with no limit on the step.
+   * Returns false if the time is `IMPOSSIBLE_TIME` or later.
+   */
   restore(saved: LamportTime): boolean {
     if (saved >= IMPOSSIBLE_TIME) return false;
     if (saved >= this.#time) this.#time = saved + 1n;

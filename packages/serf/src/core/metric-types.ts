@@ -1,37 +1,46 @@
 /** The metrics reported to the application. They extend `metric-types.ts` in `@x/swim`. */
 import type { SwimQuantity, TrafficQuantity } from "@x/swim";
 
-/** The metrics emitted by Serf. Events count 1 each. */
+/**
+ * The names of the metrics that Serf emits. A counter, such as `query`, is emitted with the value 1
+ * for each occurrence.
+ */
 export type SerfQuantity =
   | SwimQuantity
   | TrafficQuantity
-  /** The size of a Serf message in bytes, sampled once per packet that carries the message. */
+  /**
+   * The size in bytes of a Serf message that was received or sent, sampled once per packet that
+   * carries the message.
+   */
   | "message-received-bytes"
   | "message-sent-bytes"
   /**
-   * A user event or query seen for the first time, including those sent locally. The subject is its
-   * name.
+   * Counts each user event or query that this member sees for the first time, including its own.
+   * The sample's `subject` is the name of the event or query.
    */
   | "user-event"
   | "query"
   /**
-   * The number of lost events, both those reported as `events-lost` and those dropped for a slow
-   * consumer.
+   * The number of lost events. This includes the events in `events-lost` reports, and the events
+   * that were dropped because a consumer was too slow.
    */
   | "events-lost"
-  /** The first ack or response from a member to a local query. */
+  /** Counts the acks and the responses to this member's queries, excluding duplicates. */
   | "query-ack"
   | "query-response"
-  /** Number of waiting broadcasts, measured at each regular check of the queues. */
+  /**
+   * The number of queued broadcasts, sampled at each periodic queue check. `member-news-waiting` is
+   * the SWIM layer's queue of membership updates.
+   */
   | "member-news-waiting"
   | "intents-waiting"
   | "events-waiting"
   | "queries-waiting"
-  /** How far a ping moved the local coordinate. */
+  /** How far a round-trip time sample moved the local network coordinate, in milliseconds. */
   | "coordinate-moved-ms"
-  /** The clock measured a round-trip time of zero. */
+  /** Counts the pings whose measured round-trip time was zero. */
   | "coordinate-zero-rtt"
-  /** Time for one write to the snapshot, which may hold several lines. */
+  /** The duration of one append to the snapshot file. An append may contain several lines. */
   | "snapshot-append-ms"
   | "snapshot-compaction-ms";
 

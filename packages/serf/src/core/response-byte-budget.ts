@@ -1,11 +1,15 @@
-/** Rate-limits response bytes with token buckets, to bound the amplification of small requests. */
+/**
+ * Rate-limits the bytes sent in responses, using token buckets. This bounds traffic amplification,
+ * where small requests trigger large responses.
+ */
 import { TokenBucket } from "@x/swim/core/internal";
 import { setBounded } from "./bounded-map.ts";
 
-/** The rate limit per requester. `BYTES_PER_SECOND` is the limit across all requesters. */
+/** The rate limit for responses to a single requester. */
 export const MEMBER_BYTES_PER_SECOND: number = 2 * 1_048_576;
+/** The rate limit for responses to all requesters combined. */
 export const BYTES_PER_SECOND: number = 8 * 1_048_576;
-/** The burst capacity of each bucket, in seconds of its rate. */
+/** Each token bucket allows a burst of this many seconds' worth of bytes. */
 const BURST_SECONDS = 0.2;
 /** The maximum number of per-member buckets. The least recently used bucket is evicted. */
 const MEMBER_LIMIT = 64;

@@ -1,6 +1,9 @@
 /** Prevents a long-lived slice from keeping its whole packet buffer in memory. */
 
-/** An allowance for packet headers. Retaining this many extra bytes is cheaper than copying. */
+/**
+ * A view is not copied if its buffer is at most this many bytes larger, which allows for packet
+ * headers. Retaining so few extra bytes is cheaper than copying.
+ */
 const SPARE_BYTES = 16;
 
 /** Copies the bytes if they are a view into a larger buffer, so that the buffer can be freed. */

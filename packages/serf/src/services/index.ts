@@ -1,6 +1,6 @@
 /**
- * Reads services and their instances from members, using the logic in `@x/services`. This entry
- * point does not depend on Node.js, so it also runs in a browser.
+ * Derives services and their instances from member data, using the logic in `@x/services`. This
+ * entry point does not depend on Node.js, so it also runs in a browser.
  *
  * @packageDocumentation
  */

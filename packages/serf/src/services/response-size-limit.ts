@@ -6,14 +6,16 @@ import type { QueryEvent } from "../serf-event.ts";
 /** The maximum payload of a response to a direct query. */
 const DIRECT_RESPONSE_BYTES = 96_000;
 /**
- * The space for the sender's name and payload in other responses: the default limit minus headers.
+ * The bytes available for the responder's name and the payload in a response to a gossiped query.
+ * This is the default response size limit minus an allowance for headers.
  */
 const RESPONSE_BYTES = 1024 - 64;
 /** The overhead of a relay message, excluding the requester's name. */
 const RELAY_BYTES = 64;
 
 /**
- * Returns the largest response payload that every agent accepts from a member with this name.
+ * Returns the size of the largest payload that a member with this name can put in a response
+ * without exceeding the default response size limit.
  *
  * @internal
  */
@@ -22,27 +24,29 @@ export function answerBytes(memberName: string): number {
 }
 
 /**
- * Responds with the largest payload that the query allows.
+ * Responds to a query with a payload that is built to fit the largest size that the query allows.
  *
- * @param answerWithin - builds the payload, or returns `undefined` if it cannot serve the request.
- * @param onFailure - called if sending fails, for example after the deadline. Consumers then retry.
- * @returns whether `answerWithin` produced a payload.
+ * @param buildResponse - builds a payload of at most `byteLimit` bytes, or returns `undefined` if it
+ *   cannot serve the request.
+ * @param onFailure - called if sending fails, for example after the deadline. The requester is
+ *   expected to retry.
+ * @returns whether `buildResponse` produced a payload.
  * @internal
  */
 export function respondWithin(
   query: QueryEvent,
   memberName: string,
-  answerWithin: (byteLimit: number) => Uint8Array | undefined,
+  buildResponse: (byteLimit: number) => Uint8Array | undefined,
   onFailure?: (error: SerfError) => void,
 ): boolean {
   const shortBytes = answerBytes(memberName);
   const relayedBytes = shortBytes - RELAY_BYTES - encodeName(query.sourceNode).length;
   const isRelayed = query.wantsRelays === true && relayedBytes >= RESPONSE_BYTES / 2;
   for (const byteLimit of isRelayed ? [relayedBytes] : [DIRECT_RESPONSE_BYTES, shortBytes]) {
-    const answer = answerWithin(byteLimit);
-    if (answer === undefined) return false;
+    const response = buildResponse(byteLimit);
+    if (response === undefined) return false;
     try {
-      query.respond(answer);
+      query.respond(response);
     } catch (error) {
       if (!(error instanceof SerfError)) throw error;
       // Gossiped queries allow only small responses, so retry with the lower limit.

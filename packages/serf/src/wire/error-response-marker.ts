@@ -2,9 +2,9 @@
  * Recognises the error response of a typed query handler, which is a MessagePack extension
  * containing JSON (`node/typed/error-response.ts`).
  *
- * A failing handler sends an error response to any direct query, because `askMember` calls from
- * earlier releases need it and look like ordinary queries. The requester drops the error response
- * unless the query set `wantsFailures`.
+ * A failing handler sends an error response to every direct query. It cannot be more selective,
+ * because `askMember` in earlier releases expects error responses, and its requests look like
+ * ordinary queries. The requester drops the error response unless the query set `wantsFailures`.
  */
 import { encodeName } from "@x/swim/wire/internal";
 
@@ -17,8 +17,8 @@ const EXT_16 = 0xc8;
 const BODY_PREFIX = [ERROR_EXTENSION_TYPE, ...encodeName('{"name":')];
 
 /**
- * Whether a payload is an error response. Untyped responses can contain any bytes, so the length
- * and JSON prefix are checked too.
+ * Whether a payload is an error response. An untyped response can contain arbitrary bytes, so to
+ * avoid false matches this checks the length and the JSON prefix as well as the extension type.
  */
 export function isErrorResponse(payload: Uint8Array): boolean {
   const [first, high = 0, low = 0] = payload;

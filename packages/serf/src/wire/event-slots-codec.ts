@@ -1,5 +1,6 @@
 /**
- * The recent user events in a push/pull: one slot for each of the last 512 Lamport times.
+ * Encodes and decodes the recent user events in a push/pull. They are stored in an array with one
+ * slot for each recent Lamport time, 512 by default.
  *
  * Source: Serf specification §3.3.
  */
@@ -37,7 +38,10 @@ const slot = record<RecentUserEvents>({
   events: ["Events", optional(list(event, EVENT_LIMIT, "user events"))],
 });
 
-/** Most slots are often empty, so consecutive empty slots are written and read in bulk. */
+/**
+ * The codec for the array of event slots. Most slots are usually empty, so consecutive empty slots
+ * are written and read in bulk.
+ */
 export const eventSlots: Format<Slots> = {
   write(writer, values) {
     writer.writeArrayHeader(values.length);

@@ -1,6 +1,6 @@
 /**
- * The filters of a query, which select the members that answer. Each is one type byte and one
- * msgpack value.
+ * Encodes and decodes query filters, which select the members that should respond. Each filter is a
+ * type byte followed by a msgpack value.
  *
  * Read next: `../queries/query-filter.ts`, which applies them.
  *
@@ -10,17 +10,19 @@ import { WireError } from "@x/swim/wire";
 import { list, MsgpackReader, MsgpackWriter, record, text } from "@x/swim/wire/internal";
 import type { Tags } from "../member.ts";
 
-/** Which members should answer a query. */
+/** A filter that selects which members should respond to a query. */
 export type QueryFilter =
   /** Members whose name is in the list. */
   | { readonly kind: "node"; readonly names: readonly string[] }
   /** Members whose value of `tag` contains a match of the RE2 `expression`. */
   | { readonly kind: "tag"; readonly tag: string; readonly expression: string };
 
-/** The filters of a caller. Absent and empty both mean: no filter of this kind. */
+/**
+ * The filters that the sender of a query specifies. An omitted or empty field applies no filter.
+ */
 export interface QueryFilterOptions {
   readonly nodes?: readonly string[] | undefined;
-  /** Tag → RE2 expression. */
+  /** Maps each tag name to an RE2 expression that the tag's value must match. */
   readonly tags?: Tags | undefined;
 }
 
@@ -34,7 +36,7 @@ const tagFilter = record<Extract<QueryFilter, { kind: "tag" }>>({
 
 const writer = new MsgpackWriter();
 
-/** Encodes one filter. */
+/** Encodes a filter as a type byte (0 for names, 1 for a tag) followed by a msgpack value. */
 export function encodeFilter(filter: QueryFilter): Uint8Array {
   writer.reset();
   writer.writeByte(filter.kind === "node" ? 0 : 1);
@@ -61,7 +63,8 @@ export function encodeFilters(options: QueryFilterOptions): readonly Uint8Array[
 /**
  * Decodes one filter.
  *
- * Deviation: an empty filter crashes HashiCorp Serf. Source: Serf specification §20 item 19.
+ * Deviation: a zero-length filter is rejected with an error, whereas it crashes HashiCorp Serf.
+ * Source: Serf specification §20 item 19.
  *
  * @throws {WireError} `empty`, `unknown-type`, or an error of the msgpack reader.
  */
