@@ -1,4 +1,4 @@
-/** The deprecated names of `@x/serf`. */
+/** Deprecated exports of `@x/serf`, kept for backward compatibility. */
 export {
   /** @deprecated Use `Buffer`. */
   Base64Error,

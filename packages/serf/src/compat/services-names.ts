@@ -1,4 +1,4 @@
-/** The deprecated names of `@x/serf/services`. */
+/** Deprecated exports of `@x/serf/services`, kept for backward compatibility. */
 export {
   /** @deprecated Import it from `@x/services`. */
   Catalogue,
@@ -36,7 +36,7 @@ export {
   encodeDocument,
   /** @deprecated Use `applyChange` of `@x/services`, which checks names, fields and limits. */
   instanceFields,
-  /** @deprecated Use the `instances` of `serviceJson`. */
+  /** @deprecated Use the `instances` property of the object that `serviceJson` returns. */
   instanceJson,
   /** @deprecated Use `instancesOf`, which reads a member's tags. */
   instanceOn,
@@ -46,7 +46,7 @@ export {
   isInstanceName,
   /** @deprecated Use `isIP` of `node:net`. */
   isIpAddress,
-  /** @deprecated Compare both names in lower case. */
+  /** @deprecated Convert the two service names to lower case and compare them. */
   isSameService,
   /** @deprecated Use `applyChange` of `@x/services`, which checks names, fields and limits. */
   isServiceName,
@@ -68,7 +68,10 @@ export {
   reasonTagName,
   /** @deprecated Use `serviceTags`. */
   serviceTagName,
-  /** @deprecated Use `serving` of a catalogue's service. */
+  /**
+   * @deprecated Use `catalogue.service(name).serving`, which lists the instances that should
+   *   receive traffic.
+   */
   wouldBeUsable,
   /**
    * @deprecated Use `tags` and `document` of the state that `applyChange` of `@x/services` returns.

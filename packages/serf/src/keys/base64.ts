@@ -2,8 +2,8 @@
  * A base64 codec for encryption keys. It uses the standard alphabet with padding, and produces the
  * same error messages as HashiCorp Serf.
  *
- * As in HashiCorp Serf, line breaks are skipped and unused bits in the last character are ignored.
- * Both matter for keyring files edited by hand.
+ * Like HashiCorp Serf, the decoder skips line breaks and ignores unused bits in the last character.
+ * A stricter decoder could reject a hand-edited keyring file that HashiCorp Serf accepts.
  *
  * Source: Serf specification §3.9, §12; RFC 4648 §4.
  */
@@ -26,7 +26,7 @@ export class Base64Error extends Error {
 }
 
 /**
- * Bytes as base64 with padding.
+ * Encodes bytes as base64 with padding.
  *
  * @example
  * encodeBase64(new Uint8Array([0, 1, 2, 3])); // => "AAECAw=="
@@ -44,7 +44,12 @@ export function encodeBase64(bytes: Uint8Array): string {
   return text;
 }
 
-/** @throws {Base64Error} naming the byte, e.g. `illegal base64 data at input byte 4`. */
+/**
+ * Decodes padded base64, skipping line breaks.
+ *
+ * @throws {Base64Error} if the input is invalid. The message gives the offset of the invalid byte,
+ *   for example `illegal base64 data at input byte 4`.
+ */
 export function decodeBase64(text: string): Uint8Array {
   checkArgument("key", text, { ...argumentKinds.text, isSecret: true });
   const input = encodeName(text);
@@ -62,7 +67,12 @@ export function decodeBase64(text: string): Uint8Array {
 }
 
 /**
- * @param offsets - the offsets of the input bytes, starting at the first byte outside the alphabet.
+ * Throws a `Base64Error` unless the rest of the input is exactly the `=` padding that completes the
+ * last group of four characters.
+ *
+ * @param offsets - the offsets of the remaining input bytes, starting at the first byte outside the
+ *   base64 alphabet. Line breaks are excluded.
+ * @param lastSextets - the number of data characters in the last group, from 0 to 3.
  */
 function checkPadding(input: Uint8Array, offsets: readonly number[], lastSextets: number): void {
   const [first = 0, second = input.length] = offsets;

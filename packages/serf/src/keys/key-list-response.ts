@@ -5,27 +5,33 @@ import { encodeBase64 } from "./base64.ts";
 import type { LamportTime } from "../serf-event.ts";
 import { encodeSerfMessage } from "../wire/message-codec.ts";
 
-/** The contents of an answer that lists keys. */
+/** The input for encoding a response to a list-keys query. */
 export interface KeyListResponse {
   readonly lamportTime: LamportTime;
   readonly id: number;
-  /** Name of the answering member. */
+  /** The name of the responding member. */
   readonly from: string;
-  /** Raw keys, primary first; empty when there is none. */
+  /** The member's encryption keys as raw bytes, with the primary key first. May be empty. */
   readonly keys: readonly Uint8Array[];
-  /** Longest encoded answer, in bytes. */
+  /** The maximum size of the encoded response, in bytes. */
   readonly bytesLimit: number;
 }
 
-/** A lower bound used to estimate how many keys fit. Source: Serf specification §17. */
+/**
+ * A lower bound on the bytes that one key adds to the response. Dividing the size limit by it gives
+ * the key count at which truncation starts. Source: Serf specification §17.
+ */
 const MIN_BYTES_PER_KEY = 25;
 
 /**
- * Encodes the query response that lists the keys, truncating the list if necessary.
+ * Encodes the query response that lists the keys. If the response exceeds `bytesLimit`, keys are
+ * dropped from the end of the list and a truncation notice is added.
  *
- * The full list is always tried first, because it needs no space for the truncation notice.
+ * The full list is always tried first. It needs no notice, so it may fit even when a shorter list
+ * with a notice would not.
  *
- * @returns `undefined` if not even a response without keys fits. Then no answer is sent.
+ * @returns the encoded response, or `undefined` if it does not fit even without any keys. In that
+ *   case the caller sends no response.
  */
 export function encodeKeyListResponse(answer: KeyListResponse): Uint8Array | undefined {
   const keys = answer.keys.map(encodeBase64);

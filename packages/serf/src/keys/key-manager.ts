@@ -18,13 +18,24 @@ import { attempt, decodeMessageOf, encodeSerfMessage } from "../wire/message-cod
 
 /** The aggregated responses to a key operation. */
 export interface KeyOutcome {
-  /** Maps each member to its error or notice, or to a note that it did not respond. */
+  /**
+   * Messages by member name: the error or notice that the member returned, or a note that the
+   * member did not respond. Members that succeeded without a notice have no entry.
+   */
   readonly messages: ReadonlyMap<string, string>;
-  /** Base64 key → how many members have it. Only filled in by `list`. */
+  /**
+   * Maps each base64 key to the number of members that have it installed. Only `list` fills this
+   * in.
+   */
   readonly keys: ReadonlyMap<string, number>;
-  /** Base64 key → how many members encrypt with it. */
+  /**
+   * Maps each base64 key to the number of members that use it as their primary key, which encrypts
+   * outgoing messages. Only meaningful for `list`.
+   */
   readonly primaryKeys: ReadonlyMap<string, number>;
-  /** Members that were alive when the query was sent. */
+  /**
+   * The number of live members when the query was sent, which is the number of responses expected.
+   */
   readonly memberCount: number;
   readonly errorCount: number;
   readonly responseCount: number;
@@ -43,7 +54,7 @@ export interface KeyQueryOptions {
 
 type Settled = (outcome: KeyOutcome) => void;
 
-/** How many key operations may wait. */
+/** The maximum number of key operations queued behind the running ones. */
 const WAITING_LIMIT = 1_024;
 
 interface WaitingOperation {
@@ -51,7 +62,10 @@ interface WaitingOperation {
   readonly begin: (nowMs: number) => void;
 }
 
-/** Key operations on the whole cluster, each a query to every member. */
+/**
+ * Installs, activates, removes and lists encryption keys across the cluster. Each operation is sent
+ * as a query to every member.
+ */
 export class KeyManager {
   readonly #context: SerfContext;
   readonly #queries: Queries;
@@ -65,19 +79,26 @@ export class KeyManager {
   }
 
   /**
-   * Installs a base64 key on every member.
-   * @throws {SerfError | RangeError} `invalid-base64`, `query-limit`, invalid relay factor.
+   * Installs a base64 key on every member, and passes the aggregated responses to `settled`.
+   *
+   * @throws {SerfError | RangeError} `invalid-base64` for a malformed key, `query-limit` if too
+   *   many key operations are queued, or a `RangeError` for an invalid relay factor.
    */
   install(key: string, options: KeyQueryOptions, nowMs: number, settled: Settled): void {
     this.#run("install", decodeKey(key), options, nowMs, settled);
   }
 
-  /** Makes an installed key the primary key. Otherwise behaves like `install`. */
+  /**
+   * Makes an installed key the primary key on every member. It throws the same errors as `install`.
+   */
   use(key: string, options: KeyQueryOptions, nowMs: number, settled: Settled): void {
     this.#run("use", decodeKey(key), options, nowMs, settled);
   }
 
-  /** Removes a key other than the primary key. Otherwise behaves like `install`. */
+  /**
+   * Removes a key from every member. The primary key cannot be removed. It throws the same errors
+   * as `install`.
+   */
   remove(key: string, options: KeyQueryOptions, nowMs: number, settled: Settled): void {
     this.#run("remove", decodeKey(key), options, nowMs, settled);
   }
@@ -152,7 +173,9 @@ export class KeyManager {
   }
 }
 
-/** Counts answers as HashiCorp Serf does. */
+/**
+ * Aggregates the responses to one key query into a `KeyOutcome`, counting as HashiCorp Serf does.
+ */
 class KeyTally {
   readonly #memberCount: number;
   readonly #messages = new Map<string, string>();

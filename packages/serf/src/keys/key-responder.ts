@@ -5,7 +5,7 @@
  * Deviation: a change takes effect only after it has been written to the file. HashiCorp Serf
  * changes the keyring first, so a full disk leaves the file out of date.
  *
- * Source: Serf specification §11.2, §11.3; its weaknesses 19 and 32.
+ * Source: Serf specification §11.2, §11.3, §20 items 19 and 32.
  */
 import { Keyring, KeyringError } from "@x/swim";
 import { WireError } from "@x/swim/wire";
@@ -15,10 +15,12 @@ import type { DeliveredQuery } from "../queries/query-responder.ts";
 import type { SerfContext } from "../serf-context.ts";
 import { attempt, decodeMessageOf, encodeSerfMessage } from "../wire/message-codec.ts";
 
-/** Install a key, encrypt with it, remove it, or list all keys. */
+/**
+ * A keyring operation: install a key, make it the primary key (`use`), remove it, or list all keys.
+ */
 export type KeyOperation = "install" | "use" | "remove" | "list";
 
-/** The query that asks for each operation. */
+/** The name of the built-in query that requests each key operation. */
 export const KEY_QUERIES: Readonly<Record<KeyOperation, string>> = {
   install: "_serf_install-key",
   use: "_serf_use-key",
@@ -27,21 +29,24 @@ export const KEY_QUERIES: Readonly<Record<KeyOperation, string>> = {
 };
 
 /**
- * The cap on queued key changes. Operators make one change at a time, so only an attack reaches it.
+ * The maximum number of queued key changes. Operators make one change at a time, so the limit is
+ * only reached if an attacker floods this member with key queries.
  */
 const WAITING_LIMIT = 64;
 
 /**
- * The maximum size of a key list in bytes, enough for about 1,300 keys.
+ * The maximum size in bytes of a response to a list-keys query, enough for about 1,300 keys. A
+ * higher `queryResponseSizeLimit` takes precedence.
  *
- * Deviation: HashiCorp Serf truncates the list to fit one response (17 keys of 32 bytes). Here a
- * larger response is sent over TCP (`response-sender.ts`), which HashiCorp Serf accepts.
+ * Deviation: HashiCorp Serf truncates the list to its normal response size limit, which holds 17
+ * keys of 32 bytes. This implementation sends a larger response over TCP (`response-sender.ts`),
+ * and HashiCorp Serf accepts such a response.
  */
 const KEY_LIST_BYTES_LIMIT = 65_536;
 
 const NO_KEY = new Uint8Array(0);
 
-/** HashiCorp Serf's error messages. Source: RPC specification, keys. */
+/** HashiCorp Serf's error message for each keyring error code. Source: RPC specification, keys. */
 const MESSAGES: Readonly<Record<KeyringError["code"], string>> = {
   "key-size": "key size must be 16, 24 or 32 bytes",
   "primary-missing": "key size must be 16, 24 or 32 bytes",
@@ -49,10 +54,13 @@ const MESSAGES: Readonly<Record<KeyringError["code"], string>> = {
   "key-is-primary": "Removing the primary key is not allowed",
 };
 
-/** Answers key queries, one operation after the other. */
+/** Responds to key queries by listing or changing the local keyring. Changes run one at a time. */
 export class KeyResponder {
   readonly #context: SerfContext;
-  /** Operations run one after the other, since each must see the result of the one before. */
+  /**
+   * The queued key changes. They run one at a time, because each change must start from the keyring
+   * that the previous change produced.
+   */
   readonly #waiting: (() => void)[] = [];
   #isBusy = false;
 

@@ -25,6 +25,7 @@ export function errnoText(error: unknown): string {
   if (code === undefined) return message;
   const known = ERRNO_MESSAGES[code];
   if (known !== undefined) return known;
-  // The format of Node: `EDQUOT: disk quota exceeded, write`.
+  // Extract the description from Node's message, which has the form
+  // `EDQUOT: disk quota exceeded, write`.
   return /^[A-Z0-9]+: ([^,]+),/.exec(message)?.[1] ?? message;
 }

@@ -1,10 +1,11 @@
 /**
  * Fans events out to the consumers of `events()`.
  *
- * No consumer can subscribe during startup, so user events are buffered for the first consumer.
- * With a snapshot, buffering continues after startup, because events missed during downtime can
- * arrive at any time and are never redelivered. Member events are not buffered, since the member
- * list has the same information.
+ * The application cannot subscribe until `startSerf` returns, so user events that arrive during
+ * startup are kept for the first consumer. If the member has a snapshot and no `onEvent` callback,
+ * user events are also kept after startup, until the first consumer subscribes. The events that
+ * such a member missed while it was down can arrive at any time, and are delivered only once.
+ * Member events are never kept, since the member list has the same information.
  */
 import { EventBuffer } from "@x/swim/internal";
 import type { Overflow } from "@x/swim/node";
@@ -37,8 +38,11 @@ export class EventSubscribers {
   }
 
   /**
-   * Ends startup buffering. Call it just before startup returns. It takes effect on the next tick,
-   * because pending promises may deliver events before the caller can subscribe.
+   * Stops keeping user events for the first consumer, unless the member has a snapshot and no
+   * `onEvent` callback. Call this just before `startSerf` returns.
+   *
+   * The change is deferred with `process.nextTick`. Otherwise, events that pending promises deliver
+   * before the application can subscribe would be lost.
    */
   finishStartup(): void {
     process.nextTick(() => (this.#isBuffering = this.#buffersAfterStart));

@@ -3,7 +3,8 @@ import { payloadText } from "@x/swim";
 import type { QueryEvent, SerfEvent, UserEvent } from "../serf-event.ts";
 
 /**
- * A non-enumerable `toJSON`, so that events can still be spread, cloned and compared as plain data.
+ * The property descriptor of the `toJSON` method that is added to events. The method is
+ * non-enumerable, so that events can still be spread, cloned and compared as plain data.
  */
 const TO_JSON: PropertyDescriptor = {
   value(this: UserEvent | QueryEvent): object {

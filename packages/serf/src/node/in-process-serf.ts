@@ -56,19 +56,25 @@ import { replacedTags, updatedTags, warnOfEndedDrain } from "./tag-changes.ts";
 
 const { flag, number, signal, text } = argumentKinds;
 
-/** The parts of a running member. */
+/** The components that `startSerf` creates and passes to `InProcessSerf`. */
 export interface InProcessSerfParts {
   readonly core: Serf;
   readonly driver: NodeDriver<SerfEvent, SerfReport | SwimReport>;
   readonly events: EventBuffer<SerfEvent | Overflow>;
   readonly snapshot: SnapshotFile | undefined;
-  /** Set only if the member has a snapshot. */
+  /**
+   * Delays each event until the snapshot has recorded it. `undefined` if the member has no
+   * snapshot.
+   */
   readonly gate: WriteAheadGate<SerfEvent | SerfOverflow> | undefined;
   readonly wait: ReadinessGate;
   readonly resolve: Resolve;
 }
 
-/** A member that runs in this thread. */
+/**
+ * A member whose protocol runs in the calling thread, as opposed to a worker thread. `startSerf`
+ * returns this class.
+ */
 export class InProcessSerf implements LocalSerf {
   readonly #core: Serf;
   readonly #driver: InProcessSerfParts["driver"];
@@ -316,8 +322,8 @@ export class InProcessSerf implements LocalSerf {
     );
     this.#pending.rejectAll(closedError());
     this.#clusterWait.abandon(closedError());
-    // Both must run even if one fails, so that a transport error does not lose the last lines of
-    // the snapshot.
+    // Close both the driver and the snapshot even if one of them fails. Otherwise, a transport
+    // error would lose the snapshot's unwritten lines.
     const outcomes = await Promise.allSettled([
       this.#driver.close(),
       this.#snapshot?.close(this.#core.lamportTimes.member),
@@ -357,7 +363,10 @@ export class InProcessSerf implements LocalSerf {
     return this.#driver.call(enter);
   }
 
-  /** Like `#call`, but adds a hint to the error for an oversized event or query. */
+  /**
+   * Calls into the core to send an event or query. If the message is too large, advice on how to
+   * fix that is added to the error.
+   */
   #send<Result>(
     name: string,
     payload: Payload | undefined,
@@ -415,8 +424,11 @@ const ERROR_HINTS: Partial<Record<SerfErrorCode, string>> = {
 };
 
 /**
- * Appends a remedy to a size limit error. The core uses HashiCorp Serf's exact messages, which RPC
- * clients depend on, so the original error is kept as `cause` and its message as the prefix.
+ * Adds the payload size and advice to an error about an oversized event or query. Other errors are
+ * returned unchanged.
+ *
+ * The core uses HashiCorp Serf's exact error messages, and RPC clients depend on them. The new
+ * error therefore starts with the original message, and has the original error as its `cause`.
  */
 function withHint(error: unknown, name: string, payload: Payload | undefined): unknown {
   if (!(error instanceof SerfError) || ERROR_HINTS[error.code] === undefined) return error;

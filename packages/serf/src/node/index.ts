@@ -1,8 +1,9 @@
 /**
- * A member of a Serf cluster on real sockets and files.
+ * Runs a member of a Serf cluster on Node.js, using real sockets and files.
  *
- * Most programs need `startSerf` only. Read `running-serf.ts` (what it returns), `start-serf.ts`,
- * `in-process-serf.ts`; the files a member keeps are in `open-snapshot.ts`, `snapshot-file.ts` and
+ * Most applications only need `startSerf`. To read the source, start with `running-serf.ts` (the
+ * interface that `startSerf` returns), then `start-serf.ts` and `in-process-serf.ts`. The snapshot
+ * file is handled by `open-snapshot.ts` and `snapshot-file.ts`, and the keyring file by
  * `keyring-file.ts`.
  *
  * @packageDocumentation

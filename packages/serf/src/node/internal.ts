@@ -1,6 +1,6 @@
 /**
- * `@x/serf/node/internal`: files and their errors, for this project's packages. This API is
- * unstable.
+ * `@x/serf/node/internal`: helpers shared with this project's other packages, mainly for file I/O,
+ * JSON parsing and error messages. This API is unstable.
  *
  * @packageDocumentation
  */

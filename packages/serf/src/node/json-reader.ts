@@ -1,14 +1,15 @@
 /**
  * A validating JSON scanner for files that operators edit.
  *
- * The input is scanned before it goes to `JSON.parse`, whose errors can quote secrets and do not
- * always give a position. The scanner produces HashiCorp Serf's error messages. It also finds the
- * end of the first value, because the rest of a configuration file is ignored.
+ * The input is validated before it goes to `JSON.parse`, because the errors of `JSON.parse` can
+ * quote secrets from the input and do not always give a position. The scanner produces HashiCorp
+ * Serf's error messages instead. It also finds where the first JSON value ends, because anything
+ * after that value in a configuration file is ignored.
  *
  * Source: agent specification §2.
  */
 
-/** A value in a JSON text. */
+/** Any value that JSON can represent. */
 export type JsonValue =
   | null
   | boolean
@@ -22,7 +23,7 @@ export class JsonError extends Error {
   override readonly name = "JsonError";
 }
 
-/** How deep arrays and objects may be nested. */
+/** The maximum nesting depth of arrays and objects. */
 export const DEPTH_LIMIT = 64;
 const LITERALS = ["true", "false", "null"];
 const SPACE = /[ \t\r\n]*/y;
@@ -33,8 +34,9 @@ const UNESCAPED_CHARACTERS = /[^"\\\u0000-\u001f]*/y;
 /**
  * Parses a string that contains exactly one JSON value.
  *
- * @throws {JsonError} `unexpected end of JSON input` for truncated or empty input; else the invalid
- *   character with line and column, also if it follows the value.
+ * @throws {JsonError} `unexpected end of JSON input` for truncated or empty input. For other syntax
+ *   errors, including text after the value, the message gives the invalid character with its line
+ *   and column.
  */
 export function readJson(text: string): JsonValue {
   const reader = new JsonReader(text, "unexpected end of JSON input");
@@ -47,8 +49,8 @@ export function readJson(text: string): JsonValue {
  * Parses the first JSON value in a string, and ignores the rest.
  *
  * @param onRepeatedKey - called for each duplicate key in an object. The last value wins.
- * @throws {JsonError} `EOF` for empty input, `unexpected EOF` for truncated input,
- *   otherwise the offending character with line and column.
+ * @throws {JsonError} `EOF` for empty input, or `unexpected EOF` for truncated input. For other
+ *   syntax errors, the message gives the invalid character with its line and column.
  *
  * @example
  * readFirstJson('{"a": 1} and the rest'); // => { a: 1 }
@@ -78,7 +80,7 @@ class JsonReader {
     return JSON.parse(this.#text.slice(start, this.#position)) as JsonValue;
   }
 
-  /** Skips white space. @returns whether the text ends after it. */
+  /** Skips white space, and returns whether that reached the end of the input. */
   skipToEnd(): boolean {
     this.#take(SPACE);
     return this.#position === this.#text.length;

@@ -1,5 +1,6 @@
 /**
- * The keyring in a file: a JSON array of base64 keys, primary first.
+ * Reads and writes the keyring file, which is a JSON array of base64 keys with the primary key
+ * first.
  *
  * Source: Serf specification §12, §20 item 31.
  */
@@ -9,7 +10,10 @@ import { JsonError, type JsonValue, readJson } from "./json-reader.ts";
 import { readTextFile } from "./read-text-file.ts";
 import { replaceFile } from "./replace-file.ts";
 
-/** Keys are secret, so only the owner can read a new file. Source: Serf specification §12. */
+/**
+ * The permissions of a new keyring file. Only the owner can read it, because the keys are secret.
+ * Source: Serf specification §12.
+ */
 const KEYRING_MODE = 0o600;
 
 /** Lengths of AES-128, AES-192 and AES-256 keys, in bytes. */
@@ -55,8 +59,8 @@ export function parseKeyringFile(text: string): readonly Uint8Array[] {
 /**
  * Reads a keyring file, which lists the primary key first.
  *
- * @throws {KeyringFileError} `unreadable` with the file system's error as `cause`, or as
- *   `parseKeyringFile`.
+ * @throws {KeyringFileError} `unreadable` if the file cannot be read, with the file system's error
+ *   as `cause`. `not-a-keyring`, `invalid-key` or `empty` if its contents are invalid.
  */
 export async function readKeyringFile(path: string): Promise<readonly Uint8Array[]> {
   let text: string;

@@ -7,7 +7,10 @@ import { nameConflictWarner } from "./name-conflict-warner.ts";
 import { snapshotReportLevel } from "./snapshot-report-level.ts";
 import type { StartSerfOptions } from "./start-options.ts";
 
-/** Returns options whose callbacks log each report before they pass it to the application. */
+/**
+ * Returns a copy of the options in which the report callbacks also write each report to the `log`
+ * logger. Without a logger, the options are returned unchanged.
+ */
 export function withLogging(options: StartSerfOptions): StartSerfOptions {
   const log = MemberLog.of(options);
   if (log === undefined) return options;
@@ -32,7 +35,8 @@ export function withLogging(options: StartSerfOptions): StartSerfOptions {
 }
 
 function logSerfReport(log: MemberLog, report: SerfReport): void {
-  // Separate rate limits keep frequent tag updates from hiding a failure.
+  // Log lines are rate-limited per kind. Give each type of member change its own kind, so that
+  // frequent tag updates cannot suppress the line about a member's failure.
   const kind = report.kind === "member-changed" ? `member-${report.change}` : report.kind;
   const level = serfReportLevel(report);
   log.write({ component: "serf", kind, level }, () => serfReportText(report));

@@ -8,9 +8,12 @@ export interface SerfOverflow {
   /** How many events are missing, at least 1. */
   readonly droppedCount: number;
   /**
-   * Absent if the consumer was too slow. Otherwise, user events never reached this member: `missed`
-   * means that `droppedCount` is exact, and `missed-uncounted` that it is a lower bound. More
-   * values may be added.
+   * Why the events are missing. More values may be added.
+   *
+   * - Absent: the consumer read too slowly, so its buffer overflowed.
+   * - `missed`: user events never reached this member, and `droppedCount` is exact.
+   * - `missed-uncounted`: user events never reached this member, and `droppedCount` is a lower
+   *   bound.
    */
   readonly reason?: "missed" | "missed-uncounted";
 }
@@ -32,8 +35,8 @@ export function overflowMessage({ droppedCount, reason }: SerfOverflow): string 
 }
 
 /**
- * Reports unsent events to the caller of `leave` or `close`, through `onUnsent` or a process
- * warning.
+ * Notifies the caller of `leave` or `close` that `count` user events may not have reached any peer.
+ * Calls `onUnsent` if it is set, and otherwise emits a process warning.
  */
 export function notifyUnsent(
   count: number,

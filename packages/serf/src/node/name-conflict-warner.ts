@@ -1,10 +1,14 @@
-/** The default `onReport` handler. It warns of name conflicts, which would otherwise be silent. */
+/**
+ * The default `onReport` handler. It emits a process warning if another member has this member's
+ * name, which the application would otherwise not notice.
+ */
 import type { SwimReport } from "@x/swim";
 import type { SerfReport } from "../serf-report.ts";
 
 /**
- * Warns if this member shuts down after losing the vote, and warns once if the conflict stays
- * unresolved. The winner of a vote emits no warning.
+ * Returns a report handler that warns about name conflicts, which peers normally settle by a vote.
+ * The handler warns if this member loses the vote and shuts down. It also warns, only once, if this
+ * member keeps running but the conflict may be unresolved.
  */
 export function nameConflictWarner(name: string): (report: SerfReport | SwimReport) => void {
   let hasWarned = false;
@@ -24,7 +28,10 @@ export function nameConflictWarner(name: string): (report: SerfReport | SwimRepo
   };
 }
 
-/** Whether the conflict stays unresolved, because voting is disabled or no peer voted. */
+/**
+ * Whether the report shows that a conflict over this member's name may be unresolved. This is the
+ * case if voting is disabled, or if this member won a vote in which at most one peer took part.
+ */
 function isUndecided(report: SerfReport | SwimReport): boolean {
   if (report.kind === "name-conflict-voted") return report.hasWon && report.voteCount <= 1;
   return "isPutToVote" in report && report.isOwn && !report.isPutToVote;

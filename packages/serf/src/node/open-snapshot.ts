@@ -1,6 +1,7 @@
 /**
- * Opens a snapshot with crash recovery: truncates a torn last line, and restores a complete
- * `.compact` file left by a crash. The file is streamed, so large files need little memory.
+ * Opens a snapshot file and repairs the damage that a crash can leave. A partly written last line
+ * is truncated. If HashiCorp Serf crashed during a compaction, the snapshot is restored from its
+ * temporary `.compact` file. The file is streamed, so large files need little memory.
  *
  * Read next: `snapshot-file.ts`, the opened snapshot.
  *
@@ -20,22 +21,25 @@ const LINE_BREAK = 0x0a;
 /** The line separator used by classic Mac OS editors. */
 const CARRIAGE_RETURN = 0x0d;
 
-/** HashiCorp Serf writes a compacted file under this suffix first. */
+/** The suffix of the temporary file to which HashiCorp Serf writes a compacted snapshot. */
 const COMPACT_SUFFIX = ".compact";
 
-/** Enough bytes for a compacted file's last line: a label, twenty digits and two line breaks. */
+/**
+ * How many bytes to examine at the end of a compacted file. This covers its last line
+ * (`query-clock: ` and up to twenty digits) and the line breaks before and after that line.
+ */
 const LAST_LINE_BYTES = 64;
 
 /**
- * Opens and replays a snapshot, creating the file if needed. With the null device, nothing is
- * saved.
+ * Opens and replays a snapshot, creating the file if needed. If the path is the null device
+ * (`/dev/null`), nothing is saved.
  *
  * @throws the file system's error if the file cannot be read or opened for writing.
  */
 export async function openSnapshot(options: SnapshotFileOptions): Promise<SnapshotFile> {
   const filesystem = options.filesystem ?? (await filesystemFor(options.path));
   const path = (await filesystem.followLinks?.(options.path)) ?? options.path;
-  // If the directory cannot be listed, this member has left no temporary files in it.
+  // Ignore errors from this cleanup. A directory that cannot be listed must not prevent startup.
   await filesystem.removeLeftovers?.(path).catch(() => undefined);
   await recoverCompacted(filesystem, path);
   const found = await filesystem.read(path);
@@ -90,8 +94,14 @@ async function replayOf(
 }
 
 /**
- * When HashiCorp Serf compacts, it removes the old file before it renames the new one. A crash in
- * between leaves only `.compact`. Source: Serf specification §20 item 27.
+ * Restores the snapshot from a `.compact` file left by HashiCorp Serf. During a compaction,
+ * HashiCorp Serf removes the old snapshot before it renames the new one, so a crash in between
+ * leaves only the `.compact` file.
+ *
+ * The `.compact` file is deleted instead if it is incomplete, or if the snapshot still contains a
+ * line.
+ *
+ * Source: Serf specification §20 item 27.
  */
 async function recoverCompacted(filesystem: SnapshotFilesystem, path: string): Promise<void> {
   const compactPath = path + COMPACT_SUFFIX;
@@ -109,8 +119,8 @@ async function recoverCompacted(filesystem: SnapshotFilesystem, path: string): P
 }
 
 /**
- * Whether a compacted file is complete, judged by its final `query-clock` line. Source: Serf
- * specification §14.
+ * Whether HashiCorp Serf finished writing a compacted file. It writes the `query-clock` line last,
+ * so a complete file ends with that line. Source: Serf specification §14.
  */
 async function isComplete(compacted: AsyncIterable<Uint8Array>): Promise<boolean> {
   let end = "";

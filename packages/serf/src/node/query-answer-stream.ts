@@ -8,21 +8,26 @@ import type { QueryHandle } from "../queries/query-sender.ts";
 import type { LamportTime } from "../serf-event.ts";
 import type { QueryAnswer, RunningQuery } from "./running-serf.ts";
 
-/** A running query with all answers so far. */
+/** A running query that stores every ack and response received so far. */
 export class QueryAnswerStream implements RunningQuery {
   readonly #signal: AbortSignal | undefined;
   readonly #answers: QueryAnswer[] = [];
   #handle: QueryHandle | undefined;
   #close: () => void = () => undefined;
   #isEnded = false;
-  /** Wakes waiting iterations. */
+  /** The callbacks that resume the iterators waiting for the next ack or response. */
   #wake: (() => void)[] = [];
 
   constructor(signal: AbortSignal | undefined) {
     this.#signal = signal;
   }
 
-  /** @param close - ends the query in the core. */
+  /**
+   * Attaches this stream to the query that the core has started.
+   *
+   * @param close - ends the query in the core. It is called if the stream is closed or its signal
+   *   aborts.
+   */
   begin(handle: QueryHandle, close: () => void): void {
     this.#handle = handle;
     this.#close = close;

@@ -7,9 +7,11 @@ const LIMIT_MEBIBYTES = 16;
 const CHUNK_BYTES = 64 * 1024;
 
 /**
+ * Reads a whole text file synchronously, and decodes it as UTF-8 or UTF-16.
+ *
  * @param path - a file, or a pipe such as `/dev/stdin`.
- * @throws the system's error.
- * @throws {RangeError} if there are more than 16 MiB. The rest is not read then.
+ * @throws the system's error if the file cannot be opened or read.
+ * @throws {RangeError} if the file is larger than 16 MiB. Reading stops at that limit.
  */
 export function readTextFile(path: string): DecodedText {
   const file = openSync(path, "r");

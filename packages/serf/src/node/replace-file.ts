@@ -4,11 +4,12 @@
  * The content is written to a temporary file, synced, and renamed over the target, so a crash
  * leaves either the old or the new content. Owner, mode and symbolic links are preserved.
  *
- * This is impossible if the directory is not writable, the file is bind-mounted into a container,
- * or another user owns the file. The fallback is to write in place, as HashiCorp Serf always does.
- * A crash during such a write can corrupt the file.
+ * Atomic replacement is impossible if the directory is not writable, the file is bind-mounted into
+ * a container, or another user owns the file. The file is then overwritten in place, as HashiCorp
+ * Serf always does. A crash during an in-place write can corrupt the file.
  *
- * A killed process may leave its temporary file. The next write removes it.
+ * A killed process may leave its temporary file behind. A later write removes that file once it is
+ * a minute old.
  */
 import { randomUUID } from "node:crypto";
 import type { Stats } from "node:fs";
@@ -38,7 +39,10 @@ const RENAME_UNSUPPORTED_CODES = new Set([
   "EXDEV",
 ]);
 
-/** Whether the rename was refused, but writing in place may still work. */
+/**
+ * Whether the error shows that a file cannot be replaced or removed, although overwriting it in
+ * place may still work.
+ */
 export function isRenameRefused(error: unknown): boolean {
   return RENAME_UNSUPPORTED_CODES.has(errorCode(error));
 }
@@ -50,20 +54,21 @@ export function temporaryPath(path: string): string {
   return `${path}.${randomUUID()}.tmp`;
 }
 
-/** Whether `name` is a temporary name for the file called `base`. */
+/** Whether `temporaryPath` could have generated the file name `name` for a file named `base`. */
 function isTemporaryName(name: string, base: string): boolean {
   return name.startsWith(`${base}.`) && /^[0-9a-f-]{36}\.tmp$/.test(name.slice(base.length + 1));
 }
 
 /**
- * Temporary files younger than this are kept, because another process may still be writing them.
+ * The minimum age at which a leftover temporary file is removed. A newer file is kept, because
+ * another process may still be writing it.
  */
 const LEFTOVER_AGE_MS = 60_000;
 
 /**
  * Removes temporary files that killed processes have left beside `path`.
  *
- * @param ageMs - newer files are kept.
+ * @param ageMs - the minimum time since a file was last modified. Newer files are kept.
  * @throws the system's error.
  */
 export async function removeLeftovers(path: string, ageMs: number): Promise<void> {
@@ -76,15 +81,19 @@ export async function removeLeftovers(path: string, ageMs: number): Promise<void
   }
 }
 
-/** The last write to each path, so that writes to one file happen in the order of the calls. */
+/**
+ * The most recently requested write to each path, until that write finishes. Each new write waits
+ * for the previous one, so that writes to one file happen in call order.
+ */
 const LAST_WRITES = new Map<string, Promise<void>>();
 
 /**
  * Replaces or creates the file at `path`. Writing to the null device is a no-op. Other devices,
  * pipes and sockets are rejected.
  *
- * @param newFileMode - for a new file; an existing one keeps its mode.
- * @throws the system's error; the old content is still there then.
+ * @param newFileMode - the permissions to use if the file is created. An existing file keeps its
+ *   permissions.
+ * @throws the system's error if the write fails, in which case the file keeps its old content.
  */
 export function replaceFile(path: string, content: string, newFileMode: number): Promise<void> {
   const write = (): Promise<void> => replaceNow(path, Buffer.from(content), newFileMode);
@@ -102,7 +111,8 @@ async function replaceNow(path: string, content: Buffer, newFileMode: number): P
   await refuseSpecialFile(path);
   const target = await followLinks(path);
   const existing = await statOf(target);
-  // A file that was made read-only on purpose is not replaced, even if its directory allows it.
+  // Fail if the file is not writable. A rename only needs a writable directory, so without this
+  // check it would replace a file that was made read-only on purpose.
   if (existing !== undefined) await (await open(target, "r+")).close();
   try {
     await replaceByRename(target, content, existing, newFileMode);
@@ -120,7 +130,8 @@ async function replaceNow(path: string, content: Buffer, newFileMode: number): P
  * Durably removes a file. If `path` is a symbolic link, only its target is removed, and the next
  * `replaceFile` recreates the target.
  *
- * @param emptyContent - written in place if the file cannot be removed, as with a bind mount.
+ * @param emptyContent - the content to overwrite the file with if it cannot be removed, for example
+ *   because it is bind-mounted.
  * @throws the system's error.
  */
 export async function removeFile(path: string, emptyContent: string): Promise<void> {
@@ -149,7 +160,8 @@ export async function followLinks(path: string): Promise<string> {
   try {
     return await followLinks(resolve(dirname(path), await readlink(path)));
   } catch (error) {
-    // Not a link, or no such file.
+    // The path does not exist (ENOENT) or is not a symbolic link (EINVAL), so it is the final
+    // target.
     if (hasCode(error, "ENOENT") || hasCode(error, "EINVAL")) return path;
     throw error;
   }
@@ -189,7 +201,11 @@ async function replaceByRename(
   }
 }
 
-/** @throws `EPERM` if the current user may not change the owner. */
+/**
+ * Gives `file` the owner, group and permissions in `existing`.
+ *
+ * @throws `EPERM` if the current user may not change the owner.
+ */
 export async function copyOwnerAndMode(existing: Stats, file: FileHandle): Promise<void> {
   const { uid, gid } = await file.stat();
   if (uid !== existing.uid || gid !== existing.gid) await file.chown(existing.uid, existing.gid);
@@ -203,7 +219,8 @@ async function writeInPlace(path: string, content: Buffer): Promise<void> {
     try {
       await overwrite(file, content);
     } catch (error) {
-      // Try to restore the old content, which still fits even if the disk is full.
+      // Try to restore the old content. This can succeed even on a full disk, because the file
+      // still occupies the space that the old content needs.
       await overwrite(file, before).catch(() => undefined);
       throw error;
     }
@@ -227,7 +244,10 @@ async function overwrite(file: FileHandle, content: Buffer): Promise<void> {
  */
 const DIRECTORY_SYNC_UNSUPPORTED_CODES = ["EACCES", "EISDIR", "EPERM", "EINVAL", "ENOTSUP"];
 
-/** Makes a rename in this directory survive a power failure, if the system can do that. */
+/**
+ * Syncs a directory to disk, so that a rename in it survives a power failure. Does nothing if the
+ * system cannot sync the directory.
+ */
 export async function syncDirectory(
   path: string,
   openDirectory: (path: string) => Promise<Pick<FileHandle, "sync" | "close">> = open,

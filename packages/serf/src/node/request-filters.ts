@@ -1,10 +1,11 @@
 /**
  * A CPU budget for the regular expressions of one request, such as a filtered member list.
  *
- * Compilation is charged in advance from a cost estimate. Matching is charged by measured CPU time,
- * because its worst case is a thousand times its usual cost, and an estimate would reject ordinary
- * requests in a large cluster. Expensive requests also share a token bucket, so that a series of
- * them cannot stop the process from answering pings.
+ * Compilation is charged in advance, based on a cost estimate. Matching is charged by measured CPU
+ * time instead. The worst case for matching is a thousand times its usual cost, so a safe estimate
+ * would reject ordinary requests in a large cluster. Each request has a small allowance of its own,
+ * and any excess comes from a token bucket shared by all requests. A series of expensive requests
+ * therefore cannot stop the process from responding to pings.
  */
 import { TokenBucket } from "@x/swim/core/internal";
 import {
@@ -14,24 +15,28 @@ import {
   type Re2Options,
 } from "../queries/re2-expression.ts";
 
-/** The maximum number of expressions in one request. */
+/** The maximum number of regular expressions in one request. */
 export const REQUEST_EXPRESSION_LIMIT = 256;
 /** The CPU time that each request may use before it draws on the shared budget. */
 const PER_REQUEST_CPU_MS = 20;
-/** The burst capacity of the shared budget. */
+/** The capacity of the CPU budget that all requests share, in CPU milliseconds. */
 const SHARED_CPU_BURST_MS = 500;
-/** The refill rate of the shared budget, as a fraction of elapsed time. */
+/** The refill rate of the shared CPU budget, in CPU milliseconds per elapsed millisecond. */
 const SHARED_CPU_RATIO = 0.25;
-/** Converts the cost estimate of `re2-cost.ts` to milliseconds. */
+/**
+ * The CPU milliseconds per unit of estimated compilation cost. `re2-cost.ts` makes the estimate.
+ */
 const MS_PER_COST_UNIT = 0.01;
 
 /**
- * The work (instructions × characters) between CPU time readings, about 10 ms in the worst case.
+ * How much matching work is done between two measurements of CPU time. Work is counted as regex
+ * instructions × input characters, and this amount takes about 10 ms in the worst case.
  */
 const WORK_BETWEEN_READINGS = 100_000;
 
 /**
- * Creates the shared budget, in CPU milliseconds. A rejected request empties it but leaves no debt.
+ * Creates the token bucket that requests share, in which a token is one CPU millisecond. A request
+ * that exceeds the balance empties the bucket, but never makes the balance negative.
  */
 export function createCpuBudget(): TokenBucket {
   return new TokenBucket(1_000 * SHARED_CPU_RATIO, { burst: SHARED_CPU_BURST_MS, debtLimit: 0 });
@@ -49,7 +54,10 @@ export class RequestFilters {
   #lastReading: NodeJS.CpuUsage | undefined;
   #freeMs = PER_REQUEST_CPU_MS;
   readonly #cpuBudget: TokenBucket;
-  /** All charges use this timestamp, so that the budget does not refill during the request. */
+  /**
+   * When the request started. All charges use this timestamp, so that the shared budget does not
+   * refill during the request.
+   */
   readonly #startMs: number;
 
   /** @param allowance - the shared CPU budget. Defaults to a process-wide budget. */

@@ -1,11 +1,17 @@
-/** Connects a Serf member to the seed polling of `@x/swim/node`, for `retryJoin` and the agent. */
+/**
+ * Connects a Serf member to the seed poller of `@x/swim/node`, which keeps trying to join the
+ * configured seeds in the background. The `retryJoin` option and the agent both use this.
+ */
 import { type InitialJoinAttempts, type SearchingMember, startRetryJoin } from "@x/swim/internal";
 import type { Transport } from "@x/swim/node";
 import type { InProcessSerf } from "./in-process-serf.ts";
 import type { RunningSerf } from "./running-serf.ts";
 import type { StartSerfOptions } from "./start-options.ts";
 
-/** Adapts a member to the seed poller's interface. The poller's joins ignore old events. */
+/**
+ * Adapts a member to the interface that the seed poller needs. Joins made through the adapter do
+ * not deliver user events that were sent before the join.
+ */
 export function searchingSerf(serf: RunningSerf): Omit<SearchingMember, "resolve"> {
   return {
     endpoint: serf.localMember.endpoint,
@@ -24,8 +30,9 @@ export function searchingSerf(serf: RunningSerf): Omit<SearchingMember, "resolve
 }
 
 /**
- * Starts seed polling if `retryJoin` is set. Polling continues until the member closes, although
- * its joins are rejected after a leave.
+ * Starts joining the `retryJoin` seeds in the background, if that option is set. Polling continues
+ * until the member closes. If the member leaves first, it rejects the poller's further join
+ * attempts.
  */
 export function startSerfRetryJoin(
   serf: InProcessSerf,

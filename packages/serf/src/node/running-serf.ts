@@ -32,18 +32,25 @@ export interface JoinOptions extends Cancellable {
    * Receives the result of the join attempt for each address, before the call resolves or rejects.
    */
   readonly onOutcomes?: (outcomes: readonly AddressOutcome[]) => void;
-  /** @internal The caller tries again if this join fails. For `retry_join` of the agent. */
+  /**
+   * @internal Whether the caller will retry if this join fails. If so, the member delays its
+   *   outgoing events and queries for a limited time, until it finds the cluster. The agent sets
+   *   this for `retry_join`.
+   */
   readonly willRetry?: boolean;
-  /** @internal Set if the addresses come from `retryJoin` or `retry_join`. */
+  /**
+   * @internal Describes the seed list that the addresses came from. It is set only for joins made
+   *   through `retryJoin` or `retry_join`.
+   */
   readonly listed?: SeedListInfo;
 }
 
 /** Options for `close`. */
 export interface CloseOptions {
   /**
-   * Called immediately if this member has accepted events that it has not sent, for example because
-   * they were waiting for the first join. `count` is the number of those events. Default: a process
-   * warning.
+   * Called synchronously by `close` if user events from this member are still unsent, for example
+   * because they were waiting for the first join. `count` is the number of those events. Default:
+   * emits a process warning.
    */
   readonly onUnsent?: (count: number) => void;
 }
@@ -51,8 +58,8 @@ export interface CloseOptions {
 /** Options for `leave`. */
 export interface LeaveOptions extends Cancellable {
   /**
-   * Called before the leave completes if this member has accepted events for sending that no peer
-   * is known to have received. The argument is the number of those events. Default: a process
+   * Called before the leave completes if this member has user events of its own that no peer is
+   * known to have received. `count` is the number of those events. Default: emits a process
    * warning.
    */
   readonly onUnsent?: (count: number) => void;
@@ -66,7 +73,10 @@ export interface QueryOptions extends Cancellable {
    * to 96 KiB.
    */
   readonly filterNodes?: readonly string[];
-  /** Maps tag names to RE2 expressions, each of which must match somewhere in the tag's value. */
+  /**
+   * Restricts the query to members with matching tags. Maps tag names to RE2 regular expressions,
+   * each of which must match somewhere in the tag's value.
+   */
   readonly filterTags?: Tags;
   /**
    * The query timeout in milliseconds. 0 selects the default. Default: scales with the cluster
@@ -74,35 +84,44 @@ export interface QueryOptions extends Cancellable {
    */
   readonly timeoutMs?: number;
   /**
-   * The number of extra copies of each response that other members relay, from 0 to 255. Default 0.
+   * The number of extra copies of each response to relay through other members, as protection
+   * against packet loss. From 0 to 255. Default 0.
    */
   readonly relayFactor?: number;
   /** Ask each recipient to acknowledge the query. Default `false`. */
   readonly ack?: boolean;
   /**
-   * End the query as soon as every member that is expected to answer has acked and responded.
-   * Default `true`.
+   * End the query before its deadline once every expected member has responded, and has also acked
+   * if `ack` is set. Default `true`.
    */
   readonly endEarly?: boolean;
-  /** @internal A path probe to send instead of the query. Used by the agent's doctor. */
+  /**
+   * @internal Sends a connectivity probe that tests one network path, instead of a normal query.
+   *   Used by `serf doctor`.
+   */
   readonly probe?: PathProbe;
   /**
-   * @internal Delivers typed handlers' error responses instead of dropping them. Used by typed
-   *   queries.
+   * @internal Whether to deliver the error responses that a typed query handler sends when it
+   *   fails. By default they are dropped. Typed queries set this, because they can decode these
+   *   errors.
    */
   readonly wantsFailures?: boolean;
   /**
-   * @internal Keeps the query direct even with a `relayFactor`. Used to fetch service documents,
-   *   which every member may request.
+   * @internal Sends the query straight to the members in `filterNodes` even with a `relayFactor`,
+   *   which normally causes it to be gossiped. Used to fetch service documents, because gossiping
+   *   every member's request would load the whole cluster.
    */
   readonly staysDirect?: boolean;
-  /** @internal Runs again on a member that restarts before it responds. For `askMember`. */
+  /**
+   * @internal Lets a target run the query again if it restarts before responding. By default, a
+   *   restarted member ignores retransmissions of a query that it had acked. Used by `askMember`.
+   */
   readonly rerunsAfterRestart?: boolean;
 }
 
 /**
- * An ack confirms that a member received the query; a response is its answer. Each member sends at
- * most one of each.
+ * An item yielded by a running query. An `ack` confirms that a member received the query, and a
+ * `response` carries that member's payload. Each member contributes at most one of each.
  */
 export type QueryAnswer =
   | { readonly kind: "ack"; readonly from: string }
@@ -112,16 +131,23 @@ export type QueryAnswer =
  * A running query. Iterate it to get acks and responses. The iteration ends at the deadline, or
  * earlier with `endEarly`.
  *
- * If the first join is still pending, the query is held for up to half its timeout, and at most 5
- * s. `expected` is empty during that time.
+ * If this member's first join is still in progress, sending is delayed until the join completes.
+ * The delay is at most half the query's timeout and at most 5 seconds. `expected` is empty during
+ * the delay.
  */
 export interface RunningQuery extends AsyncIterable<QueryAnswer> {
   readonly id: number;
   readonly lamportTime: LamportTime;
   readonly deadlineMs: number;
-  /** Alive members that pass the filters, as far as this member knew when it asked. */
+  /**
+   * The names of the live members that matched the filters when the query was sent, according to
+   * the local member list.
+   */
   readonly expected: readonly string[];
-  /** Expected members that have not sent their ack yet (or, without acks, their response). */
+  /**
+   * Returns the members in `expected` that have not acked yet. If acks were not requested, returns
+   * those that have not responded.
+   */
   missing(): readonly string[];
   close(): void;
 }
@@ -129,13 +155,14 @@ export interface RunningQuery extends AsyncIterable<QueryAnswer> {
 export type { KeyOutcome };
 
 /**
- * Key operations on the whole cluster. They have succeeded only if every member confirms: check
- * `error`.
+ * Manages encryption keys across the whole cluster. An operation succeeds only if every member
+ * confirms it. A member's failure does not reject the promise, so check the result's `error`
+ * property.
  */
 export interface KeyManager {
   /**
    * Installs a key on every member.
-   * @param key - base64, 16, 24 or 32 bytes decoded.
+   * @param key - a key of 16, 24 or 32 bytes, encoded as base64.
    * @throws {SerfError} `invalid-base64`.
    */
   install(
@@ -177,43 +204,49 @@ export interface KeyManager {
 export type CloseReason = "requested" | "name-conflict" | "thread-failed";
 
 /**
- * A running member. The objects it returns never change; a newer state is a new object.
+ * A running member of a Serf cluster. The objects that it returns are immutable, so each state
+ * change produces a new object.
  *
- * Every call throws or rejects with a `TypeError` if an argument has the wrong type. The error
- * names it. Unknown options are ignored, with one process warning if they look misspelt or
- * misplaced.
+ * Every method throws or rejects with a `TypeError` if an argument has the wrong type, and the
+ * error identifies the argument. Unknown options are ignored. An option that looks misspelt or
+ * misplaced causes one process warning.
  */
 export interface RunningSerf extends AsyncDisposable {
   readonly localMember: Member;
   /** All members, including those that failed or left. */
   readonly members: readonly Member[];
   /**
-   * Changes whenever `members` may have changed. Use it to know when cached results are out of
-   * date.
+   * A revision number that changes whenever `members` may have changed. Use it to invalidate
+   * results that you have computed from `members`.
    */
   readonly memberRevision: number;
-  /** Members listed in the snapshot that have not rejoined or left. They are not in `members`. */
+  /**
+   * The members that this member knew before it restarted, according to its snapshot, and that have
+   * neither rejoined nor left since. They are not in `members`.
+   */
   readonly missingMembers?: readonly MissingMember[];
   readonly state: "alive" | "leaving" | "left" | "shutdown";
   readonly isEncrypted: boolean;
   /**
    * Joins a cluster through one or more seeds.
    *
-   * @param addresses - one or more of `[name/]host[:port]`.
-   * @returns the number of addresses contacted.
-   * @throws {SerfError} `join-failed` with all failures in `failures`, when none answered;
-   *   `not-alive` after leave or shutdown.
+   * @param addresses - one or more addresses in the form `[name/]host[:port]`.
+   * @returns the number of addresses that were joined successfully.
+   * @throws {SerfError} `join-failed` if no address responded, with each failure listed in the
+   *   error's `failures`. `not-alive` if this member has left or shut down.
    */
   join(addresses: string | readonly string[], options?: JoinOptions): Promise<number>;
   /**
-   * Flushes accepted events for up to `broadcastTimeoutMs`, broadcasts the leave, and waits for it
-   * to propagate. The member then remains in the `left` state.
+   * Leaves the cluster gracefully. The member first spends up to `broadcastTimeoutMs` sending its
+   * pending user events. It then broadcasts the leave and waits for it to propagate. Afterwards,
+   * the member keeps running in the `left` state until you call `close`.
    *
    * @throws {SerfError} `leave-in-progress`.
    */
   leave(options?: LeaveOptions): Promise<void>;
   /**
-   * Marks a member as left. The leave intent is broadcast even if the name is unknown locally.
+   * Broadcasts a leave on behalf of another member, typically a failed one, so that the cluster
+   * marks it as `left`. The leave is broadcast even if this member does not know the name.
    *
    * @throws {SerfError} `broadcast-timeout`.
    */
@@ -225,10 +258,12 @@ export interface RunningSerf extends AsyncDisposable {
     } & Cancellable,
   ): Promise<void>;
   /**
-   * Replaces all tags except those set by `announceService`. Drains are stored as tags, so this
-   * call can end a drain. Doing so emits a process warning unless `mayEndDrain` is set.
+   * Replaces all of this member's tags except those set by `announceService`. A drain (maintenance
+   * mode) is stored as a tag, so omitting that tag ends the drain. This emits a process warning
+   * unless `mayEndDrain` is set.
    *
-   * @throws {SerfError} `tags-too-large`, `broadcast-timeout` (the tags stay changed).
+   * @throws {SerfError} `tags-too-large` or `broadcast-timeout`. After a timeout, the new tags
+   *   remain in effect.
    */
   setTags(
     tags: TagsInput,
@@ -252,8 +287,8 @@ export interface RunningSerf extends AsyncDisposable {
     },
   ): void;
   /**
-   * Whether the outbound event queue is short. If it is not, senders should wait before sending
-   * more.
+   * Whether the queue of outgoing user events is below its high-water mark of 64 KiB. If this is
+   * `false`, await `roomForEvent` before sending more events.
    */
   readonly hasRoomForEvent?: boolean;
   /**
@@ -268,11 +303,15 @@ export interface RunningSerf extends AsyncDisposable {
    */
   query(name: string, payload?: Payload, options?: QueryOptions): RunningQuery;
   /**
-   * Yields events through a bounded buffer. An `overflow` item tells a slow consumer how many
-   * events it missed. If the item has a `reason`, it refers to user events that never reached this
-   * member. The first consumer also receives the user events that arrived during startup or, with
-   * `snapshotPath` and no `onEvent`, all that arrived before it subscribed. The same applies to
-   * consumers created alongside the first, before any `await`.
+   * Subscribes to member events, user events and queries. Each consumer has its own bounded buffer.
+   *
+   * An `overflow` item stands in for missing events, and gives their number. If it has no `reason`,
+   * the consumer was too slow. If it has a `reason`, user events never reached this member.
+   *
+   * The first consumer also receives the user events that arrived during startup. If `snapshotPath`
+   * is set and `onEvent` is not, it receives all user events that arrived before it subscribed.
+   * Consumers that subscribe right after the first, with no `await` in between, receive these
+   * events too.
    */
   events(
     options?: {
@@ -282,27 +321,34 @@ export interface RunningSerf extends AsyncDisposable {
   ): AsyncIterable<SerfEvent | SerfOverflow>;
   readonly keys: KeyManager;
   /**
-   * Returns a member's coordinate, or the local coordinate if `name` is omitted. Returns
-   * `undefined` if it is unknown or coordinates are disabled.
+   * Returns the named member's network coordinate, or this member's own if `name` is omitted.
+   * Returns `undefined` if the coordinate is unknown or coordinates are disabled.
    */
   coordinate(name?: string): Coordinate | undefined;
-  /** Estimated round-trip time in milliseconds, if both coordinates are known. */
+  /**
+   * Estimates the round-trip time in milliseconds between two members, given by name. `to` defaults
+   * to this member. Returns `undefined` if either member's network coordinate is unknown.
+   */
   rtt(from: string, to?: string): number | undefined;
   /**
    * Returns statistics with the same keys and string values as HashiCorp Serf. Source: Serf
    * specification §16 rule 7.
    */
   stats(): Readonly<Record<string, string>>;
-  /** Resolves when this member has shut down for any reason. `closeReason` says which. */
+  /** Resolves when this member has shut down for any reason. `closeReason` gives the reason. */
   readonly closed: Promise<void>;
-  /** `undefined` while this member runs. */
+  /** Why this member shut down, or `undefined` while it is running. */
   readonly closeReason?: CloseReason | undefined;
-  /** Stops immediately. Unless `leave` was called first, peers report a failure. */
+  /**
+   * Shuts this member down immediately. Unless you call `leave` first, peers will mark it as
+   * failed.
+   */
   close(options?: CloseOptions): Promise<void>;
 }
 
 /**
- * A {@link RunningSerf} with the additional properties that a real member has but a mock may omit.
+ * A {@link RunningSerf} with the additional properties that every real member has. They are
+ * optional in `RunningSerf` or absent from it, so that a mock can omit them.
  */
 export interface StartedSerf extends RunningSerf {
   readonly closeReason: CloseReason | undefined;
@@ -322,21 +368,33 @@ export interface StartedSerf extends RunningSerf {
 /** The member running in this process, as returned by `startSerf` and `startSerfThread`. */
 export interface LocalSerf extends StartedSerf {
   /**
-   * Resolves once this member has found a peer or `readyTimeoutMs` has elapsed, or immediately if
-   * neither `retryJoin` nor the snapshot lists another member. Rejects with `not-alive` if the
-   * member is closed first.
+   * Resolves once this member has found a peer, or after `readyTimeoutMs`. If neither `retryJoin`
+   * nor the snapshot lists another member, there is no peer to wait for, so it resolves without
+   * waiting. Rejects with `not-alive` if the member is closed first.
    */
   readonly ready: Promise<void>;
   /** Whether `ready` has resolved. */
   readonly isReady: boolean;
-  /** The member of this name, in any status; `undefined` if it is unknown. */
+  /** Returns the member with this name, whatever its status, or `undefined` if there is none. */
   member(name: string): Member | undefined;
-  /** @internal For `@x/shards`: see `PauseRecovery` of `@x/swim/internal`. */
+  /**
+   * @internal Starts refreshing the member list if it is stale because this process was paused.
+   *   Returns the milliseconds since the list was refreshed, 0 while it is still stale, or
+   *   `Infinity` if there has been no pause. Used by `@x/shards`, and implemented by
+   *   `PauseRecovery` in `@x/swim/internal`.
+   */
   readonly catchUp?: () => number;
-  /** @internal Records the latest join result for each seed. Used with the `joinsLater` option. */
+  /**
+   * @internal Records the latest join result for each seed, so that `ready` can resolve early if
+   *   this member is the only seed. For callers that set the `joinsLater` option and join the seeds
+   *   themselves.
+   */
   noteSeeds?(outcomes: readonly AddressOutcome[]): void;
-  /** @internal For the agent: takes a member out of `missingMembers` and of the snapshot. */
+  /**
+   * @internal Stops waiting for a member that was known before the restart, by removing it from
+   *   `missingMembers` and from the snapshot. Used by the agent.
+   */
   giveUpMissing?(name: string): void;
-  /** @internal For the agent: the members that have left, the most recent first. */
+  /** @internal The names of the members that have left, most recent first. Used by the agent. */
   readonly leftNames?: readonly string[];
 }

@@ -1,10 +1,10 @@
 /** The injectable clock that schedules snapshot writes. */
 
-/** The clock and the timers, replaceable in tests. */
+/** The time source and timers that the snapshot file uses. Tests can replace them. */
 export interface SnapshotClock {
-  /** Monotonic milliseconds. */
+  /** Returns the time on a monotonic clock, in milliseconds. */
   nowMs(): number;
-  /** Runs `run` once after the given time. @returns a function that cancels it. */
+  /** Calls `run` once after `afterMs` milliseconds. Returns a function that cancels the call. */
   schedule(afterMs: number, run: () => void): () => void;
 }
 
@@ -13,7 +13,7 @@ export const nodeClock: SnapshotClock = {
   nowMs: () => performance.now(),
   schedule(afterMs, run) {
     const timer = setTimeout(run, afterMs);
-    // The timer of the snapshot must not keep the process alive.
+    // A pending snapshot write must not keep the process alive.
     timer.unref();
     return () => clearTimeout(timer);
   },

@@ -1,9 +1,15 @@
-/** The deprecated `CatalogueDriver`: a `CatalogueReader` that receives no status from its agent. */
+/**
+ * The deprecated `CatalogueDriver`, kept for backward compatibility. It is a `CatalogueReader` for
+ * callers that supply member updates but not the agent's startup status.
+ */
 import type { TaggedMember } from "@x/services/internal";
 import { CatalogueReader, type ReaderDuties, type ReaderOptions } from "@x/services/node/internal";
 
 /**
- * Drives a catalogue by fetching documents, running connection tests and setting timers. @internal
+ * Performs the I/O for a service catalogue: it fetches service documents, runs connection tests and
+ * sets timers.
+ *
+ * @internal
  */
 export class CatalogueDriver<Member extends TaggedMember> extends CatalogueReader<Member> {
   constructor(options: ReaderOptions, duties?: ReaderDuties) {
@@ -11,14 +17,18 @@ export class CatalogueDriver<Member extends TaggedMember> extends CatalogueReade
     this.core.keepsMissing = false;
   }
 
-  /** Whether the documents of all live members are fetched and all connection tests are done. */
+  /**
+   * Whether the catalogue has finished loading: no live member's service document is still awaited,
+   * and every connection test has produced its first result.
+   */
   get isComplete(): boolean {
     return !this.core.isWaiting && !this.isBusy;
   }
 
   /**
    * Resolves once `isComplete` is true, the driver closes, or `limitMs` elapses. After a timeout,
-   * port tags stand in for the missing documents.
+   * if a member's service document has not arrived, the catalogue falls back to that member's port
+   * tags (`service.NAME=PORT:STATE`).
    */
   whenComplete(limitMs: number): Promise<void> {
     return this.whenAllFetched(limitMs);

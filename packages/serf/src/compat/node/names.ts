@@ -1,4 +1,4 @@
-/** The deprecated names of `@x/serf/node`. */
+/** Deprecated exports of `@x/serf/node`, kept for backward compatibility. */
 export {
   /** @deprecated Use `JSON.parse`. */
   JsonError,

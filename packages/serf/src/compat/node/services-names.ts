@@ -1,4 +1,4 @@
-/** The deprecated names of `@x/serf/services/node`. */
+/** Deprecated exports of `@x/serf/services/node`, kept for backward compatibility. */
 export {
   /** @deprecated Use `followServices`. */
   CatalogueDriver,

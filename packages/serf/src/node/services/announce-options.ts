@@ -35,10 +35,15 @@ export interface AnnounceServiceOptions {
   /** The load-balancing weight of the instance. Default 1. */
   readonly weight?: number;
   /**
-   * The health check. It may be async, and may return `passing`, `warning` or `critical`. It fails
-   * if it throws, times out, or returns `false`, `null`, 0, an empty string, an error, or a `fetch`
-   * response that is not `ok`. Any other result passes. The first result applies immediately. After
-   * that, the state changes only after two consecutive results call for a change.
+   * The health check function, which may be async. It can return `passing`, `warning` or `critical`
+   * to give the state explicitly.
+   *
+   * The check fails if it throws or times out. It also fails if it returns `false`, `null`, 0, an
+   * empty string, an error, or a `fetch` response that is not `ok`. Any other result passes,
+   * including `undefined`.
+   *
+   * The first result applies immediately. After that, it takes two consecutive results to change
+   * the state.
    */
   readonly check?: (signal: AbortSignal) => unknown;
   /** The delay between runs of `check` in milliseconds. Default 1,000. */
@@ -46,25 +51,26 @@ export interface AnnounceServiceOptions {
   /** The timeout for `check` in milliseconds, after which its signal is aborted. Default 1,000. */
   readonly checkTimeoutMs?: number;
   /**
-   * The initial state, which `setServiceState` can change. A worse result from `check` takes
-   * precedence. Default `passing`.
+   * The initial health state, which `setServiceState` can change later. The instance is announced
+   * with the worse of this state and the result of `check`. Default `passing`.
    */
   readonly state?: CheckState;
   /**
-   * How many milliseconds to wait for clients to notice the drain. `followShards` needs up to a
-   * second. Default 1,500.
+   * How long a graceful shutdown waits after draining the member, so that clients can stop sending
+   * it traffic, in milliseconds. Clients that use `followShards` need up to a second. Default
+   * 1,500.
    */
   readonly drainMs?: number;
   /**
-   * The grace period in milliseconds for the requests and WebSockets of `server` to finish after
-   * the drain. Default 10,000.
+   * How long a graceful shutdown lets the open requests and WebSockets of `server` finish, in
+   * milliseconds. This period starts after `drainMs`. Default 10,000.
    */
   readonly finishMs?: number;
 }
 
 const { callback, number, record, text, texts } = argumentKinds;
 
-/** The states that a program can set. */
+/** Validates a health state that the application passes as an argument or option. */
 export const stateKind: ArgumentKind = {
   expected: '"passing", "warning" or "critical"',
   accepts: isCheckState,
@@ -96,7 +102,9 @@ const KINDS: Readonly<Record<keyof AnnounceServiceOptions, ArgumentKind>> = {
 };
 
 /**
- * Agent and Consul settings that affect routing. They are rejected, since ignoring them is unsafe.
+ * Matches the settings of agent and Consul service definitions that `announceService` does not
+ * support. They affect which instances receive traffic, so they cause an error instead of being
+ * ignored like other unknown options.
  */
 const UNSUPPORTED_KEYS =
   /^(checks|health_?check|weights|fail_?open|tagged_?addresses|socket_?path)$/i;

@@ -31,8 +31,8 @@ interface ShutdownState {
 const shutdownStates = new WeakMap<StartedSerf, ShutdownState>();
 
 /**
- * Announces an instance of a service, after the first run of its `check`. A member may have
- * several.
+ * Announces a service instance to the cluster. If the instance has a `check`, the check runs once
+ * before the announcement. A member can announce several instances.
  *
  * @param member - a member, node or agent. With a node or agent, the instance is added to the
  *   agent's service list.
@@ -118,7 +118,9 @@ function checkOf(
 }
 
 /**
- * Closes the member once all stopping servers have finished, since their requests may still use it.
+ * Leaves the cluster and closes the member, once `finished` has settled and every other stopping
+ * service has finished too. The member must stay open until then, because requests in progress may
+ * still use it.
  */
 async function closeAfter(serf: StartedSerf, finished: Promise<void>): Promise<void> {
   const shutdown: ShutdownState = shutdownStates.get(serf) ?? { finishing: new Set() };
@@ -127,7 +129,8 @@ async function closeAfter(serf: StartedSerf, finished: Promise<void>): Promise<v
   try {
     await finished;
   } finally {
-    // Iterating the live set also covers services that start stopping during the wait.
+    // A `Set` iterator also visits entries that are added during the loop, so this waits for
+    // services that start stopping in the meantime too.
     for (const other of shutdown.finishing) await Promise.allSettled([other]);
     await (shutdown.closed ??= leaveAndClose(serf));
   }

@@ -1,4 +1,4 @@
-/** Follows the services of a cluster through a member in this process. */
+/** Maintains a live catalogue of the cluster's services, using a member in this process. */
 import type { MemberNews } from "@x/services/internal";
 import {
   CatalogueReader,
@@ -20,10 +20,14 @@ type Followed = RunningSerf &
   Partial<Pick<LocalSerf, "ready" | "isReady">> & { readonly clock?: Clock };
 
 /**
- * Watches the cluster's service catalogue until the watcher or the member is closed. It resolves
- * when it has the documents of the members that are alive now, so join first.
+ * Starts a live catalogue of the cluster's services, which stays up to date until you close it or
+ * the member closes.
  *
- * `@x/agent/services` has a function of this name that takes an RPC client too.
+ * The promise resolves once the service documents of the currently alive members have been fetched,
+ * or after `waitMs`. Join the cluster before you call this, or the catalogue will initially lack
+ * the other members' services.
+ *
+ * `@x/agent/services` exports a `followServices` that also accepts an RPC client.
  *
  * @param member - a member, or a node or agent.
  */
@@ -34,7 +38,8 @@ export async function followServices(
   const serf = unwrapMember("followServices", member);
   checkFollowOptions(options);
   const { clock = systemClock } = serf;
-  // Skip connection tests on a simulated network, whose addresses real sockets must not contact.
+  // By default, skip connection tests on a simulated network. The tests use real sockets, which
+  // must not connect to the simulation's made-up addresses.
   const { waitMs = START_WAIT_MS, makesTries = clock === systemClock, onWarning } = options;
   const reader = new CatalogueReader<Member>({
     ...documentSourceOf(serf),
@@ -67,7 +72,12 @@ export async function followServices(
   return followed;
 }
 
-/** @throws {TypeError} that names an option of the wrong type. @internal */
+/**
+ * Validates the options of `followServices`.
+ *
+ * @throws {TypeError} if an option has the wrong type. The message identifies the option.
+ * @internal
+ */
 export function checkFollowOptions(options: FollowServicesOptions): void {
   const { number, flag, callback } = argumentKinds;
   checkOptions("followServices", options, {

@@ -13,7 +13,8 @@ export interface FunctionCheckSettings {
 }
 
 /**
- * Whether a check's return value passes. Errors and non-`ok` `fetch` responses count as failures.
+ * Whether a check's return value counts as passing. Errors, non-`ok` `fetch` responses and falsy
+ * values other than `undefined` count as failures.
  */
 function isSuccess(value: unknown): boolean {
   if (typeof value !== "object" || value === null) return value === undefined || Boolean(value);
@@ -24,7 +25,10 @@ function isSuccess(value: unknown): boolean {
 export class FunctionHealthCheck {
   readonly #check: FunctionCheckSettings;
   readonly #clock: Clock;
-  /** Whether the last run has thrown or timed out. */
+  /**
+   * Whether the previous run threw or timed out. Only the first of consecutive errors emits a
+   * warning.
+   */
   #isFailing = false;
 
   constructor(check: FunctionCheckSettings, clock: Clock) {
@@ -50,7 +54,8 @@ export class FunctionHealthCheck {
       if (isCheckState(value)) return value;
       return isSuccess(value) ? "passing" : "critical";
     } catch (error) {
-      // Warn when the check starts throwing, because a bug in it would otherwise be invisible.
+      // Warn when the check starts throwing. Otherwise, a bug in the check function would be
+      // indistinguishable from an unhealthy service.
       if (!this.#isFailing && ended?.aborted !== true) {
         const text = `the health check of ${shownValue(service)} failed: ${messageOf(error)}`;
         process.emitWarning(text, { code: "CHECK_FAILED" });

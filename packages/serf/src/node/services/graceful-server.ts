@@ -7,17 +7,20 @@ import type { Clock } from "@x/swim/node";
 /** How often idle connections are closed while a server finishes its requests. */
 const IDLE_CHECK_MS = 100;
 /**
- * Warn if the server is not listening after this long: `listen` was never called or already failed.
+ * How long to wait for the server to start listening before emitting a warning. A longer wait
+ * suggests that `listen` was never called or has already failed.
  */
 const SLOW_LISTEN_MS = 5_000;
 /**
- * Hosts exempt from the reachability warning. A server on `localhost` may listen on both IPv4 and
- * IPv6 but report only one address, as Fastify does.
+ * The announced hosts for which `warnIfUnreachable` never warns. A server on `localhost` may listen
+ * on both IPv4 and IPv6 but report only one of the addresses, as Fastify does, so a warning could
+ * be wrong.
  */
 const LOCALHOST = ["127.0.0.1", "::1", "localhost"];
 
 /**
- * Wraps a server and tracks its sockets, because an HTTP server stops tracking upgraded WebSockets.
+ * Wraps a server so that it can be shut down gracefully. The wrapper tracks the server's sockets
+ * itself, because an HTTP server does not close connections that were upgraded to WebSockets.
  */
 export class GracefulServer {
   readonly #server: Server & { closeIdleConnections?(): void; closeAllConnections?(): void };
@@ -31,7 +34,11 @@ export class GracefulServer {
     });
   }
 
-  /** @throws the error of a server that cannot listen. */
+  /**
+   * Resolves once the server is listening.
+   *
+   * @throws the server's error if it fails to listen.
+   */
   async listening(clock: Clock): Promise<void> {
     if (this.#server.listening !== false) return;
     const warn = (): void =>
@@ -43,7 +50,11 @@ export class GracefulServer {
     await once(this.#server, "listening").finally(() => timer.cancel());
   }
 
-  /** The listening port. @throws {TypeError} if the server listens on a Unix socket. */
+  /**
+   * The TCP port on which the server listens.
+   *
+   * @throws {TypeError} if the server listens on a Unix socket.
+   */
   get port(): number | undefined {
     const address = this.#server.address();
     if (typeof address !== "string") return address?.port;
@@ -53,8 +64,9 @@ export class GracefulServer {
   }
 
   /**
-   * Warns if the server listens only on loopback but is announced at another address. If the ports
-   * differ, a local proxy is assumed and there is no warning.
+   * Warns if the server listens only on loopback but is announced at another address. There is no
+   * warning if the announced port differs from the listening port, because a local proxy then
+   * presumably forwards the traffic.
    */
   warnIfUnreachable(announced: { readonly host: string; readonly port: number | undefined }): void {
     const { host, port } = announced;
@@ -70,9 +82,9 @@ export class GracefulServer {
   }
 
   /**
-   * Closes the server, giving requests up to `limitMs` to finish. Idle connections are closed
-   * repeatedly, because `close` alone would wait for keep-alive connections that were busy when it
-   * was called.
+   * Closes the server, giving requests up to `limitMs` to finish. `server.close` only closes the
+   * keep-alive connections that are idle at the time of the call. Idle connections are therefore
+   * closed repeatedly, so that those whose requests finish later do not delay the shutdown.
    */
   async finish(clock: Clock, limitMs: number): Promise<void> {
     const server = this.#server;

@@ -1,6 +1,6 @@
 /**
- * `@x/serf/services/internal`: drivers of `@x/services`, for this project's packages. This API is
- * unstable.
+ * `@x/serf/services/internal`: the code that connects `@x/services` to a running member, shared
+ * with this project's other packages. This API is unstable.
  *
  * @internal
  * @packageDocumentation

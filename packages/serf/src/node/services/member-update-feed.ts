@@ -2,8 +2,8 @@
  * Connects a `CatalogueReader` to the local member, which supplies membership changes and fetches
  * service documents.
  *
- * Member events are not used for this, because coalescing can delay them by seconds and no event is
- * emitted when a member starts leaving.
+ * Changes are read from the member list instead of from member events. Coalescing can delay those
+ * events by seconds, and no event is emitted when a member starts leaving.
  */
 import type { Clock } from "@x/swim/node";
 import type { Member } from "../../member.ts";
@@ -12,13 +12,20 @@ import type { MemberNews } from "@x/services/internal";
 import type { RunningSerf } from "../running-serf.ts";
 import { DeadlineTimer, type DocumentSource } from "@x/services/node/internal";
 
-/** The polling interval for the member list of a member that runs in a worker thread. */
+/**
+ * How often to poll the member list if the member has no `watchMembers` method, as is the case when
+ * it runs in a worker thread.
+ */
 const POLL_INTERVAL_MS = 100;
 
 type WatchedSerf = Pick<RunningSerf, "localMember" | "members" | "memberRevision"> &
   Partial<Pick<Serf, "watchMembers">>;
 
-/** Returns a source that fetches service documents through the member's queries. @internal */
+/**
+ * Returns a `DocumentSource` that fetches service documents by sending queries from `serf`.
+ *
+ * @internal
+ */
 export function documentSourceOf(serf: Pick<RunningSerf, "query">): DocumentSource {
   return {
     ask: async ({ name, payload, ...query }) => serf.query(name, payload, query),

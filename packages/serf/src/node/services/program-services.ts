@@ -1,4 +1,8 @@
-/** Tracks the instances that an application announces, and reconciles them with its tag updates. */
+/**
+ * Tracks the service instances that an application announces with `announceService`. Instances are
+ * published as member tags, so this file also merges those tags with the ones that the application
+ * sets itself.
+ */
 import {
   type CheckState,
   findById,
@@ -17,13 +21,19 @@ import { agentLists, otherTagsOf, type ServiceList } from "./service-list.ts";
 
 const servicesByMember = new WeakMap<StartedSerf, ProgramServices>();
 
-/** The services of one program, until its member is closed. */
+/** The service instances that the application has announced on one member. */
 export class ProgramServices {
   readonly #serf: StartedSerf;
   readonly #list: ServiceList;
-  /** One controller per instance ID, aborted when the instance is removed. */
+  /**
+   * An abort controller for each instance ID. It stops the instance's health check when the
+   * instance is removed or the member closes.
+   */
   readonly #abortControllers = new Map<string, AbortController>();
-  /** The IDs of instances that have a health check or an explicit state. */
+  /**
+   * The IDs of the instances that have a health check or an explicitly set state. The application
+   * cannot overwrite the tags of these instances.
+   */
   readonly #idsWithHealth = new Set<string>();
 
   private constructor(serf: StartedSerf) {
@@ -46,8 +56,8 @@ export class ProgramServices {
    * Adds an instance, replacing any instance with the same ID.
    *
    * @param first - the initial state and check result. An undefined value counts as passing.
-   * @returns the instance ID, a signal that aborts when the instance is removed, and a promise that
-   *   resolves once the change has been broadcast.
+   * @returns the instance's `id`, a signal `gone` that aborts when the instance is removed, and a
+   *   promise `told` that resolves once the change has been broadcast.
    * @throws {RangeError} if the instance is invalid.
    */
   add(
@@ -76,8 +86,9 @@ export class ProgramServices {
   }
 
   /**
-   * Records a check result or an explicit state. @throws {RangeError} if the instance ID is
-   * unknown.
+   * Updates an instance's health with a check result or with a state that the application has set.
+   *
+   * @throws {RangeError} if the instance ID is unknown.
    */
   report(given: string, source: ProgramSource, state: CheckState): void {
     const id = findById(this.#instances, given)?.id;
@@ -91,7 +102,10 @@ export class ProgramServices {
     this.#list.apply({ kind: "program-result", id, source, state });
   }
 
-  /** Drains the member until its process ends. */
+  /**
+   * Drains the member for a graceful shutdown, so that its instances stop receiving new traffic.
+   * The drain lasts until the process exits.
+   */
   drainForStop(): Promise<void> {
     return this.#list.drainForStop().catch(ignoreBroadcastTimeout);
   }
@@ -101,9 +115,14 @@ export class ProgramServices {
   }
 
   /**
-   * Merges the service tags into the application's tags, reserving space for later state changes.
-   * If the application changes or deletes a service's tag, that service is no longer managed here.
-   * Services with a check or a state are protected from such changes.
+   * Computes the member's tags for a `setTags` or `updateTags` call, by merging the service tags
+   * into the tags that the application wants. Space is reserved so that later changes of health
+   * state still fit.
+   *
+   * If the application changes or deletes a service's tag, the application takes over that tag and
+   * the service's instances are withdrawn. However, if any affected instance has a health check or
+   * an explicit state, no instance is withdrawn. The service tags then keep their values, and a
+   * warning is emitted.
    */
   #fitTags(wanted: Tags, deleted: readonly string[]): Tags {
     const list = this.#list;

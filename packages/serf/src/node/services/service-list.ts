@@ -1,7 +1,7 @@
 /**
- * The interface to a member's service instances. A member publishes one service document, so it has
- * exactly one list. Inside an agent, the application shares the agent's list. Other members use
- * `standalone-service-list.ts`.
+ * The interface to the list of service instances that a member announces. A member publishes only
+ * one service document, so it must have exactly one list. An application that runs inside an agent
+ * shares the agent's list. A member without an agent uses `standalone-service-list.ts`.
  */
 import {
   type AcceptedChange,
@@ -25,14 +25,16 @@ export const STOP_REASON = "stopping";
 export interface ServiceList {
   readonly state: MemberState;
   readonly documents: RecentDocuments;
-  /** Applies a change, and announces it soon. */
+  /** Applies a change, and announces it as soon as the rate limit for announcements allows. */
   apply(change: MemberChange): AcceptedChange;
   /** Announces the state immediately, and resolves once it has been broadcast. */
   announce(): Promise<void>;
   /**
-   * Prepares a `setTags` call by withdrawing the given instances. If it throws, nothing changes.
+   * Computes the tags for a `setTags` call, and withdraws the instances whose IDs are in
+   * `withdrawn`. If it throws, the list is unchanged.
    *
-   * @returns `otherTags` merged with the tags of the remaining instances.
+   * @param otherTags - the member's new non-service tags.
+   * @returns `otherTags` merged with the service tags of the remaining instances.
    */
   fit(otherTags: Tags, withdrawn: readonly string[]): Tags;
   /** Drains the member until its process exits, and resolves once the drain has been broadcast. */
@@ -43,8 +45,9 @@ export interface ServiceList {
 export const agentLists: WeakMap<RunningSerf, ServiceList> = new WeakMap();
 
 /**
- * Strips the document and withheld tags that this list generated, including outdated values from an
- * old copy of the member's tags. Port tags are left for `applyChange` to strip.
+ * Returns `tags` without the `serf.services` and `serf.withheld` tags, if this list generated them.
+ * Outdated values are removed too, because the application may pass back an old copy of the
+ * member's tags. Port tags (`service.NAME`) are kept, because `applyChange` removes them later.
  */
 export function otherTagsOf(tags: Tags, { documents, state }: ServiceList): Tags {
   return tagsWhere(tags, (tag) => {

@@ -1,6 +1,7 @@
 /**
- * The service list of a member that has no agent. The logic is in the pure `applyChange`. This file
- * supplies the clock, announces each new state, and serves the service documents.
+ * The service list of a member that has no agent. State transitions are computed by the pure
+ * function `applyChange`. This file supplies the clock, announces each new state, and serves the
+ * service documents.
  */
 import {
   type AcceptedChange,
@@ -25,7 +26,7 @@ import { DeadlineTimer } from "@x/services/node/internal";
 import { otherTagsOf, type ServiceList, STOP_REASON } from "./service-list.ts";
 import { TagAnnouncer } from "./tag-announcer.ts";
 
-/** The instances of one member, until it is closed. */
+/** Stores and announces the service instances of one member, until that member closes. */
 export class StandaloneServiceList implements ServiceList {
   readonly #serf: StartedSerf;
   readonly #announcer: TagAnnouncer;
@@ -56,8 +57,9 @@ export class StandaloneServiceList implements ServiceList {
   }
 
   /**
-   * Applies a change and schedules its announcement, unless the member is leaving. For a new
-   * instance, the caller must call `announce` instead.
+   * Applies a change, and schedules an announcement if the tags changed and the member is still
+   * alive. Adding an instance schedules no announcement, so the caller must call `announce`
+   * afterwards.
    */
   apply(change: MemberChange): AcceptedChange {
     const before = change.kind === "announce" ? this.#withMemberTags() : this.#state;
@@ -69,8 +71,9 @@ export class StandaloneServiceList implements ServiceList {
       this.#commit(this.#withMemberTags());
     } catch (error) {
       if (!(error instanceof RangeError)) throw error;
-      // Tags that bypassed `fit` conflict with the service state. The service state takes priority,
-      // so the announcement restores the previous tags.
+      // The member's tags were changed without going through `fit`, and cannot be combined with the
+      // service tags. The service tags take priority, so the announcement below reverts the other
+      // tags to their previous values.
       this.#warnOfFailure(error);
     }
     this.#announcer.announceSoon();
@@ -109,7 +112,11 @@ export class StandaloneServiceList implements ServiceList {
     if (!this.#servesDocuments) void this.#serveDocuments();
   }
 
-  /** Rereads the non-service tags from the member, because `setTags` can still fail after `fit`. */
+  /**
+   * Returns the state with its non-service tags reread from the member. The stored copy can be
+   * wrong, because `fit` stores the new tags before `setTags` applies them, and `setTags` can still
+   * fail.
+   */
   #withMemberTags(): MemberState {
     const tags = otherTagsOf(this.#serf.localMember.tags, this);
     return this.#applyOrThrow(this.#state, { kind: "tags", tags }).state;
@@ -137,8 +144,8 @@ export class StandaloneServiceList implements ServiceList {
 }
 
 /**
- * Whether the error is a broadcast timeout, after which the new tags still apply and keep
- * spreading.
+ * Whether the error is a broadcast timeout. Callers can ignore this error, because the new tags
+ * remain in effect and keep spreading.
  */
 export function isBroadcastTimeout(error: unknown): boolean {
   return error instanceof SerfError && error.code === "broadcast-timeout";

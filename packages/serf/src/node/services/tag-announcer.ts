@@ -7,8 +7,8 @@ import type { Tags } from "../../member.ts";
 import type { RunningSerf } from "../running-serf.ts";
 
 /**
- * Rate-limited because each announcement reaches all members and may make each consumer fetch a
- * document.
+ * The rate limit for announcing a member's service state. Announcements are expensive, because each
+ * one reaches all members and may make every consumer fetch a new service document.
  */
 const ANNOUNCEMENTS_PER_SECOND = 20;
 
@@ -20,7 +20,7 @@ export interface AnnouncerPorts {
   readonly onFailure: (error: Error) => void;
 }
 
-/** Announces the states of one member. @internal */
+/** Publishes one member's service state by setting that member's tags. @internal */
 export class TagAnnouncer {
   /** The recently announced documents, which consumers may still request. */
   readonly documents: RecentDocuments = new RecentDocuments();
@@ -30,12 +30,13 @@ export class TagAnnouncer {
   readonly #onFailure: (error: Error) => void;
   readonly #rateLimit = new TokenBucket(ANNOUNCEMENTS_PER_SECOND);
   readonly #waiters: (() => void)[] = [];
-  /** The tags of the last announced state. `#memberTags` is the member's tags as last observed. */
+  /** The tags of the most recently announced service state. */
   #announced: Tags;
+  /** The member's tags as last seen here, used to detect changes made by the application. */
   #memberTags: Tags;
   #timer: { cancel(): void } | undefined;
 
-  /** @param started - the service state that the member's initial tags came from. */
+  /** @param started - the initial service state, which the member's tags already reflect. */
   constructor(serf: RunningSerf, started: MemberState, ports: AnnouncerPorts) {
     this.#serf = serf;
     this.#announced = started.tags;
