@@ -17,7 +17,10 @@ import { knownTo, knowsAll } from "./partial-membership.ts";
 import { plannedMember, roundTrips } from "./network-topology.ts";
 import type { LabSetup } from "./worker-messages.ts";
 
-/** Datagrams are dropped for this long at startup, to suppress redundant join broadcasts. */
+/**
+ * All datagrams are dropped for this long at startup. Every member's peer list is filled in
+ * directly, so the resulting gossip about joins would be redundant work.
+ */
 const SILENCE_MS = 1_500;
 const SETTLE_MS = 3_000;
 const KEY_BYTES = 32;
@@ -26,7 +29,7 @@ export class LabCluster {
   readonly #cluster: Cluster;
   readonly #names: readonly string[];
   readonly #startMs: number;
-  readonly #onEvent: (happening: Activity) => void;
+  readonly #onEvent: (activity: Activity) => void;
   readonly #encryption: { readonly aead: Aead; readonly keyring: Keyring };
   readonly #paused = new Map<string, Outage>();
   readonly #suspects = new Set<string>();
@@ -34,13 +37,13 @@ export class LabCluster {
   #partition: Outage | undefined;
 
   /**
-   * @param startMs - the initial simulated time, in milliseconds since 1970.
-   * @param onEvent - called with each event that the observed member sees.
+   * @param startMs - the initial simulated time, as Unix time in milliseconds.
+   * @param onEvent - called with each event seen by the member whose view the dashboard shows.
    */
   constructor(
     { memberCount, seed }: LabSetup,
     startMs: number,
-    onEvent: (happening: Activity) => void,
+    onEvent: (activity: Activity) => void,
   ) {
     this.#startMs = startMs;
     this.#onEvent = onEvent;
@@ -60,14 +63,14 @@ export class LabCluster {
       onEvent: (name, event) => this.#observe(name, event),
     });
     for (const { name, tags, coordinate } of members) {
-      // Preload the coordinate through the snapshot, since a large cluster takes minutes to
-      // converge.
+      // Give the member an already converged network coordinate by writing it to the member's
+      // snapshot. In a large cluster, coordinates would otherwise take minutes to converge.
       this.#cluster.snapshot(name).open().recordCoordinate(coordinate);
       this.#cluster.add(name);
       this.#cluster.setTags(name, tags);
     }
     this.#encryption = { aead: toyCipher, keyring: Keyring.create([], key) };
-    for (const name of this.#names) this.#introduce(name);
+    for (const name of this.#names) this.#fillPeerList(name);
     const { simulation } = this.#cluster;
     const silence = simulation.impair({ from: "all", to: "all", datagramLossRatio: 1 });
     simulation.after(SILENCE_MS, () => silence.heal());
@@ -78,7 +81,7 @@ export class LabCluster {
     return this.#names[0] ?? "";
   }
 
-  /** The simulated time, in milliseconds since 1970. */
+  /** The simulated time, as Unix time in milliseconds. */
   get nowMs(): number {
     return this.#startMs + this.#cluster.nowMs;
   }
@@ -116,7 +119,10 @@ export class LabCluster {
     return new Map(known);
   }
 
-  /** The observed member's core, which retains its last state if the member is killed. */
+  /**
+   * The Serf state machine of the member whose view the dashboard shows. If that member is killed,
+   * the state machine retains its last state.
+   */
   get core(): Serf | undefined {
     const core = this.#cluster.core(this.watched);
     return core instanceof Serf ? core : undefined;
@@ -126,7 +132,10 @@ export class LabCluster {
     this.#cluster.simulation.runFor(ms);
   }
 
-  /** Runs an action on the observed member's core. Throws if that member is killed or paused. */
+  /**
+   * Runs an action on the Serf state machine of the member whose view the dashboard shows. Throws
+   * if that member is killed or paused.
+   */
   call<Result>(action: (core: Serf, nowMs: number) => Result): Result {
     if (!this.isWatching) throw new Error(`${this.watched} is not running: restart it first.`);
     return this.#cluster.simulation.call(this.watched, (core, nowMs) => {
@@ -144,7 +153,8 @@ export class LabCluster {
   }
 
   /**
-   * Restarts killed members. Each reconnects to its group and learns that it must refute its death.
+   * Restarts killed members and fills in their peer lists again. A restarted member learns from its
+   * peers that it was declared dead, and refutes that claim.
    */
   revive(names: readonly string[]): void {
     const gone = names.filter((name) => !this.#isRunning(name));
@@ -153,7 +163,7 @@ export class LabCluster {
       const { tags } = plannedMember(this.#names.indexOf(name));
       this.#cluster.setTags(name, tags);
     }
-    for (const name of gone) this.#introduce(name);
+    for (const name of gone) this.#fillPeerList(name);
   }
 
   pause(names: readonly string[]): void {
@@ -174,7 +184,10 @@ export class LabCluster {
     this.#cutOff = names;
   }
 
-  /** Polls the observed member and reports suspicions that have started or ended. */
+  /**
+   * Reports the suspicions that have started or ended since the previous call, as seen by the
+   * member whose view the dashboard shows.
+   */
   checkSuspicions(): void {
     if (!this.isWatching) return;
     const now = new Set<string>();
@@ -190,8 +203,11 @@ export class LabCluster {
     if (cleared.length > 0) this.#onEvent({ kind: "suspicion-refuted", atMs, names: cleared });
   }
 
-  /** Populates a member's peer list directly, avoiding a cluster-wide join broadcast. */
-  #introduce(name: string): void {
+  /**
+   * Fills in a member's peer list by injecting a push/pull message. This avoids a real join, which
+   * would be broadcast to the whole cluster.
+   */
+  #fillPeerList(name: string): void {
     const known = this.#knownTo(name).filter((other) => this.#isRunning(other));
     introduce(this.#cluster, name, known, this.#encryption);
   }
@@ -201,7 +217,10 @@ export class LabCluster {
     return known.map((index) => this.#names[index] ?? "");
   }
 
-  /** Keeps a partial view partial by capping the member list and disabling periodic push/pull. */
+  /**
+   * Returns the SWIM settings that stop a member from learning about more peers than
+   * `partial-membership.ts` assigns to it: a cap on its member list, and no periodic push/pull.
+   */
   #limitsOf(name: string): SwimKnobs {
     if (knowsAll(this.#names.indexOf(name), this.#names.length)) return {};
     return { memberLimit: this.#knownTo(name).length, pushPullIntervalMs: 0 };
@@ -217,7 +236,7 @@ export class LabCluster {
   }
 
   #observe(name: string, event: CoreEvent): void {
-    if (event.kind === "query") this.#answer(name, event);
+    if (event.kind === "query") this.#respondToQuery(name, event);
     if (name !== this.watched) return;
     // Ignore the update caused by setting the observed member's initial tags.
     if (event.kind === "member-update" && this.#cluster.nowMs === 0) return;
@@ -232,13 +251,13 @@ export class LabCluster {
   }
 
   /** Simulates handlers for the `uptime` and `load` queries. */
-  #answer(name: string, event: Extract<SerfEvent, { kind: "query" }>): void {
+  #respondToQuery(name: string, event: Extract<SerfEvent, { kind: "query" }>): void {
     const index = this.#names.indexOf(name);
-    const answers: Readonly<Record<string, string>> = {
+    const responses: Readonly<Record<string, string>> = {
       uptime: `up ${Math.floor(this.#cluster.nowMs / 60_000)} minutes`,
       load: `load ${(((index * 13) % 7) / 10 + 0.2).toFixed(1)}`,
     };
-    const text = Object.hasOwn(answers, event.name) ? answers[event.name] : undefined;
+    const text = Object.hasOwn(responses, event.name) ? responses[event.name] : undefined;
     if (text !== undefined) event.respond(new TextEncoder().encode(text));
   }
 }

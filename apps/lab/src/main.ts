@@ -1,4 +1,4 @@
-/** The lab: the dashboard with a cluster that is simulated in the browser. */
+/** Entry point of the lab, which runs the dashboard against a cluster simulated in the browser. */
 import workerProgram from "worker-program";
 import "./lab.css";
 import { showPage } from "@x/dashboard/page";
@@ -6,18 +6,18 @@ import { SimulatedSource } from "./simulated-source.ts";
 import { simulationExtras } from "./simulation-bar.tsx";
 import type { LabSetup } from "./worker-messages.ts";
 
-const FIRST: LabSetup = { memberCount: 100, seed: 1 };
+const DEFAULT_SETUP: LabSetup = { memberCount: 100, seed: 1 };
 
 /** Reads the settings from the URL fragment, where they survive reloads and can be shared. */
 function readSetup(): LabSetup {
-  const words = new URLSearchParams(location.hash.slice(1));
+  const parameters = new URLSearchParams(location.hash.slice(1));
   const read = (name: string, least: number, most: number, otherwise: number): number => {
-    const value = Number(words.get(name) ?? NaN);
+    const value = Number(parameters.get(name) ?? NaN);
     return Number.isInteger(value) && value >= least && value <= most ? value : otherwise;
   };
   return {
-    memberCount: read("members", 1, 2_000, FIRST.memberCount),
-    seed: read("seed", 0, 4_294_967_295, FIRST.seed),
+    memberCount: read("members", 1, 2_000, DEFAULT_SETUP.memberCount),
+    seed: read("seed", 0, 4_294_967_295, DEFAULT_SETUP.seed),
   };
 }
 

@@ -2,7 +2,8 @@
  * The members of the simulated cluster, and the distances between them: three data centres on three
  * continents.
  *
- * Names and tags are typical, so that search, map and queries have useful data.
+ * The members have realistic names and tags, so that the search box, the latency map and query
+ * filters have useful data to work with.
  */
 import type { Coordinate } from "@x/vivaldi";
 
@@ -13,14 +14,17 @@ export interface PlannedMember {
   readonly coordinate: Coordinate;
 }
 
-/** Data centre positions in milliseconds. The RTTs of 89, 158 and 222 ms resemble public clouds. */
+/**
+ * The data centres' positions on a plane on which distance is RTT in milliseconds. The resulting
+ * RTTs of 89, 158 and 222 ms resemble those between public cloud regions.
+ */
 const CENTRES = [
   { dc: "frankfurt", x: 92, y: 0 },
   { dc: "virginia", x: 181, y: 0 },
   { dc: "singapore", x: 0, y: 128 },
 ] as const;
 const ROLES = ["web", "web", "db", "cache", "web", "worker"] as const;
-/** Size of the RTT matrix. Larger clusters reuse its rows. */
+/** The number of rows and columns in the RTT matrix. In a larger cluster, members share rows. */
 const ROWS = 60;
 
 /** Returns the name, tags and coordinate of the member at a zero-based index. */
@@ -36,7 +40,7 @@ export function plannedMember(index: number): PlannedMember {
   };
 }
 
-/** Round-trip times between members in ms, for the simulator. */
+/** Returns the matrix of round-trip times between members, in milliseconds, for the simulator. */
 export function roundTrips(): readonly (readonly number[])[] {
   return Array.from({ length: ROWS }, (_, from) =>
     Array.from({ length: ROWS }, (__, to) => {
@@ -50,7 +54,10 @@ function centreOf(index: number): (typeof CENTRES)[number] {
   return CENTRES[index % CENTRES.length] ?? CENTRES[0];
 }
 
-/** The latency that a member adds within its data centre, varied to imitate different switches. */
+/**
+ * The latency of a member's link to its data centre's network. It varies from member to member, as
+ * if they were connected to different switches.
+ */
 function accessMs(index: number): number {
   return 0.2 + (((index % ROWS) * 7) % 11) / 10;
 }

@@ -45,18 +45,21 @@ export class SimulatedSource implements ClusterSource {
     this.command({ kind: "start", setup });
   }
 
-  /** Extrapolates simulated time from the worker's last update, for up to 300 ms of real time. */
+  /**
+   * Returns the simulated time, extrapolated from the worker's last update. The extrapolation stops
+   * 300 ms of real time after that update.
+   */
   nowMs(): number {
     const { isStarting, nowMs, speed } = this.state;
-    const passedMs = Math.min(300, performance.now() - this.#stateMs);
-    return nowMs + (isStarting ? 0 : passedMs * speed);
+    const elapsedMs = Math.min(300, performance.now() - this.#stateMs);
+    return nowMs + (isStarting ? 0 : elapsedMs * speed);
   }
 
   command(command: Command): void {
     this.#worker.postMessage(command);
   }
 
-  /** Calls the listener after each change of the state. */
+  /** Calls the listener whenever `state` changes. Returns a function that unsubscribes it. */
   subscribe(listener: () => void): () => void {
     this.#listeners.add(listener);
     return () => this.#listeners.delete(listener);
@@ -157,7 +160,10 @@ export class SimulatedSource implements ClusterSource {
   }
 }
 
-/** Builds the service list as a gateway would, after stripping the port from each address. */
+/**
+ * Builds the service list from the members' tags, as a gateway would. The gossip port is removed
+ * from each address first, because the catalogue expects a bare IP address.
+ */
 function servicesOn(members: readonly SourceMember[]): readonly ServiceJson[] {
   const catalogue = portTagCatalogue(
     members.map((member) => ({ ...member, address: member.address.replace(/:\d+$/, "") })),

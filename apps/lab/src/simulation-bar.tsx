@@ -39,7 +39,8 @@ interface SimulationBarProps {
 function SimulationBar({ source, setup, restart }: SimulationBarProps): ComponentChild {
   const state = useLabState(source);
   const [runSpeed, setRunSpeed] = useState(1);
-  // Apply the size only on Reset, because the arrow keys select each intermediate size too.
+  // The selected cluster size takes effect only when the user clicks Reset. Applying it on every
+  // change would restart the cluster for each option that the arrow keys pass over.
   const [memberCount, setMemberCount] = useState(setup.memberCount);
   const isStopped = state.speed === 0;
   const setSpeed = (factor: number): void => source.command({ kind: "speed", factor });
@@ -107,7 +108,7 @@ function Repairs({ source, state }: RepairsProps): ComponentChild {
   const group = useRef<HTMLSpanElement>(null);
   const repair = (command: Command) => (): void => {
     source.command(command);
-    // Move focus to the group, because the clicked button is about to disappear.
+    // Move the focus to the surrounding element, because the clicked button is about to disappear.
     group.current?.focus();
   };
   return (

@@ -6,13 +6,21 @@ import { LabCluster, recordOf } from "./lab-cluster.ts";
 import { handleCall } from "./call-handler.ts";
 import type { Command, WorkerUpdate } from "./worker-messages.ts";
 
-/** How long the simulation runs before yielding to handle messages. */
+/**
+ * How long, in real time, the simulation runs before it yields to handle messages from the page.
+ */
 const SLICE_MS = 25;
 const STEP_MS = 5;
 const POST_EVERY_MS = 250;
-/** Full lists are sent rarely to avoid dropped frames. Events still report changes immediately. */
+/**
+ * The interval at which the full member list and all coordinates are sent to the page. Sending them
+ * more often would make the page drop frames. Events still report changes immediately.
+ */
 const LISTS_EVERY_MS = 2_000;
-/** Maximum lag that the simulation catches up on, in real time. */
+/**
+ * The maximum backlog, in real time, that the simulation tries to catch up on after falling behind.
+ * Any lag beyond this is discarded.
+ */
 const MAX_LAG_MS = 500;
 
 interface WorkerScope {
@@ -33,11 +41,11 @@ let postedRevision = -1;
 
 function run(): void {
   const nowMs = performance.now();
-  const passedMs = nowMs - lastMs;
+  const elapsedMs = nowMs - lastMs;
   lastMs = nowMs;
   if (lab === undefined) return;
   const isStarting = lab.isStarting && speed > 0;
-  lagMs = isStarting ? Infinity : Math.min(lagMs, MAX_LAG_MS * speed) + passedMs * speed;
+  lagMs = isStarting ? Infinity : Math.min(lagMs, MAX_LAG_MS * speed) + elapsedMs * speed;
   while (lagMs >= STEP_MS && performance.now() < nowMs + SLICE_MS) {
     lab.advance(STEP_MS);
     lagMs -= STEP_MS;

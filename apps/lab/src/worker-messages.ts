@@ -15,17 +15,17 @@ export interface LabSetup {
   readonly seed: number;
 }
 
-/** Commands to the simulation. */
+/** A message from the page to the simulation worker. */
 export type Command =
   | { readonly kind: "start"; readonly setup: LabSetup }
-  /** The speed relative to real time; 0 stops the simulation. */
+  /** Sets the simulation's speed as a multiple of real time. 0 stops the simulated clock. */
   | { readonly kind: "speed"; readonly factor: number }
   | { readonly kind: "kill" | "revive" | "pause" | "resume"; readonly names: readonly string[] }
   /** Partitions these members from the rest of the cluster. An empty array heals the partition. */
   | { readonly kind: "cut-off"; readonly names: readonly string[] }
   | { readonly kind: "call"; readonly id: number; readonly call: Call };
 
-/** Requests that mirror a real agent's API. Each receives a result or an error. */
+/** A request that mirrors a real agent's API. The worker replies with a result or an error. */
 export type Call =
   | {
       readonly kind: "event";

@@ -11,7 +11,10 @@ import { exitFailure, type Invocation, textFlag } from "./command.ts";
 import { sanitiseText } from "./format/sanitise.ts";
 import { readInput, type Terminal, writeLog } from "./terminal.ts";
 
-/** The commands of HashiCorp Serf that connect to an agent. Scripts may compare their output. */
+/**
+ * The commands that connect to an agent and also exist in HashiCorp Serf. Existing scripts may
+ * depend on their exact output.
+ */
 const HASHICORP_COMMANDS: ReadonlySet<string> = new Set(
   "event force-leave info join keys leave members monitor query reachability rtt tags".split(" "),
 );
@@ -104,8 +107,9 @@ export async function withAgent(
 }
 
 /**
- * Reads the RPC address and token from the flags or the environment. Health check and event handler
- * scripts inherit both from their agent, as `SERF_SELF_RPC_ADDR` and `SERF_SELF_RPC_AUTH`.
+ * Reads the RPC address and token from the flags or the environment. An agent passes its own
+ * address and token to its health check and event handler scripts, as `SERF_SELF_RPC_ADDR` and
+ * `SERF_SELF_RPC_AUTH`.
  *
  * @throws if the token file is empty or unreadable.
  */
@@ -113,7 +117,8 @@ export async function agentAddress(
   invocation: Invocation,
 ): Promise<{ readonly address: string; readonly authKey: string }> {
   const { flags, terminal } = invocation;
-  // Hide the token first, to minimise the time for which process lists show it.
+  // Remove the token from the process's visible command line as early as possible, to minimise the
+  // time for which tools such as `ps` show it.
   if (flags.values.has("rpc-auth")) terminal.hideWords();
   const address = rpcAddress(invocation);
   return { address, authKey: await rpcToken(invocation, address) };
@@ -149,7 +154,8 @@ function connectionAdvice(error: unknown, address: string): string {
       "or as a member of the agent's group if the RPC address ends in ,mode=0660."
     );
   }
-  // ENOENT also means that no agent is running, because the agent creates its Unix socket file.
+  // Like ECONNREFUSED, ENOENT means that no agent is running: a running agent would have created
+  // the Unix socket file.
   if (error.code !== "dial-failed" || (code !== "ECONNREFUSED" && code !== "ENOENT")) return "";
   return "\nNo agent is running there. Start one with `serf agent`, or specify another address with -rpc-addr or SERF_RPC_ADDR.";
 }
@@ -164,7 +170,8 @@ async function rpcToken({ flags, terminal }: Invocation, address: string): Promi
   if (file !== "") return readToken(file);
   const { SERF_RPC_AUTH, SERF_RPC_AUTH_FILE, SERF_SELF_RPC_ADDR, SERF_SELF_RPC_AUTH } =
     terminal.environment;
-  // The token that an agent passes to its scripts is never sent to another agent.
+  // `SERF_SELF_RPC_AUTH` is the token of the agent that started this script. Use it only when
+  // connecting to that same agent, so that it never leaks to another one.
   const token = (address === SERF_SELF_RPC_ADDR && SERF_SELF_RPC_AUTH) || SERF_RPC_AUTH;
   if (token) return token;
   if (!SERF_RPC_AUTH_FILE) return "";

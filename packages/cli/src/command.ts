@@ -17,7 +17,10 @@ export interface Command {
   readonly flags: readonly FlagSpec[];
   /** Whether shell completion offers member names as arguments. Default `false`. */
   readonly takesMemberNames?: boolean;
-  /** Whether to skip flag parsing, so that the command can parse `words`. Default `false`. */
+  /**
+   * Whether to skip flag parsing. The command can then parse the raw arguments in
+   * `Invocation.words` itself. Default `false`.
+   */
   readonly takesRawWords?: boolean;
   /** Runs the command and returns its exit code. */
   run(invocation: Invocation): Promise<number>;

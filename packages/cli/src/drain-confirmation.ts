@@ -24,8 +24,8 @@ const SILENCE_TIMEOUT_MS = 15_000;
  */
 const CONVERGENCE_TIMEOUT_MS = 40_000;
 /**
- * The initial query timeout. It doubles after each round in which a member stays silent, because
- * gossip takes longer in a large cluster.
+ * The initial query timeout. It doubles after each round in which some member sends neither an ack
+ * nor a response, because gossip may need more time in a large cluster.
  */
 const FIRST_TIMEOUT_MS = 1_000;
 const MAX_TIMEOUT_MS = 8_000;
@@ -37,11 +37,20 @@ const MAX_ROUND_MS = 2_000;
  * single ack is not enough, because the response may have been lost.
  */
 const ACK_COUNT = 3;
-/** Our agent sends a query directly, instead of gossiping it, to at most this many members. */
+/**
+ * The maximum number of member names in one query's filter. Up to this number, our agent sends the
+ * query straight to the named members instead of gossiping it.
+ */
 const NAMES_PER_QUERY = 8;
-/** The size budget for a query's target names, payload and sender name combined. */
+/**
+ * The maximum combined size of a query's target names, payload and sender name. Names that do not
+ * fit go into another query.
+ */
 const QUERY_BYTES = 800;
-/** A tag group with more pending members than this is queried by tag instead of by name. */
+/**
+ * If more than this many members that match one `-confirm-tag` have yet to confirm, they are
+ * queried with a single tag filter instead of by name.
+ */
 const NAMED_LIMIT = 32;
 
 const NO_RESPONSE = "no response from";
@@ -65,7 +74,11 @@ export interface ConfirmationPorts {
   readonly pause: (ms: number) => Promise<void>;
 }
 
-/** The members that confirmed, the members that only acked, and errors for all other members. */
+/**
+ * The outcome of `awaitConfirmations`. `acknowledged` lists the members that acked the query but
+ * never responded, and are assumed not to support confirmation. `faults` has error messages for all
+ * other members that did not confirm.
+ */
 export interface Confirmation {
   readonly confirmed: readonly string[];
   readonly acknowledged: readonly string[];
@@ -130,7 +143,10 @@ function isPending(progress: MemberProgress): boolean {
   return pendingReason(progress) !== undefined;
 }
 
-/** Returns the reason why a member is still pending, as a prefix for a list of member names. */
+/**
+ * Returns why a member must be queried again, or `undefined` if it need not be. The text is worded
+ * to be followed by member names, as in "no response from".
+ */
 function pendingReason({ answer, ackCount }: MemberProgress): string | undefined {
   if (answer !== undefined) return unconfirmedReason(answer);
   if (ackCount === 0) return NO_RESPONSE;
@@ -143,7 +159,10 @@ function isSilent({ answer, ackCount }: MemberProgress): boolean {
   return answer === undefined && ackCount === 0;
 }
 
-/** Returns the reason why a response does not confirm the drain, as a prefix for member names. */
+/**
+ * Returns why a response does not confirm the drain, or `undefined` if it does. The text is worded
+ * to be followed by member names, as in "the drain is not applied on".
+ */
 function unconfirmedReason({
   hasList,
   showsDrain,
@@ -183,19 +202,20 @@ function batches(
  * @returns the number of members that sent neither an ack nor a response.
  */
 async function collect(
-  answers: AsyncIterable<RpcAnswer>,
+  replies: AsyncIterable<RpcAnswer>,
   names: readonly string[],
   progress: ReadonlyMap<string, MemberProgress>,
 ): Promise<number> {
   const [waiting, silent] = [new Set(names), new Set(names)];
-  for await (const record of answers) {
+  for await (const record of replies) {
     const member = progress.get(record.from);
     if (member === undefined || !waiting.has(record.from)) continue;
-    // Count any first message as an ack, even an unrelated response from a catch-all query handler.
+    // Count a member's first message as its ack, even if the message is an unrelated response from
+    // an event handler that responds to every query.
     if (silent.delete(record.from)) member.ackCount += 1;
-    const answer = record.kind === "response" ? parseConfirmResponse(record.payload) : undefined;
-    if (answer === undefined) continue;
-    member.answer = answer;
+    const response = record.kind === "response" ? parseConfirmResponse(record.payload) : undefined;
+    if (response === undefined) continue;
+    member.answer = response;
     waiting.delete(record.from);
     if (waiting.size === 0) break;
   }

@@ -35,8 +35,9 @@ export function readConfirmers({ lists }: ParsedFlags): Confirmers | undefined {
 }
 
 /**
- * Resolves the flags to groups of members. Failed and missing members are included, because a load
- * balancer keeps sending traffic while its agent is down.
+ * Resolves `-confirm-node` and `-confirm-tag` to groups of members. Failed and missing members are
+ * included, because a load balancer on such a member may keep sending traffic while the member's
+ * agent is down.
  *
  * @returns the groups to query, and an error message for each tag filter that matches no member.
  */

@@ -4,11 +4,12 @@ import { type CatalogueView, covers, drainReason, type DrainTarget } from "@x/se
 /**
  * Watches a drain of the local member for as long as the catalogue is updated.
  *
- * @returns a function that tells whether the drain has ended. Starting the drain again does not reset
- *   the result, because new requests may have arrived in between.
+ * @returns a function that returns whether the drain has ended. Once true, the result stays true
+ *   even if the drain is started again, because new requests may have arrived in between.
  */
 export function watchDrain(catalogue: CatalogueView, target: DrainTarget): () => boolean {
-  // The catalogue may not show the drain yet, for example while a service document is being fetched.
+  // The drain can only be seen to end after it has appeared in the catalogue. It may not have
+  // appeared yet, for example while the member's service document is being fetched.
   let hasStarted = !isUndrained(catalogue, target);
   let hasEnded = false;
   catalogue.subscribe(() => {
@@ -19,8 +20,9 @@ export function watchDrain(catalogue: CatalogueView, target: DrainTarget): () =>
 }
 
 /**
- * Returns whether the target can receive traffic. A deregistered instance loses its drain, but does
- * not count as undrained because it receives no traffic.
+ * Returns whether the target (the local member, a service or an instance) is present and not
+ * drained, so that it can receive traffic. Returns false for an instance that has been
+ * deregistered: its drain is gone, but it receives no traffic.
  */
 function isUndrained(catalogue: CatalogueView, target: DrainTarget): boolean {
   const member = catalogue.member(catalogue.self);

@@ -3,13 +3,16 @@ import { fetchPrograms } from "@x/agent/doctor";
 import type { RpcClient } from "@x/agent/rpc-client";
 import { formatNameList } from "./warnings.ts";
 
-/** Limits the names in a warning, because autoscaling can leave hundreds of departed members. */
+/**
+ * The maximum number of names in the warning about members that have left. Autoscaling can leave
+ * hundreds of such members in the list.
+ */
 const LEFT_NAME_LIMIT = 10;
 
 /**
  * Warns about members that do not respond, or that would lose key changes on restart because they
- * have no keyring file. HashiCorp Serf and earlier releases do not report whether they have a
- * keyring file, so they are assumed to have one.
+ * have no keyring file. Members that run HashiCorp Serf or an earlier release of our agent do not
+ * report whether they have a keyring file, so they are assumed to have one.
  */
 export async function keyringWarnings(client: RpcClient): Promise<string[]> {
   const names = (await client.membersFiltered({ status: "alive" })).map(({ name }) => name);
@@ -34,7 +37,7 @@ export async function keyringWarnings(client: RpcClient): Promise<string[]> {
 export async function missingKeyWarnings(client: RpcClient, key: string): Promise<string[]> {
   const { keys, memberCount } = await client.listKeys();
   const count = Object.hasOwn(keys, key) ? (keys[key] ?? 0) : 0;
-  // If no member has the key, `-use` will fail with a clear error anyway.
+  // No warning is needed if no member has the key, because `-use` then fails with a clear error.
   if (count === 0 || count >= memberCount) return [];
   return [`only ${count} of ${memberCount} members have this key. Run 'serf keys -install' again.`];
 }
@@ -44,7 +47,8 @@ export async function leftMemberWarnings(client: RpcClient): Promise<string[]> {
   const left = (await client.membersFiltered({ status: "left" })).map(({ name }) => name).sort();
   if (left.length === 0) return [];
   const moreCount = left.length - LEFT_NAME_LIMIT;
-  // HashiCorp Serf and earlier releases do not report the order in which members left.
+  // If there are too many to list, prefer the members that left most recently. HashiCorp Serf and
+  // earlier releases of our agent cannot report that order, so fall back to sorting by name.
   const recent = moreCount > 0 ? await client.call("left-members", null) : undefined;
   const names = (recent?.names ?? left).slice(0, LEFT_NAME_LIMIT).join(", ");
   const more = moreCount > 0 ? ` and ${moreCount} ${recent ? "that left earlier" : "more"}` : "";

@@ -1,4 +1,7 @@
-/** Validates `-format` for the commands that do not exist in HashiCorp Serf. */
+/**
+ * Validates the `-format` flag of commands that HashiCorp Serf does not have, and whose error
+ * messages therefore need not match HashiCorp Serf's.
+ */
 import { fail } from "./agent-connection.ts";
 import { type Invocation, textFlag } from "./command.ts";
 

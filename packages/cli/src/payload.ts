@@ -18,7 +18,10 @@ export const payloadFlag: FlagSpec = valueFlag(
   "Read the payload from this file; use - for standard input.",
 );
 
-/** A sanity limit that catches a wrong file early. Agents enforce a much lower limit. */
+/**
+ * The maximum size of a payload file. This is only a sanity check against passing the wrong file,
+ * because agents enforce a much lower limit.
+ */
 const PAYLOAD_LIMIT_BYTES = 64 * 1024;
 
 /** The name and payload, or an error message if the arguments are invalid. */
@@ -29,7 +32,7 @@ export type NamedPayload =
 /**
  * Reads the name and payload from the arguments and flags.
  *
- * @param what - the subject of the error text, such as `An event`.
+ * @param what - the words that start the error message for a missing name, such as `An event`.
  */
 export async function readNamedPayload(
   command: Command,
@@ -37,15 +40,16 @@ export async function readNamedPayload(
   { positional, flags, terminal }: Invocation,
 ): Promise<NamedPayload> {
   const withUsage = (text: string): NamedPayload => ({ fault: `${text}\n\n${usage(command)}` });
-  const [name, word] = positional;
+  const [name, argument] = positional;
   if (name === undefined) return withUsage(`${what} name must be specified.`);
   if (positional.length > 2) {
     const limit = "Only a name and payload must be specified.";
     return withUsage(`Too many command line arguments. ${limit}`);
   }
   const path = textFlag(flags, payloadFlag.name);
-  if (path === "") return word === undefined ? { name } : { name, payload: encodeText(word) };
-  if (word !== undefined) {
+  if (path === "")
+    return argument === undefined ? { name } : { name, payload: encodeText(argument) };
+  if (argument !== undefined) {
     return withUsage("Pass the payload as an argument or with -payload-file, not both.");
   }
   try {

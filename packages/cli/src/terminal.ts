@@ -13,7 +13,7 @@ export interface Terminal {
   writeOut(text: string): void;
   /** Writes to standard error, which carries help, flag parsing errors, warnings and logs. */
   writeErr(text: string): void;
-  /** Adds journal priorities to text before it is written. @internal */
+  /** Prefixes log lines with their priority for the systemd journal. @internal */
   readonly withPriority?: WithPriority;
   readonly environment: Readonly<Record<string, string | undefined>>;
   /** Whether standard output is a terminal, which enables colours and live updates. */
@@ -54,7 +54,10 @@ export interface Terminal {
   hideWords(): void;
 }
 
-/** Writes a message and a newline. The level only sets the priority in the systemd journal. */
+/**
+ * Writes a message followed by a newline. `level` does not filter messages: it only sets the
+ * message's priority in the systemd journal.
+ */
 export function writeLog(
   terminal: Terminal,
   level: LogLevel,

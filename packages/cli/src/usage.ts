@@ -30,7 +30,8 @@ const HASHICORP_COMMANDS: ReadonlySet<string> = new Set([
 /**
  * Formats the command list that is printed when no command is given. Ends with an empty line.
  *
- * Our additional commands are listed separately, because scripts parse HashiCorp Serf's list.
+ * Commands that HashiCorp Serf does not have go in a separate section, so that scripts that parse
+ * the standard list keep working.
  */
 export function overview(commands: readonly CommandEntry[]): string {
   const shown = commands.filter((command) => command.synopsis !== undefined);

@@ -37,7 +37,8 @@ export function formatNameList(names: readonly string[]): string {
  *   reachable.
  */
 export async function findUnreachable(client: RpcClient): Promise<string | undefined> {
-  // Fetch the suspects first, so that a suspect that fails between the two calls is not missed.
+  // Fetch the suspects (part of the readiness) before the failed members. In the opposite order, a
+  // suspect that fails between the two calls would appear in neither result.
   const readiness = await client.readiness();
   const failed = await client.membersFiltered({ status: "failed" });
   const states = new Map([
@@ -51,9 +52,9 @@ export async function findUnreachable(client: RpcClient): Promise<string | undef
 }
 
 /**
- * A cheaper `findUnreachable` for commands that scripts run frequently. If the agent has peers and
- * none has failed, this makes only one small request, and so overlooks suspected and missing
- * members.
+ * A cheaper `findUnreachable` for commands that scripts run frequently. It reads the agent's
+ * statistics, and runs the full check only if the agent has no peers or some member has failed. It
+ * can therefore overlook suspected and missing members.
  */
 export async function findUnreachableQuickly(client: RpcClient): Promise<string | undefined> {
   const { members, failed = "0" } = (await client.stats())["serf"] ?? {};

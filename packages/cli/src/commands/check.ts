@@ -1,4 +1,7 @@
-/** Runs health checks as a sidecar for an agent that has no built-in checks. */
+/**
+ * Implements `serf check`, which runs health checks as a sidecar for an agent that has no built-in
+ * checks.
+ */
 import type { LogLevel } from "@x/agent";
 import { valueFlag } from "@x/agent/flags";
 import { harmless } from "@x/agent/formats/internal";
@@ -16,7 +19,6 @@ import { usage } from "../usage.ts";
 
 const CONFIG_LIST = "config";
 
-/** `serf check`. */
 export const checkCommand: Command = {
   name: "check",
   usageWords: "-service=NAME:PORT[:/PATH] ... [options]",

@@ -1,6 +1,6 @@
 /**
- * Prints a shell completion script. HashiCorp Serf has no such command, so it is omitted from the
- * command list.
+ * Implements `serf completion`, which prints a shell completion script. HashiCorp Serf has no such
+ * command. It is hidden from the command list in the help text.
  */
 import { connectionFlags, fail, withAgent } from "../agent-connection.ts";
 import type { Command, CommandEntry, Invocation } from "../command.ts";
@@ -45,7 +45,10 @@ export function completionCommand(entries: readonly CommandEntry[]): Command {
   };
 }
 
-/** Prints the member names. Skips names with control characters, which cannot be completed. */
+/**
+ * Prints the member names, one per line, for the completion scripts. Skips names with control
+ * characters, which cannot be completed.
+ */
 function printNames(invocation: Invocation): Promise<number> {
   const { terminal } = invocation;
   return withAgent(invocation, "Error retrieving members", async (client) => {

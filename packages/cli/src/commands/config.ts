@@ -1,11 +1,13 @@
-/** Prints the configuration of a running agent. HashiCorp Serf has no such command. */
+/**
+ * Implements `serf config`, which prints the configuration of a running agent. HashiCorp Serf has
+ * no such command.
+ */
 import { unicodeJson } from "@x/agent/formats/internal";
 import { connectionFlags, fail, withAgent } from "../agent-connection.ts";
 import { type Command, formatFlag } from "../command.ts";
 import { withFormat } from "../output-format.ts";
 import { sanitiseJson } from "../format/sanitise.ts";
 
-/** `serf config`. */
 export const configCommand: Command = {
   name: "config",
   usageWords: "[options]",

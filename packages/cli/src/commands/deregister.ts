@@ -1,4 +1,4 @@
-/** Removes a registered instance from a running agent. */
+/** Implements `serf deregister`, which removes a registered service instance from an agent. */
 import { harmless } from "@x/agent/formats/internal";
 import { quoteIfNeeded } from "@x/agent/services/internal";
 import { connectionFlags, fail, withAgent } from "../agent-connection.ts";
@@ -7,7 +7,6 @@ import { withTrailingFlags } from "../trailing-flags.ts";
 import { usage } from "../usage.ts";
 import { findUnreachable, unreachableWarnings, warn } from "../warnings.ts";
 
-/** `serf deregister`. */
 export const deregisterCommand: Command = {
   name: "deregister",
   usageWords: "id [options]",

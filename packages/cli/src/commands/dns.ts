@@ -1,4 +1,4 @@
-/** Runs a DNS server for an agent. */
+/** Implements `serf dns`, a sidecar DNS server for the members and services that an agent knows. */
 import { valueFlag } from "@x/agent/flags";
 import { connectionFlags } from "../agent-connection.ts";
 import { type Command, numberFlag, textFlag } from "../command.ts";
@@ -7,7 +7,6 @@ import { writeLog } from "../terminal.ts";
 
 const DEFAULT_PORT = 8653;
 
-/** `serf dns`. */
 export const dnsCommand: Command = {
   name: "dns",
   usageWords: "[options]",

@@ -1,4 +1,7 @@
-/** Diagnoses cluster problems and suggests fixes. HashiCorp Serf has no such command. */
+/**
+ * Implements `serf doctor`, which diagnoses cluster problems and suggests fixes. HashiCorp Serf has
+ * no such command.
+ */
 import { jsonText } from "@x/agent/formats";
 import type { Diagnosis, Finding } from "@x/agent/doctor";
 import { agentAddress, connectionFlags, withAgent } from "../agent-connection.ts";
@@ -9,7 +12,6 @@ import { withFormat } from "../output-format.ts";
 import { lastResortNote } from "../format/service-table.ts";
 import { sanitiseJson, sanitiseText } from "../format/sanitise.ts";
 
-/** `serf doctor`. */
 export const doctorCommand: Command = {
   name: "doctor",
   usageWords: "[options]",

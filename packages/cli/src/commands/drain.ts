@@ -1,4 +1,7 @@
-/** Starts or ends connection draining for the local member, a service or a single instance. */
+/**
+ * Implements `serf drain`, which starts or ends connection draining for the local member, a service
+ * or a single instance.
+ */
 import { userInfo } from "node:os";
 import { setTimeout as delay } from "node:timers/promises";
 import { valueFlag } from "@x/agent/flags";
@@ -31,14 +34,16 @@ import {
 
 const DEFAULT_WAIT_MS = 10_000;
 const MAX_WAIT_MS = 24 * 3_600_000;
-/** How long to wait for service documents before checking that a usable instance remains. */
+/**
+ * How long to wait for members' service documents (their lists of instances) before checking that
+ * each drained service still has a usable instance.
+ */
 const DOCUMENT_WAIT_MS = 2_000;
 const STRICT_ERROR = "Error: -strict treats warnings as errors.";
 const DRAIN_ENDED_MESSAGE =
   "the drain ended while this command was waiting, so traffic may have resumed. Check for a " +
   "short -for, another 'serf drain -off' or an agent restart, and drain again.";
 
-/** `serf drain`. */
 export const drainCommand: Command = {
   name: "drain",
   usageWords: "[-off] [options]",
@@ -105,7 +110,8 @@ export const drainCommand: Command = {
 
 function flagError(flags: Invocation["flags"]): string | undefined {
   const { values, lists } = flags;
-  // Reject empty values, so that an unset shell variable cannot drain the whole member.
+  // Reject an empty -service or -id. Otherwise `-service=$NAME` with an unset shell variable would
+  // drain the whole member.
   const empty = ["service", "id"].find((name) => values.get(name) === "");
   if (empty !== undefined) return `-${empty} must not be empty`;
   if (values.has("service") && values.has("id")) return "specify -service or -id, not both";
@@ -132,13 +138,14 @@ async function start(
   const isStrict = booleanFlag(flags, "strict");
   const expiryMs = performance.now() + numberFlag(flags, "for", Infinity);
   await announce(client, target, invocation);
-  // If the user has selected members to confirm the drain, skip the cluster-wide warnings unless
-  // -strict is set.
+  // If -confirm-node or -confirm-tag selects members to confirm the drain, skip the warnings about
+  // the rest of the cluster, unless -strict is set.
   const checksWholeCluster = confirmers === undefined || isStrict;
   const warnings = checksWholeCluster
     ? unreachableWarnings(await findUnreachable(client), "this drain")
     : [];
-  // Loading the catalogue can be slow, so it happens after the drain has been announced.
+  // Load the service catalogue only after announcing the drain, so that a slow load does not delay
+  // the drain.
   await using services = await followServices(client, {
     waitMs: DOCUMENT_WAIT_MS,
     makesTries: false,
@@ -148,13 +155,14 @@ async function start(
   if (isStrict && warnings.length > 0)
     return fail(terminal, `${STRICT_ERROR} ${stillActiveNotice(target)}`);
   const hasSeenEnd = watchDrain(services, target);
-  // Check the expiry time too. The catalogue lags slightly behind the agent, so it would miss a
-  // drain that expires just as the wait ends (when -for equals -wait).
+  // Besides watching the catalogue, check whether the -for duration has expired. The catalogue lags
+  // slightly behind the agent, so it would miss a drain that expires just as the wait ends (when
+  // -for equals -wait).
   const hasEnded = (): boolean => hasSeenEnd() || performance.now() >= expiryMs;
   if (confirmers !== undefined) {
-    const faults = await confirm(client, { services, target, confirmers }, terminal);
+    const errors = await confirm(client, { services, target, confirmers }, terminal);
     if (hasEnded()) return fail(terminal, `Error: ${DRAIN_ENDED_MESSAGE}`);
-    if (faults.length > 0) return failDrain(terminal, target, faults);
+    if (errors.length > 0) return failDrain(terminal, target, errors);
   }
   const waitMs = numberFlag(flags, "wait", DEFAULT_WAIT_MS);
   if (waitMs === 0) return 0;
@@ -165,8 +173,10 @@ async function start(
       return fail(terminal, `Error: ${DRAIN_ENDED_MESSAGE}`);
     warn(terminal, [DRAIN_ENDED_MESSAGE]);
   }
-  // Check again, because other instances may have failed or been drained during the wait.
-  const emptyServiceErrors = confirmers === undefined ? [] : knownToBeEmpty(services, target);
+  // Check again that each drained service has a usable instance, because other instances may have
+  // failed or been drained during the wait.
+  const emptyServiceErrors =
+    confirmers === undefined ? [] : emptyServiceErrorsIfComplete(services, target);
   if (emptyServiceErrors.length > 0) return failDrain(terminal, target, emptyServiceErrors);
   if (!checksWholeCluster) return 0;
   const later = (await warningsAfterWait(client)).filter((text) => !warnings.includes(text));
@@ -180,8 +190,8 @@ function stillActiveNotice(target: DrainTarget): string {
   return `The drain stays active until you run serf drain -off${harmless(targetFlag(target))}`;
 }
 
-function failDrain(terminal: Terminal, target: DrainTarget, faults: readonly string[]): number {
-  const lines = faults.map((text) => `Error: ${harmless(text)}\n`);
+function failDrain(terminal: Terminal, target: DrainTarget, errors: readonly string[]): number {
+  const lines = errors.map((text) => `Error: ${harmless(text)}\n`);
   return fail(terminal, `${lines.join("")}${stillActiveNotice(target)}`);
 }
 
@@ -208,17 +218,24 @@ interface DrainToConfirm {
   readonly confirmers: Confirmers;
 }
 
-/** Waits for the confirmations. Returns error messages, or an empty array on success. */
+/**
+ * Waits until the members selected by -confirm-node and -confirm-tag confirm the drain. Returns
+ * error messages, or an empty array on success.
+ */
 async function confirm(
   client: RpcClient,
   { services, target, confirmers }: DrainToConfirm,
   terminal: Terminal,
 ): Promise<readonly string[]> {
-  const { asked, faults: unmatched } = chooseMembers(confirmers, services);
-  const known = knownToBeEmpty(services, target);
+  const { asked: groups, faults: unmatched } = chooseMembers(confirmers, services);
+  const known = emptyServiceErrorsIfComplete(services, target);
   if (unmatched.length + known.length > 0) return [...unmatched, ...known];
   const request = { ...target, member: services.self };
-  const { confirmed, acknowledged, faults } = await awaitConfirmations(request, asked, {
+  const {
+    confirmed,
+    acknowledged,
+    faults: errors,
+  } = await awaitConfirmations(request, groups, {
     ask: (query) => client.query(query),
     statusOf: (name) => statusIn(services, name),
     nowMs: () => performance.now(),
@@ -226,7 +243,7 @@ async function confirm(
   });
   const print = (text: string): void => terminal.writeOut(`${harmless(text)}\n`);
   if (confirmed.length > 0) print(`Confirmed by ${formatNameList(confirmed)}`);
-  if (faults.length > 0) return [...faults, ...spellingHints(confirmers, services)];
+  if (errors.length > 0) return [...errors, ...spellingHints(confirmers, services)];
   if (acknowledged.length === 0) return [];
   print(
     `Acknowledged by ${formatNameList(acknowledged)}, which cannot confirm that the drain is applied`,
@@ -252,7 +269,10 @@ async function end(
   return shouldFail ? fail(terminal, `${STRICT_ERROR} The drain has ended`) : 0;
 }
 
-/** Checks again for unreachable members, because detecting a partition takes several seconds. */
+/**
+ * Checks for unreachable members again after the wait. Detecting a partition takes several seconds,
+ * so the first check may have missed one.
+ */
 async function warningsAfterWait(client: RpcClient): Promise<string[]> {
   try {
     return unreachableWarnings(await findUnreachable(client), "this drain");
@@ -262,10 +282,11 @@ async function warningsAfterWait(client: RpcClient): Promise<string[]> {
 }
 
 /**
- * Returns a message for each drained service that has no usable instance left. Skips the check if
- * the local catalogue is incomplete, because the load balancers may know of more instances.
+ * Returns a message for each drained service that has no usable instance left. Returns no messages
+ * if the local catalogue is incomplete, because the load balancers may know of instances that this
+ * agent does not.
  */
-function knownToBeEmpty(services: FollowedServices, target: DrainTarget): string[] {
+function emptyServiceErrorsIfComplete(services: FollowedServices, target: DrainTarget): string[] {
   return services.incomplete === "" ? lastInstanceWarnings(services, target) : [];
 }
 

@@ -1,12 +1,9 @@
-/**
- * Sends a user event. Source: CLI specification §5.5.
- */
+/** Implements `serf event`, which sends a user event. Source: CLI specification §5.5. */
 import { connectionFlags, fail, withAgent } from "../agent-connection.ts";
 import { booleanFlag, type Command } from "../command.ts";
 import { payloadFlag, readNamedPayload } from "../payload.ts";
 import { findUnreachableQuickly, unreachableWarnings, warn } from "../warnings.ts";
 
-/** `serf event`. */
 export const eventCommand: Command = {
   name: "event",
   usageWords: "[options] name payload",

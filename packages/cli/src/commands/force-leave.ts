@@ -1,10 +1,12 @@
-/** Marks a failed member as left. Source: CLI specification §5.4. */
+/**
+ * Implements `serf force-leave`, which marks a failed member as left. Source: CLI specification
+ * §5.4.
+ */
 import type { RpcClient } from "@x/agent/rpc-client";
 import { connectionFlags, fail, withAgent } from "../agent-connection.ts";
 import { booleanFlag, type Command } from "../command.ts";
 import { usage } from "../usage.ts";
 
-/** `serf force-leave`. */
 export const forceLeaveCommand: Command = {
   name: "force-leave",
   usageWords: "[options] name",

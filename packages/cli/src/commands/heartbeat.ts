@@ -1,4 +1,4 @@
-/** Sends a heartbeat to the TTL check of a service instance. */
+/** Implements `serf heartbeat`, which sends a heartbeat to the TTL check of a service instance. */
 import { valueFlag } from "@x/agent/flags";
 import { connectionFlags, fail, withAgent } from "../agent-connection.ts";
 import { type Command, textFlag } from "../command.ts";
@@ -8,7 +8,10 @@ import { warn } from "../warnings.ts";
 
 const STATES = ["passing", "warning", "critical"] as const;
 
-/** `serf heartbeat`. Prints nothing on success, because cron emails any output. */
+/**
+ * The `serf heartbeat` command. It prints nothing on success, because it may be run from cron,
+ * which emails any output.
+ */
 export const heartbeatCommand: Command = {
   name: "heartbeat",
   usageWords: "id [options]",
@@ -38,7 +41,8 @@ export const heartbeatCommand: Command = {
         `Exactly one instance ID must be specified.\n\n${usage(heartbeatCommand)}`,
       );
     }
-    // Reject an empty -state, so that an unset shell variable is not reported as passing.
+    // Reject an empty -state. Otherwise `-state=$STATE` with an unset shell variable would report
+    // the instance as passing.
     const state = STATES.find((each) => each === (flags.values.get("state") ?? "passing"));
     if (state === undefined) {
       return fail(terminal, "Error: -state must be passing, warning or critical");

@@ -1,4 +1,4 @@
-/** Shows statistics about an agent. Source: CLI specification §5.10. */
+/** Implements `serf info`, which shows an agent's statistics. Source: CLI specification §5.10. */
 import { jsonText } from "@x/agent/formats";
 import { sortedKeys } from "@x/agent/formats/internal";
 import { connectionFlags, fail, withAgent } from "../agent-connection.ts";
@@ -19,7 +19,6 @@ function groupsText(groups: Groups): string {
     .trim();
 }
 
-/** `serf info`. */
 export const infoCommand: Command = {
   name: "info",
   usageWords: "[options]",

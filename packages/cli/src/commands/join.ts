@@ -1,12 +1,9 @@
-/**
- * Makes an agent join a cluster. Source: CLI specification §5.2.
- */
+/** Implements `serf join`, which makes an agent join a cluster. Source: CLI specification §5.2. */
 import { connectionFlags, fail, withAgent } from "../agent-connection.ts";
 import { booleanFlag, type Command } from "../command.ts";
 import { usage } from "../usage.ts";
 import { warn } from "../warnings.ts";
 
-/** `serf join`. */
 export const joinCommand: Command = {
   name: "join",
   usageWords: "[options] address ...",
@@ -26,7 +23,8 @@ export const joinCommand: Command = {
     return withAgent(invocation, "Error joining the cluster", async (client) => {
       const count = await client.join(positional, { replay: booleanFlag(flags, "replay") });
       terminal.writeOut(`Successfully joined cluster by contacting ${count} nodes.\n`);
-      // This check can miss failures, because one host name may resolve to several members.
+      // Warn if some addresses did not respond. This check can miss a failure, because a host name
+      // that resolves to several members is counted once for each of them.
       if (count < positional.length) {
         warn(terminal, [`only ${count} of the ${positional.length} addresses responded.`]);
       }

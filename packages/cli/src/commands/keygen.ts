@@ -1,10 +1,9 @@
-/** Creates a new encryption key. Source: CLI specification §5.12. */
+/** Implements `serf keygen`, which prints a new encryption key. Source: CLI specification §5.12. */
 import { errorText, fail } from "../agent-connection.ts";
 import type { Command } from "../command.ts";
 
 const KEY_BYTES = 32;
 
-/** `serf keygen`. */
 export const keygenCommand: Command = {
   name: "keygen",
   usageWords: "",

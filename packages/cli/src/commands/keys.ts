@@ -1,5 +1,6 @@
 /**
- * Installs, uses, removes and lists encryption keys on all members.
+ * Implements `serf keys`, which installs, removes and lists encryption keys on all members, and
+ * changes the primary key.
  *
  * Source: CLI specification §5.11.
  */
@@ -55,7 +56,6 @@ const actions: readonly KeyAction[] = [
   },
 ];
 
-/** `serf keys`. */
 export const keysCommand: Command = {
   name: "keys",
   usageWords: "[options]...",
@@ -111,7 +111,8 @@ export const keysCommand: Command = {
       if (isStrict && warnings.length > 0) {
         return fail(terminal, `${failure}: -strict treats warnings as errors. Nothing was changed`);
       }
-      // Warnings about members that have left do not fail `-strict`, because most never return.
+      // Members that have left miss this change, and may be locked out if they return. That warning
+      // does not fail `-strict`, because most such members never return.
       const locksOut = action.flag === "use" || action.flag === "remove";
       const leftWarnings = locksOut ? await leftMemberWarnings(client) : [];
       const outcome = await action.run(client, key);
@@ -131,7 +132,8 @@ async function findWarnings(
   { flag }: KeyAction,
   { isStrict }: { readonly isStrict: boolean },
 ): Promise<string[]> {
-  // If encryption is disabled, the key operation will fail with a clear error anyway.
+  // No warnings are needed if encryption is disabled, because the key operation itself then fails
+  // with a clear error.
   if ((await client.stats())["serf"]?.["encrypted"] !== "true") return [];
   const unreachable = await findUnreachable(client);
   const outcome =
@@ -144,7 +146,10 @@ async function findWarnings(
   ];
 }
 
-/** Prints the result in the format of the gateway's `/v1/keys`, even if some members failed. */
+/**
+ * Prints the result as JSON in the format of the gateway's `/v1/keys`, even if some members failed.
+ * Returns the exit code.
+ */
 function showJson(terminal: Terminal, { flag }: KeyAction, outcome: RpcKeyOutcome): number {
   const { error, memberCount, responseCount, errorCount, messages, keys } = outcome;
   const fields = {
@@ -169,15 +174,17 @@ function show(terminal: Terminal, action: KeyAction, outcome: RpcKeyOutcome): nu
   terminal.writeOut(`==> ${action.last}\n`);
   if (action.flag !== "list") return 0;
   const rows = Object.entries(sortedKeys(outcome.keys)).map(([key, count]) => [
-    // Always escape keys: they come from other members, and valid keys have no control characters.
+    // Escape keys even if the output is not a terminal. They come from other members and are
+    // untrusted, and escaping never changes a valid key.
     harmless(key),
     `[${count}/${outcome.memberCount}]`,
   ]);
   terminal.writeOut(`\n${formatColumns(rows)}\n`);
-  // A HashiCorp Serf member with more than 18 keys truncates its list and reports the truncation in
-  // a message.
+  // A HashiCorp Serf member with more than 18 keys truncates its list, and says so in the message
+  // of its response. Print those messages, so that the user knows that keys may be missing.
   for (const [name, text] of messages) {
-    // Always escape, because standard error is usually a terminal even when the output is piped.
+    // Escape unconditionally, because standard error is usually a terminal even when standard
+    // output is piped.
     const line = sanitiseValue({ isInteractive: true }, `Keys may be missing: ${name}: ${text}`);
     terminal.writeErr(`${line}\n`);
   }

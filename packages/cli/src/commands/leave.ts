@@ -1,4 +1,7 @@
-/** Makes an agent leave its cluster and stop. Source: CLI specification §5.3. */
+/**
+ * Implements `serf leave`, which makes an agent leave its cluster and stop. Source: CLI
+ * specification §5.3.
+ */
 import { connectRpc, RpcError } from "@x/agent/rpc-client";
 import { connectionFlags, fail, rpcAddress, withAgent } from "../agent-connection.ts";
 import type { Command, Invocation } from "../command.ts";
@@ -7,7 +10,6 @@ import { findUnreachableQuickly, unreachableWarnings, warn } from "../warnings.t
 const EXIT_POLL_ATTEMPTS = 20;
 const EXIT_POLL_INTERVAL_MS = 100;
 
-/** `serf leave`. */
 export const leaveCommand: Command = {
   name: "leave",
   usageWords: "",

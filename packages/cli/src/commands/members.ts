@@ -1,6 +1,4 @@
-/**
- * Lists members. Source: CLI specification §5.1.
- */
+/** Implements `serf members`, which lists the cluster's members. Source: CLI specification §5.1. */
 import { type ParsedFlags, valueFlag } from "@x/agent/flags";
 import { jsonText } from "@x/agent/formats";
 import { didYouMean } from "@x/agent/formats/internal";
@@ -16,7 +14,6 @@ const REPAINT_DELAY_MS = 50;
 const FAILURE = "Error retrieving members";
 const STATUSES = ["alive", "leaving", "left", "failed"] as const;
 
-/** `serf members`. */
 export const membersCommand: Command = {
   name: "members",
   usageWords: "[options]",
@@ -80,7 +77,7 @@ async function list(
 ): Promise<number> {
   const found = await client.membersFiltered(filter).catch((error: unknown) => {
     const text = errorText(error);
-    throw new Error(`${text}${invalidFlag(text, flags)}`, { cause: error });
+    throw new Error(`${text}${invalidFlagSuffix(text, flags)}`, { cause: error });
   });
   const members = sortMembers(found);
   const format = textFlag(flags, "format") || "text";
@@ -104,7 +101,7 @@ async function list(
 }
 
 /** Returns a suffix such as ` (flag -name)` that identifies the flag behind a regex error. */
-function invalidFlag(text: string, flags: ParsedFlags): string {
+function invalidFlagSuffix(text: string, flags: ParsedFlags): string {
   const quoted = /^Failed to compile regex: .*`(.+)`$/s.exec(text)?.[1];
   if (quoted === undefined) return "";
   const tags = (flags.lists.get("tag") ?? []).map((tag) => tag.slice(tag.indexOf("=") + 1));
@@ -117,8 +114,8 @@ function invalidFlag(text: string, flags: ParsedFlags): string {
 }
 
 /**
- * Returns whether the pattern matches any valid status. A pattern that JavaScript cannot compile is
- * assumed to match, because the agent uses RE2 syntax.
+ * Returns whether a `-status` pattern matches any valid status. A pattern that JavaScript cannot
+ * compile is assumed to match, because it may still be valid in the agent's RE2 syntax.
  */
 function canMatchStatus(pattern: string): boolean {
   if (pattern === "") return true;

@@ -1,4 +1,7 @@
-/** Streams an agent's events and log. Source: CLI specification §5.13. */
+/**
+ * Implements `serf monitor`, which streams an agent's events and log. Source: CLI specification
+ * §5.13.
+ */
 import { valueFlag } from "@x/agent/flags";
 import { jsonText } from "@x/agent/formats";
 import {
@@ -15,7 +18,6 @@ import { sanitiseJson, sanitiseText } from "../format/sanitise.ts";
 
 const QUEUE_LIMIT = 1024;
 
-/** `serf monitor`. */
 export const monitorCommand: Command = {
   name: "monitor",
   usageWords: "[options]",
@@ -106,7 +108,10 @@ function goEvent(event: RpcEvent): Readonly<Record<string, GoValue>> {
   return { Event: event.kind, Members: event.members.map(goMember) };
 }
 
-/** Maps an empty payload to nil, which is what both HashiCorp Serf and our agent send. */
+/**
+ * Converts an empty payload to `null`, so that it is printed as Go's nil. Both HashiCorp Serf and
+ * our agent send an empty payload as nil.
+ */
 function goPayload(payload: Uint8Array): GoValue {
   return payload.length === 0 ? null : payload;
 }

@@ -1,4 +1,7 @@
-/** Sends a query and prints the acks and responses. Source: CLI specification §5.6. */
+/**
+ * Implements `serf query`, which sends a query and prints the acks and responses. Source: CLI
+ * specification §5.6.
+ */
 import { valueFlag } from "@x/agent/flags";
 import { jsonText } from "@x/agent/formats";
 import { sortedKeys } from "@x/agent/formats/internal";
@@ -21,7 +24,6 @@ import { payloadFlag, readNamedPayload } from "../payload.ts";
 const FAILURE = "Error sending query";
 const MAX_RELAY_FACTOR = 255;
 
-/** `serf query`. */
 export const queryCommand: Command = {
   name: "query",
   usageWords: "[options] name payload",
@@ -91,7 +93,7 @@ async function runQuery(
   let isDispatched = false;
   let failure: string | undefined;
   try {
-    const answers = client.query(
+    const replies = client.query(
       {
         ...request,
         filterNodes: flags.lists.get("node") ?? [],
@@ -100,13 +102,13 @@ async function runQuery(
       },
       { signal: terminal.interrupt },
     );
-    await answers.ready;
+    await replies.ready;
     isDispatched = true;
     if (isText) terminal.writeOut(`Query '${request.name}' dispatched\n`);
-    for await (const answer of answers) {
+    for await (const reply of replies) {
       live.clear();
-      collect(tally, answer);
-      if (isText) terminal.writeOut(sanitiseText(terminal, answerText(answer)));
+      collect(tally, reply);
+      if (isText) terminal.writeOut(sanitiseText(terminal, replyText(reply)));
       if (isText) live.show([paint(terminal, "faint", progressText(tally, wantsAcks))]);
     }
     live.clear();
@@ -125,15 +127,15 @@ async function runQuery(
   return failure === undefined ? 0 : fail(terminal, `Responses may be missing: ${failure}`);
 }
 
-function collect(tally: Tally, answer: RpcAnswer): void {
-  if (answer.kind === "ack") tally.acks.push(answer.from);
-  else tally.responses.push({ from: answer.from, payload: answer.payload });
+function collect(tally: Tally, reply: RpcAnswer): void {
+  if (reply.kind === "ack") tally.acks.push(reply.from);
+  else tally.responses.push({ from: reply.from, payload: reply.payload });
 }
 
-function answerText(answer: RpcAnswer): string {
-  const from = escapeLineBreaks(answer.from);
-  if (answer.kind === "ack") return `Ack from '${from}'\n`;
-  const text = decodeText(answer.payload);
+function replyText(reply: RpcAnswer): string {
+  const from = escapeLineBreaks(reply.from);
+  if (reply.kind === "ack") return `Ack from '${from}'\n`;
+  const text = decodeText(reply.payload);
   return `Response from '${from}': ${text.endsWith("\n") ? text.slice(0, -1) : text}\n`;
 }
 

@@ -1,4 +1,7 @@
-/** Tests whether gossip reaches every live member. Source: CLI specification §5.7. */
+/**
+ * Implements `serf reachability`, which tests whether gossip reaches every live member. Source: CLI
+ * specification §5.7.
+ */
 import type { RpcClient } from "@x/agent/rpc-client";
 import { connectionFlags, errorText, fail, withAgent } from "../agent-connection.ts";
 import { booleanFlag, type Command, exitFailure, type Invocation } from "../command.ts";
@@ -15,7 +18,6 @@ Troubleshooting tips:
 * Verify networking equipment is functional
 `;
 
-/** `serf reachability`. */
 export const reachabilityCommand: Command = {
   name: "reachability",
   usageWords: "[options]",
@@ -40,20 +42,20 @@ async function test(client: RpcClient, { terminal, flags }: Invocation): Promise
   const startMs = performance.now();
   const progress = new LiveDisplay(terminal);
   try {
-    const answers = client.query({ name: "_serf_ping", ack: true }, { signal: terminal.interrupt });
-    await answers.ready;
+    const replies = client.query({ name: "_serf_ping", ack: true }, { signal: terminal.interrupt });
+    await replies.ready;
     terminal.writeOut("Starting reachability test...\n");
-    for await (const answer of answers) {
-      if (answer.kind !== "ack") continue;
+    for await (const reply of replies) {
+      if (reply.kind !== "ack") continue;
       progress.clear();
-      const name = sanitiseValue(terminal, answer.from);
+      const name = sanitiseValue(terminal, reply.from);
       ackCount += 1;
       lastAckMs = performance.now() - startMs;
       if (isVerbose) terminal.writeOut(`\tAck from '${name}'\n`);
-      if (acked.has(answer.from)) {
+      if (acked.has(reply.from)) {
         terminal.writeOut(`Duplicate response from '${name}'\n`);
       }
-      acked.add(answer.from);
+      acked.add(reply.from);
       progress.show([paint(terminal, "faint", `${acked.size} of ${live.size} responded`)]);
     }
     progress.clear();
@@ -67,10 +69,10 @@ async function test(client: RpcClient, { terminal, flags }: Invocation): Promise
     const last = (lastAckMs / 1000).toFixed(2);
     terminal.writeOut(`Query time: ${total} sec, time to last response: ${last} sec\n`);
   }
-  return verdict(terminal, live, acked, ackCount);
+  return printResult(terminal, live, acked, ackCount);
 }
 
-function verdict(
+function printResult(
   terminal: Terminal,
   live: ReadonlySet<string>,
   acked: ReadonlySet<string>,

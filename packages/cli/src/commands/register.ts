@@ -1,4 +1,4 @@
-/** Registers service instances with a running agent. */
+/** Implements `serf register`, which registers service instances with a running agent. */
 import { valueFlag } from "@x/agent/flags";
 import { harmless } from "@x/agent/formats/internal";
 import { parseShorthand, readDefinitionFiles, quoteIfNeeded } from "@x/agent/services/internal";
@@ -10,7 +10,6 @@ import { serviceFlag } from "../service-flag.ts";
 import { usage } from "../usage.ts";
 import { findUnreachable, unreachableWarnings, warn } from "../warnings.ts";
 
-/** `serf register`. */
 export const registerCommand: Command = {
   name: "register",
   usageWords: "[file ...] [options]",

@@ -1,4 +1,7 @@
-/** Reloads an agent's configuration over RPC. HashiCorp Serf has no such command. */
+/**
+ * Implements `serf reload`, which reloads an agent's configuration over RPC. HashiCorp Serf has no
+ * such command.
+ */
 import { jsonText } from "@x/agent/formats";
 import type { ReloadOutcome } from "@x/agent/rpc-client";
 import { connectionFlags, fail, withAgent } from "../agent-connection.ts";
@@ -6,7 +9,6 @@ import { type Command, exitFailure, formatFlag } from "../command.ts";
 import { withFormat } from "../output-format.ts";
 import { sanitiseJson, sanitiseText } from "../format/sanitise.ts";
 
-/** `serf reload`. */
 export const reloadCommand: Command = {
   name: "reload",
   usageWords: "[options]",

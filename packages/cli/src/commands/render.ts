@@ -1,4 +1,7 @@
-/** Writes configuration files from templates, and updates them when members change. */
+/**
+ * Implements `serf render`, which writes configuration files from templates and updates them when
+ * members or services change.
+ */
 import { resolve } from "node:path";
 import { valueFlag } from "@x/agent/flags";
 import { DurationError, parseDuration } from "@x/agent/formats";
@@ -12,7 +15,6 @@ import { usage } from "../usage.ts";
 
 const DEFAULT_WAIT = "500ms:5s";
 
-/** `serf render`. */
 export const renderCommand: Command = {
   name: "render",
   usageWords: "[options] -template=IN:OUT[:COMMAND] ...",
@@ -61,7 +63,8 @@ export const renderCommand: Command = {
       return fail(terminal, `At least one -template must be specified.\n\n${usage(renderCommand)}`);
     }
     const isFollowing = !booleanFlag(flags, "once") && !booleanFlag(flags, "dry");
-    // Handle SIGHUP now, so that it cannot kill the process during a slow connection attempt.
+    // Install the SIGHUP handler before connecting. Without a handler, a SIGHUP during a slow
+    // connection attempt would kill the process.
     const hangUps = isFollowing ? new SighupLatch(terminal) : undefined;
     let wait: Wait;
     let jobs: readonly TemplateJob[];
@@ -85,7 +88,9 @@ interface Wait {
   readonly maxMs: number;
 }
 
-/** Parses `MIN:MAX`. MAX defaults to four times MIN. */
+/**
+ * Parses the `-wait` flag, `MIN:MAX`, which debounces rendering. MAX defaults to four times MIN.
+ */
 function parseWait(text: string): Wait {
   const [min = "", max] = text.split(":");
   try {
@@ -165,7 +170,10 @@ function failWithoutList(terminal: Terminal, { link }: GatewayAgent): number {
   return fail(terminal, `Error: files were not updated: ${link.fault}`);
 }
 
-/** Records an early SIGHUP and delivers it when a listener is registered. */
+/**
+ * Remembers a SIGHUP that arrives before there is a listener, and delivers it once a listener is
+ * registered.
+ */
 class SighupLatch {
   #isPending = false;
   #listener: (() => void) | undefined;

@@ -1,5 +1,6 @@
 /**
- * Estimates the round-trip time between two members. Source: CLI specification §5.8.
+ * Implements `serf rtt`, which estimates the round-trip time between two members. Source: CLI
+ * specification §5.8.
  */
 import { goQuote } from "@x/agent/formats/internal";
 import type { RpcClient } from "@x/agent/rpc-client";
@@ -8,7 +9,6 @@ import { connectionFlags, errorText, fail, failRequest, withAgent } from "../age
 import type { Command, Invocation } from "../command.ts";
 import { usage } from "../usage.ts";
 
-/** `serf rtt`. */
 export const rttCommand: Command = {
   name: "rtt",
   usageWords: "[options] node1 [node2]",

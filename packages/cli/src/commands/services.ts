@@ -1,4 +1,4 @@
-/** Lists the services of a cluster, or the instances of one service. */
+/** Implements `serf services`, which lists a cluster's services or one service's instances. */
 import { jsonText } from "@x/agent/formats";
 import { didYouMean } from "@x/agent/formats/internal";
 import type { RpcClient, RpcMember } from "@x/agent/rpc-client";
@@ -22,12 +22,14 @@ import { type Terminal, writeLog } from "../terminal.ts";
 import { usage } from "../usage.ts";
 import { formatNameList, strictFlag } from "../warnings.ts";
 
-/** How long to wait for service documents from other members. */
+/** How long to wait for other members' service documents (their lists of instances). */
 const DOCUMENT_TIMEOUT_MS = 5_000;
-/** The maximum number of missing members to list in a warning. */
+/**
+ * The maximum number of names in the warning about members that the agent has not seen since it
+ * restarted.
+ */
 const NAMED_LIMIT = 10;
 
-/** `serf services`. */
 export const servicesCommand: Command = {
   name: "services",
   usageWords: "[name] [options]",
@@ -142,7 +144,10 @@ async function listInstances(
   return exitFailure;
 }
 
-/** Returns an error message if the instances fail the `-strict` check. */
+/**
+ * Returns the error message for `-strict` if the service has an unusable instance or no active
+ * instance. Standbys and instances on members that have left are ignored.
+ */
 function strictError(service: string, instances: readonly InstanceJson[]): string | undefined {
   const active = instances.filter((each) => !["left", "standby"].includes(shownState(each)));
   if (active.length === 0) {

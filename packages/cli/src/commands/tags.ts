@@ -1,5 +1,6 @@
 /**
- * Changes the tags of a running agent. Source: CLI specification §5.9.
+ * Implements `serf tags`, which changes the tags of a running agent. Source: CLI specification
+ * §5.9.
  */
 import { valueFlag } from "@x/agent/flags";
 import { readTags } from "../usage-hints.ts";
@@ -8,7 +9,6 @@ import type { Command } from "../command.ts";
 import { usage } from "../usage.ts";
 import { findUnreachableQuickly, unreachableWarnings, warn } from "../warnings.ts";
 
-/** `serf tags`. */
 export const tagsCommand: Command = {
   name: "tags",
   usageWords: "[options] ...",

@@ -1,4 +1,4 @@
-/** Shows a live overview of the cluster in the terminal. */
+/** Implements `serf top`, which shows a live overview of the cluster in the terminal. */
 import { hasReachedNoPeer } from "@x/agent/rpc-client/internal";
 import { setTimeout as delay } from "node:timers/promises";
 import { joinHostPort } from "@x/agent/formats";
@@ -16,13 +16,15 @@ import { sanitiseText } from "../format/sanitise.ts";
 
 /** The interval between screen refreshes. Polling is needed because some changes emit no event. */
 const REFRESH_MS = 2_000;
-/** How long to wait for service documents before the first render. */
+/**
+ * How long to wait for other members' service documents (their lists of instances) before drawing
+ * the first screen.
+ */
 const DOCUMENT_TIMEOUT_MS = 2_000;
 const EVENT_COUNT = 5;
 /** The maximum number of members whose RTT is shown. Each RTT costs one RPC call. */
 const RTT_COUNT = 100;
 
-/** `serf top`. */
 export const topCommand: Command = {
   name: "top",
   usageWords: "[options]",
@@ -39,7 +41,10 @@ export const topCommand: Command = {
 export interface ClusterOverview {
   readonly stats: Readonly<Record<string, Readonly<Record<string, string>>>>;
   readonly members: readonly RpcMember[];
-  /** `undefined` if the agent does not report readiness, as is the case for HashiCorp Serf. */
+  /**
+   * Whether the agent has reached its cluster, and which members are suspect or missing.
+   * `undefined` if the agent does not report this, as is the case for HashiCorp Serf.
+   */
   readonly readiness: Readiness | undefined;
   /** Estimated round-trip times from the local member in milliseconds, keyed by member name. */
   readonly rttMs: ReadonlyMap<string, number>;
@@ -68,7 +73,8 @@ async function watch(client: RpcClient, invocation: Invocation): Promise<number>
     const stream = client.events("*", { signal: quit });
     await stream.ready;
     const following = follow(stream, events);
-    // A stream error is reported after the loop. Until then, it must not be an unhandled rejection.
+    // `following` is awaited only after the loop. Attach a handler now, so that an earlier stream
+    // error does not become an unhandled rejection.
     following.catch(() => {});
     while (!stream.isEnded) {
       await delay(REFRESH_MS, undefined, { signal: quit }).catch(() => {});

@@ -1,4 +1,4 @@
-/** Runs the HTTP API and the dashboard for an agent. */
+/** Implements `serf ui`, a sidecar that serves the HTTP API and the dashboard for an agent. */
 import { valueFlag } from "@x/agent/flags";
 import { readSecret } from "@x/agent/formats/internal";
 import type { HttpSecretSources, ReloadableHttpServer } from "@x/gateway";
@@ -15,7 +15,6 @@ import { writeLog } from "../terminal.ts";
 const DEFAULT_PORT = 8373;
 const CONSUL_PORT = 8500;
 
-/** `serf ui`. */
 export const uiCommand: Command = {
   name: "ui",
   usageWords: "[options]",

@@ -1,15 +1,15 @@
 /**
- * Prints the program's version. Source: CLI specification §5.14.
+ * Implements `serf version`, which prints the release and protocol versions. Source: CLI
+ * specification §5.14.
  */
 import { programVersion } from "@x/agent/flags/internal";
 import type { Command } from "../command.ts";
 
 export { programVersion };
 
-const PROTOCOL_SPOKEN = 5;
-const PROTOCOL_UNDERSTOOD = 2;
+const PROTOCOL_VERSION = 5;
+const MIN_PROTOCOL_VERSION = 2;
 
-/** `serf version`. */
 export const versionCommand: Command = {
   name: "version",
   usageWords: "",
@@ -19,7 +19,7 @@ export const versionCommand: Command = {
   async run({ terminal }) {
     terminal.writeOut(
       `${programVersion}\n` +
-        `Agent Protocol: ${PROTOCOL_SPOKEN} (Understands back to: ${PROTOCOL_UNDERSTOOD})\n`,
+        `Agent Protocol: ${PROTOCOL_VERSION} (Understands back to: ${MIN_PROTOCOL_VERSION})\n`,
     );
     return 0;
   },

@@ -1,4 +1,7 @@
-/** Shows each member's implementation and version. HashiCorp Serf has no such command. */
+/**
+ * Implements `serf versions`, which shows each member's implementation and version. HashiCorp Serf
+ * has no such command.
+ */
 import { fetchPrograms, type MemberProgram } from "@x/agent/doctor";
 import { joinHostPort, jsonText } from "@x/agent/formats";
 import type { RpcMember } from "@x/agent/rpc-client";
@@ -26,7 +29,6 @@ const OTHER_NOTE =
   "application that embeds its library.\nTo make such an agent report its version, add the " +
   "event handler 'query:serf.version=serf version'.\n";
 
-/** `serf versions`. */
 export const versionsCommand: Command = {
   name: "versions",
   usageWords: "[options]",

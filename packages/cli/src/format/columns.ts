@@ -7,7 +7,10 @@ import { escapeLineBreaks } from "./sanitise.ts";
 
 const GAP = "  ";
 
-/** Counts code points. As in HashiCorp Serf, a double-width character counts as one column. */
+/**
+ * Returns the width of a string in code points. As in HashiCorp Serf, a double-width character
+ * counts as one column.
+ */
 function width(text: string): number {
   let count = 0;
   for (const _ of text) count += 1;

@@ -135,11 +135,7 @@ function fishText(text: string): string {
   return text.replaceAll("\\", "\\\\").replaceAll("'", "\\'");
 }
 
-/**
- * Generates the script for `serf completion fish
- *
- * source`.
- */
+/** Generates the script for `serf completion fish | source`. */
 export function fishCompletion(commands: readonly CompletionSpec[]): string {
   const lines = ["complete -c serf -f\n"];
   for (const command of commands) {

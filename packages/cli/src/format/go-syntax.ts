@@ -16,7 +16,10 @@ export type GoValue =
   | readonly GoValue[]
   | { readonly [key: string]: GoValue };
 
-/** HashiCorp Serf decodes larger integers as unsigned, which Go prints in hexadecimal. */
+/**
+ * The largest integer that is printed in decimal. HashiCorp Serf decodes larger integers into an
+ * unsigned type, which Go's `%#v` prints in hexadecimal.
+ */
 const LARGEST_SIGNED = 127n;
 
 function hexByte(byte: number): string {

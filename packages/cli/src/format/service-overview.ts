@@ -7,11 +7,17 @@ import { formatColumns } from "./columns.ts";
 import { paint } from "./live-display.ts";
 import { instanceCells, lastResortNote, lineText, usableText } from "./service-table.ts";
 
-/** The maximum number of instances to list, which leaves room for the member table. */
+/** The maximum number of instances to list. It is low to leave room for the member table. */
 const INSTANCE_COUNT = 8;
-/** How long instance details are cached. Fetching them gossips a query to the whole cluster. */
+/**
+ * How long health check outputs and drain details are cached. They are cached because each fetch
+ * sends a query to the cluster.
+ */
 const DETAILS_AGE_MS = 10_000;
-/** The states to list, in order. `failed` ranks low, because the member table also shows it. */
+/**
+ * The instance states that are listed, most important first. `failed` ranks low, because the member
+ * table already shows failed members.
+ */
 const LISTED_STATES: readonly string[] = [
   "critical",
   "held",

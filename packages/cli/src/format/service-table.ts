@@ -14,7 +14,10 @@ export function usableText({ usableCount, instances }: Service): string {
   return `${usableCount}/${currentInstanceCount(instances)}`;
 }
 
-/** Describes the last resort (fallback) that a service is using, or returns an empty array. */
+/**
+ * Returns a one-element array with a note if the service is falling back to unusable instances as a
+ * last resort. Otherwise returns an empty array.
+ */
 export function lastResortNote({
   lastResort,
 }: Pick<CatalogueService, "lastResort">): readonly string[] {
@@ -27,7 +30,7 @@ export function lastResortNote({
  */
 export function instanceCells(instance: InstanceJson): readonly string[] {
   const { name, address, state, reason = "", output, drain = {}, held_until: heldUntil } = instance;
-  const isUnanswered = output === undefined && (state === "warning" || state === "critical");
+  const lacksOutput = output === undefined && (state === "warning" || state === "critical");
   const notes = [
     instance.serving && state !== "passing" && state !== "warning" ? "gets traffic" : "",
     instance.doubt === undefined || instance.serving ? "" : `excluded: ${describeDoubt(instance)}`,
@@ -40,7 +43,7 @@ export function instanceCells(instance: InstanceJson): readonly string[] {
       .filter(Boolean)
       .join(" "),
     heldUntil === undefined || output?.startsWith("held until") ? "" : `held until ${heldUntil}`,
-    output ?? (isUnanswered ? "(no details from its member)" : ""),
+    output ?? (lacksOutput ? "(no details from its member)" : ""),
   ];
   const note = notes.filter((each) => each !== "").join("; ");
   return [name, address, shownState(instance), ...(note === "" ? [] : [note])].map(lineText);

@@ -177,8 +177,9 @@ export class HttpSource implements ClusterSource {
   }
 
   /**
-   * Runs a key operation. If the gateway responds with an HTTP error whose body is a key result,
-   * that result is returned instead of throwing, so that the members' errors can be shown.
+   * Runs a key operation. The gateway reports a total failure as an HTTP error whose body is still
+   * a key result. That result is returned instead of thrown, so that each member's error can be
+   * shown.
    */
   async #keys(method: string, path: string, body?: unknown): Promise<KeyResult> {
     try {
