@@ -5,25 +5,28 @@ import { defineConfig, type Plugin } from "vitest/config";
 
 const root = fileURLToPath(new URL(".", import.meta.url));
 
-/** When started in a package's directory, Vitest runs only that package's tests. */
+/**
+ * The directories of all workspace packages. When Vitest is started in one of them, the tests of
+ * the other packages are excluded.
+ */
 const packages = ["packages", "apps", "tools"].flatMap((group) =>
   readdirSync(join(root, group)).map((name) => `${group}/${name}`),
 );
-const ownPackage = packages.find((folder) => resolve(root, folder) === process.cwd());
-const otherPackages = packages.filter((folder) => ownPackage && folder !== ownPackage);
+const ownPackage = packages.find((directory) => resolve(root, directory) === process.cwd());
+const otherPackages = packages.filter((directory) => ownPackage && directory !== ownPackage);
 
 /**
- * Long and nightly tests are excluded unless they are selected by name, as in `npx vitest run
- * recipes.long`. Long tests also run when `CI` is set.
+ * The kinds of test file to exclude from this run. Long and nightly tests are excluded unless they
+ * are selected by name, as in `npx vitest run recipes.long`. Long tests also run when `CI` is set.
  */
-const leftOut = ["long", "nightly"].filter((kind) => {
-  const isNamed = process.argv.some((word) => word.includes(`.${kind}`));
+const excludedKinds = ["long", "nightly"].filter((kind) => {
+  const isNamed = process.argv.some((arg) => arg.includes(`.${kind}`));
   return !isNamed && !(kind === "long" && process.env["CI"]);
 });
 
 /**
- * Test files that spawn programs or change process state each run in an isolated process. All other
- * files share workers that load the sources once, which is three times as fast.
+ * Test files that each run in an isolated process, because they spawn programs or change process
+ * state. All other files share workers that load the sources once, which is three times as fast.
  */
 const ownProcess = [
   "apps/**",
@@ -71,9 +74,9 @@ const needsPosix = [
   "tools/interop/test/handlers.test.ts",
 ];
 
-const leftOutFiles = ["**/node_modules/**", "**/dist/**", "**/*.types.test.ts"].concat(
-  leftOut.map((kind) => `**/*.${kind}.test.ts`),
-  otherPackages.map((folder) => `${folder}/**`),
+const excludedFiles = ["**/node_modules/**", "**/dist/**", "**/*.types.test.ts"].concat(
+  excludedKinds.map((kind) => `**/*.${kind}.test.ts`),
+  otherPackages.map((directory) => `${directory}/**`),
   process.platform === "win32" ? needsPosix : [],
 );
 
@@ -93,7 +96,10 @@ const builtPackages: Plugin = {
   },
 };
 
-/** `npm test` builds first, and tests the result. `npx vitest` tests the sources and needs no build. */
+/**
+ * Whether to test the build output instead of the sources. `npm test` builds first and sets
+ * `TEST_BUILT`, whereas `npx vitest` tests the sources and needs no build.
+ */
 const isBuilt = process.env["TEST_BUILT"] === "1";
 const conditions = isBuilt ? ["node"] : ["@x/source"];
 
@@ -111,7 +117,8 @@ export default defineConfig({
     ...(process.env["TURBO_HASH"] && { reporters: ["minimal", ["json", report]] }),
     // Simulations use 3 seeds locally, 100 in CI and 1,000 in the nightly workflow.
     env: process.env["CI"] ? {} : { SIM_SEEDS: process.env["SIM_SEEDS"] ?? "3" },
-    // Agents that tests spawn are not measured, so an uncovered line is not necessarily dead.
+    // Coverage does not include agent processes that tests spawn, so a line that is reported as
+    // uncovered may still be exercised.
     coverage: {
       provider: "v8",
       include: ["{packages,apps}/*/src/**/*.{ts,tsx}"],
@@ -128,7 +135,7 @@ export default defineConfig({
         test: {
           name: "own process",
           include: ownProcess.map((files) => files.replace(/\*\*$/, "**/*.test.ts")),
-          exclude: leftOutFiles,
+          exclude: excludedFiles,
           benchmark: { include: ["{packages,tools}/*/bench/**/*.bench.ts"] },
         },
       },
@@ -137,7 +144,7 @@ export default defineConfig({
         test: {
           name: "shared process",
           include: ["packages/*/test/**/*.test.ts", "tools/*/test/**/*.test.ts"],
-          exclude: [...leftOutFiles, ...ownProcess],
+          exclude: [...excludedFiles, ...ownProcess],
           isolate: false,
           benchmark: { include: [] },
         },

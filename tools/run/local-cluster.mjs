@@ -1,18 +1,22 @@
-/** Runs the demo agents for `npm start`. The `program` parameters are the path of `serf.js`. */
+/** Runs the demo agents for `npm start`. In each function, `program` is the path of `serf.js`. */
 import { spawn } from "node:child_process";
 import { createServer } from "node:http";
 
 const members = ["alpha", "beta", "gamma"];
 const firstPorts = { bind: 7946, rpc: 7373, http: 8373, web: 8081 };
 const portTries = 200;
-const leaveLimitMs = 15_000;
+const leaveTimeoutMs = 15_000;
 const parentPollMs = 500;
 const settleMs = 1_500;
 /** Number of trailing log lines to print when an agent fails. */
 const keptLinesLimit = 30;
 /** Captures the time, level and message of an agent log line. */
 const logLine = /^ *\S+ (\d\d:\d\d:\d\d) \[(\w+)\] [\w.]+: (.*)/;
-/** Matches log messages that show the effect of a user's command. Excludes built-in queries. */
+/**
+ * Matches the log messages that the demo prints, because they show the effect of a user's command:
+ * user events, queries, membership changes, service changes and drains. Built-in `serf.*` queries
+ * do not match.
+ */
 const clusterActivity =
   /^(?:Received event: (?:user-event:|query: (?!serf\.))|EventMember(?:Join|Leave|Failed)|Service |Drain )/;
 const isWindows = process.platform === "win32";
@@ -97,7 +101,8 @@ export async function runCluster(program) {
     !leaving && (level === "WARN" || level === "ERR" || (hasStarted && clusterActivity.test(text)));
   const running = new Set();
   const killed = [];
-  // Set before the first agent starts, so that Ctrl-C during the start stops all of them.
+  // Install the stop handler before starting any agent, so that Ctrl-C during startup also stops
+  // every agent that is already running.
   onStop(() => {
     if (leaving) return;
     leaving = true;
@@ -105,7 +110,7 @@ export async function runCluster(program) {
     for (const child of running) void child.leave();
     setTimeout(() => {
       for (const child of running) child.kill("SIGKILL");
-    }, leaveLimitMs).unref();
+    }, leaveTimeoutMs).unref();
   });
   process.on("exit", () => {
     for (const child of running) child.kill("SIGKILL");
@@ -131,7 +136,8 @@ export async function runCluster(program) {
     });
     await child.ready;
   }
-  // Wait for the join gossip to finish, so that its log lines do not follow the instructions.
+  // Wait for gossip about the joins to finish, so that the resulting log lines are not printed
+  // below the instructions.
   await new Promise((resolve) => setTimeout(resolve, settleMs));
   if (leaving) return;
   printInstructions(nodes, http);
@@ -155,8 +161,8 @@ function startNode(program, node, args, isShown) {
   // Use `serf leave` rather than a signal, because on Windows any signal kills the process.
   child.leave = async () => {
     await child.ready;
-    const words = [program, "leave", `-rpc-addr=${node.rpc}`];
-    spawn(process.execPath, words, { ...detachOptions, stdio: "ignore" });
+    const leaveArgs = [program, "leave", `-rpc-addr=${node.rpc}`];
+    spawn(process.execPath, leaveArgs, { ...detachOptions, stdio: "ignore" });
   };
   child.lastLines = [];
   child.ready = new Promise((resolve) => {
@@ -180,7 +186,8 @@ function startNode(program, node, args, isShown) {
 
 function printInstructions(nodes, http) {
   const serf = isWindows ? String.raw`.\serf` : "./serf";
-  // Separate the value with a space, because PowerShell splits `-flag=127.0.0.1` at the first dot.
+  // Put a space between the flag and its value, because PowerShell splits `-flag=127.0.0.1` at the
+  // first dot.
   const at = ({ rpc }) => ` -rpc-addr ${rpc}`;
   const address = nodes[0].rpc === `127.0.0.1:${firstPorts.rpc}` ? "" : at(nodes[0]);
   const [, second, last] = nodes;

@@ -12,7 +12,7 @@ import { build } from "esbuild";
 import { tsImport } from "tsx/esm/api";
 import { root, toolScript } from "./prepare.mjs";
 
-const WAIT_LIMIT_MS = 90_000;
+const WAIT_TIMEOUT_MS = 90_000;
 
 const WATCHER = `import { startSerf } from "@x/serf/node";
 const onEvent = ({ kind, members = [] }) => members.forEach(({ name, tags }) => {
@@ -40,7 +40,10 @@ const stop = await announceService(serf, { name: "stock", server: server.listen(
 console.log(await (await stockClient(await followServices(serf)).fetch("/")).text());
 await stop();`;
 
-/** Copies the examples into the project. */
+/**
+ * Copies `examples/node-program` into the project, and adds a `watcher.mjs` script that prints
+ * membership events.
+ */
 export function addPrograms(project) {
   cpSync(join(root, "examples", "node-program"), project, { recursive: true });
   writeFileSync(join(project, "watcher.mjs"), WATCHER);
@@ -69,7 +72,10 @@ export function programChecks(project, runtime = [process.execPath]) {
   };
 }
 
-/** Checks the examples that also need `@x/agent` or undici in the project. */
+/**
+ * Returns the checks for the examples that need `@x/agent` or undici to be installed in the
+ * project.
+ */
 export function integrationChecks(project) {
   const check = checkIn(project, [process.execPath]);
   return {
@@ -78,7 +84,10 @@ export function integrationChecks(project) {
   };
 }
 
-/** Wraps a check so that all the processes it starts are killed afterwards. */
+/**
+ * Returns a wrapper for checks. A wrapped check receives a `start` function that runs a script in
+ * the project, and every process that it starts is killed when the check ends.
+ */
 function checkIn(project, runtime) {
   return (body) => async () => {
     const programs = [];
@@ -188,7 +197,8 @@ async function service(start) {
   const program = start("service.mjs", "web", "127.0.0.1:0", seed);
   await waitBeside(() => program.output.includes("serves"), [program]);
 
-  // `node --watch` and nodemon forward a second signal during the drain.
+  // Send SIGINT twice, because `node --watch` and nodemon forward a second signal while the service
+  // is draining. The service must still leave gracefully.
   program.killGroup("SIGINT");
   await waitBeside(() => watcher.output.includes("draining web\n"), [watcher]);
   program.killGroup("SIGINT");
@@ -299,9 +309,12 @@ export function startProgram([command, ...args], cwd, extraEnv = {}) {
   return program;
 }
 
-/** Polls `condition`, which may be async. A timeout error includes the output of `programs`. */
+/**
+ * Waits until `condition`, which may be async, is true. On timeout, the error message includes the
+ * output of `programs`.
+ */
 export function waitBeside(condition, programs) {
-  return until(condition, WAIT_LIMIT_MS).catch((cause) => {
+  return until(condition, WAIT_TIMEOUT_MS).catch((cause) => {
     const outputs = programs.map(({ output }) => output).join("\n---\n");
     throw new Error(`${cause.message}. Program output:\n${outputs}`, { cause });
   });

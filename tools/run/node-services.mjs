@@ -12,7 +12,7 @@ import { root } from "./prepare.mjs";
 
 const NAMES = ["ip-10-0-1-185.eu-west-1.compute.internal", "second", "third"];
 const REQUEST_INTERVAL_MS = 25;
-const REQUEST_LIMIT_MS = 30_000;
+const REQUEST_TIMEOUT_MS = 30_000;
 
 /**
  * Tests the three services concurrently. Call `addPrograms` first.
@@ -24,8 +24,8 @@ export async function tryServices(project) {
   cpSync(join(root, "examples", "node-services"), project, { recursive: true });
   cpSync(join(root, "examples/recipes/sharding/limiter.mjs"), join(project, "limiter.mjs"));
   const programs = [];
-  const start = (...words) => {
-    programs.push(startProgram([process.execPath, ...words], project));
+  const start = (...args) => {
+    programs.push(startProgram([process.execPath, ...args], project));
     return programs.at(-1);
   };
   const outcomes = await Promise.allSettled(
@@ -89,7 +89,10 @@ async function proxy({ start, seed, watcher }) {
   });
 }
 
-/** Injects the faults while load-balancing requests across the running processes. */
+/**
+ * Starts three processes of a service and spreads requests across them. Meanwhile, it restarts each
+ * process in turn, kills one, and pauses another. Returns the request count and the failures.
+ */
 async function injectFaults(service) {
   const { watcher } = service;
   const processes = [];
@@ -151,7 +154,7 @@ async function injectFaults(service) {
 }
 
 async function call(port, path, options = {}) {
-  const signal = AbortSignal.timeout(REQUEST_LIMIT_MS);
+  const signal = AbortSignal.timeout(REQUEST_TIMEOUT_MS);
   const response = await fetch(`http://127.0.0.1:${port}${path}`, { ...options, signal });
   const text = await response.text();
   if (!response.ok) throw new Error(`${path}: ${response.status} ${text}`);
@@ -163,7 +166,7 @@ async function listening(program, port) {
     () =>
       fetch(`http://127.0.0.1:${port}/`)
         .then(
-          (answer) => answer.text(),
+          (response) => response.text(),
           () => undefined,
         )
         .then((text) => text !== undefined),

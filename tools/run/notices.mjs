@@ -6,7 +6,7 @@ import { manifestOf, root } from "./workspace.mjs";
 /** Name of the notices file, which is written next to the bundles. */
 export const NOTICES_FILE = "THIRD-PARTY-NOTICES.txt";
 
-const PACKAGE_FOLDER = /^.*node_modules\/(?:@[^/]+\/)?[^/]+/;
+const PACKAGE_DIRECTORY = /^.*node_modules\/(?:@[^/]+\/)?[^/]+/;
 const LICENCE_FILE = /^(licen[sc]e|copying|notice)/i;
 
 /** Formats one titled section of a notices file. */
@@ -17,7 +17,7 @@ export function noticeSection(title, text) {
 
 /** Collects the third-party packages that contribute code to one or more builds. */
 export class Notices {
-  #folders = new Set();
+  #directories = new Set();
 
   /** The esbuild plugin that records the bundled packages. */
   plugin = {
@@ -29,30 +29,34 @@ export class Notices {
         const outputs = Object.values(metafile?.outputs ?? {});
         for (const [path, used] of outputs.flatMap(({ inputs }) => Object.entries(inputs))) {
           const file = resolve(absWorkingDir, path).replaceAll("\\", "/");
-          const [folder] = PACKAGE_FOLDER.exec(file) ?? [];
-          if (folder !== undefined && used.bytesInOutput > 0) this.#folders.add(resolve(folder));
+          const [directory] = PACKAGE_DIRECTORY.exec(file) ?? [];
+          if (directory !== undefined && used.bytesInOutput > 0)
+            this.#directories.add(resolve(directory));
         }
         // Exclude this project, which is itself under `node_modules` when installed from git.
-        this.#folders.delete(resolve(root));
+        this.#directories.delete(resolve(root));
       });
     },
   };
 
   /**
-   * @returns the text for {@link NOTICES_FILE}; empty if the output has only our own code.
+   * Returns the contents of {@link NOTICES_FILE}, or an empty string if the bundles contain only
+   * our own code.
+   *
    * @throws {Error} if a bundled package has no licence file, because we cannot redistribute it.
    */
   text() {
-    if (this.#folders.size === 0) return "";
-    const sections = new Set([...this.#folders].map(packageSection).sort());
+    if (this.#directories.size === 0) return "";
+    const sections = new Set([...this.#directories].map(packageSection).sort());
     return `This software contains code of these packages.\n\n${[...sections].join("")}`;
   }
 }
 
-function packageSection(folder) {
-  const { name, version, license } = manifestOf(".", folder);
-  const files = readdirSync(folder).filter((file) => LICENCE_FILE.test(file));
-  if (files.length === 0) throw new Error(`${name} is bundled, but ${folder} has no licence file`);
-  const texts = files.sort().map((file) => readFileSync(join(folder, file), "utf8"));
+function packageSection(directory) {
+  const { name, version, license } = manifestOf(".", directory);
+  const files = readdirSync(directory).filter((file) => LICENCE_FILE.test(file));
+  if (files.length === 0)
+    throw new Error(`${name} is bundled, but ${directory} has no licence file`);
+  const texts = files.sort().map((file) => readFileSync(join(directory, file), "utf8"));
   return noticeSection(`${name} ${version} (${license})`, texts.join("\n"));
 }

@@ -1,6 +1,6 @@
 /**
- * `npm run pack:packages [FOLDER]`: packs all published packages into `dist/packages`, as a release
- * does.
+ * `npm run pack:packages [DIRECTORY]`: packs all published packages into tarballs, as a release
+ * does. DIRECTORY defaults to `dist/packages`.
  */
 import { copyFileSync, mkdirSync, mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -14,13 +14,14 @@ export { manifestIn };
 /** The names of the published packages. */
 export function publishedPackages() {
   return packageFolders(["packages", "apps"])
-    .map((folder) => manifestOf(folder))
+    .map((directory) => manifestOf(directory))
     .filter((manifest) => manifest.private !== true)
     .map((manifest) => manifest.name);
 }
 
 /**
- * Packs the published packages into `target`, overwriting only tarballs with the same file name.
+ * Packs the published packages into the directory `target`. Existing files there are kept, unless a
+ * new tarball has the same name.
  *
  * @returns a map from package name to tarball path.
  */
@@ -41,7 +42,10 @@ export function packInto(target) {
   return new Map(files.map((file) => [manifestIn(file).name, file]));
 }
 
-/** Lists the tarballs of a package and its workspace dependencies, which are not yet on npm. */
+/**
+ * Lists the tarballs of a package and of its transitive workspace dependencies. They must be
+ * installed together, because the dependencies are not yet on npm.
+ */
 export function withOurs(name, packages, found = new Set()) {
   found.add(packages.get(name));
   for (const needed of Object.keys(manifestIn(packages.get(name)).dependencies ?? {})) {
@@ -53,10 +57,10 @@ export function withOurs(name, packages, found = new Set()) {
 if (isMain(import.meta.url)) {
   await prepare();
   const [, , given] = process.argv;
-  const own = join(root, "dist", "packages");
+  const defaultTarget = join(root, "dist", "packages");
   // Remove old tarballs, because a release publishes everything in this directory.
-  if (given === undefined) rmSync(own, { recursive: true, force: true });
-  const packages = packInto(given === undefined ? own : resolve(given));
+  if (given === undefined) rmSync(defaultTarget, { recursive: true, force: true });
+  const packages = packInto(given === undefined ? defaultTarget : resolve(given));
   console.log("\nTo install a package together with its dependencies:");
   for (const name of packages.keys()) {
     const [file, ...needed] = withOurs(name, packages);

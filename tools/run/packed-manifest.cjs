@@ -1,6 +1,6 @@
 /**
- * Changes the manifest of a package when pnpm packs it. The files in the repository are not
- * changed.
+ * A pnpm hook that adjusts a package's `package.json` as it is packed into a tarball. The file in
+ * the repository is not changed.
  */
 "use strict";
 const { GITHUB_REPOSITORY, GITHUB_SERVER_URL = "https://github.com" } = process.env;
@@ -11,15 +11,16 @@ module.exports = {
       // These fields are only needed for development.
       delete manifest.devDependencies;
       delete manifest.scripts;
-      // Also declare workspace dependencies as peers. pnpm fetches ordinary dependencies from the
-      // registry but resolves peers from the project, so this lets users install unpublished
-      // tarballs together.
+      // Also declare workspace dependencies as peer dependencies, so that users can install our
+      // unpublished tarballs together. pnpm would try to fetch an ordinary dependency from the
+      // registry, but it resolves a peer dependency from the user's project.
       const ours = Object.entries(manifest.dependencies ?? {}).filter(([name]) =>
         name.startsWith("@x/"),
       );
       if (ours.length > 0) manifest.peerDependencies = Object.fromEntries(ours);
-      // npm accepts a provenance statement only from the repository in the manifest, so a release
-      // from a fork must name the fork.
+      // Point the manifest at the repository in which the workflow runs, which may be a fork. npm
+      // rejects a provenance statement that comes from a different repository than the manifest
+      // names.
       if (GITHUB_REPOSITORY !== undefined) {
         manifest.repository.url = `git+${GITHUB_SERVER_URL}/${GITHUB_REPOSITORY}.git`;
       }

@@ -1,9 +1,9 @@
 /**
  * Prepares a fresh checkout: installs the dependencies and builds every package.
  *
- * Needs only Node and npm: pnpm runs through npx, in the version from package.json. It prints each
- * step, and skips steps that are done already, so a second start takes seconds. With `--no-build` it
- * only installs.
+ * It needs only Node and npm, because it uses npx to run the pnpm version from package.json. It
+ * prints each step and skips those that are up to date, so a second run takes seconds. With
+ * `--no-build`, it only installs.
  */
 import { spawnSync } from "node:child_process";
 import { createHash } from "node:crypto";
@@ -38,16 +38,22 @@ export function run(command, args, options = {}) {
  */
 export function installExtra(versions) {
   const wanted = Object.entries(versions).map(([name, version]) => `${name}@${version}`);
-  const folder = join(root, "node_modules", ".cache", "extra", wanted.join("+"));
-  const stamp = join(folder, "installed");
+  const directory = join(root, "node_modules", ".cache", "extra", wanted.join("+"));
+  const stamp = join(directory, "installed");
   if (!existsSync(stamp)) {
-    mkdirSync(folder, { recursive: true });
-    const words = ["install", `--prefix=${folder}`, "--no-audit", "--no-fund", "--loglevel=error"];
+    mkdirSync(directory, { recursive: true });
+    const words = [
+      "install",
+      `--prefix=${directory}`,
+      "--no-audit",
+      "--no-fund",
+      "--loglevel=error",
+    ];
     const status = run(...npmCommand("npm", [...words, ...wanted]), { stdio: ["ignore", 2, 2] });
     if (status !== 0) fail(`Installing ${wanted.join(", ")} failed: see the lines above.`);
     writeFileSync(stamp, "");
   }
-  return join(folder, "node_modules");
+  return join(directory, "node_modules");
 }
 
 /** Returns the path of a package's `bin` script, so that it can run without a shell or PATH. */
@@ -64,20 +70,26 @@ export function runTool(packageName, binary, args, options = {}) {
   return run(process.execPath, [toolScript(packageName, binary), ...args], options);
 }
 
-/** Whether the `engines` of Vite, oxlint and oxfmt include this version of Node. */
+/**
+ * Whether Vite, oxlint and oxfmt support this Node version, according to their `engines` fields.
+ */
 function toolsSupport(version) {
   const [major = 0, minor = 0] = version.split(".").map(Number);
   return major > 22 || (major === 22 && minor >= 12) || (major === 20 && minor >= 19);
 }
 
-/** A digest of everything that an installation depends on: the lock file and all manifests. */
+/**
+ * Returns a hash of the lock file and all package manifests. Dependencies are installed again
+ * whenever this hash changes.
+ */
 function manifestDigest() {
   const hash = createHash("sha256");
-  const manifests = [".", ...packageFolders()].map((folder) => `${folder}/package.json`);
+  const manifests = [".", ...packageFolders()].map((directory) => `${directory}/package.json`);
   for (const file of ["pnpm-lock.yaml", "pnpm-workspace.yaml", ...manifests]) {
     hash.update(file).update(readFileSync(join(root, file)));
   }
-  // On an unsupported Node, pnpm omits the tools' native binaries, so an upgrade must install again.
+  // On an unsupported Node version, pnpm skips the development tools' native binaries. Use a
+  // different hash in that case, so that upgrading Node triggers a new installation.
   if (!toolsSupport(process.versions.node)) hash.update("unsupported Node");
   return hash.digest("hex");
 }
@@ -93,7 +105,10 @@ function install(log) {
   writeFileSync(stampFile, digest);
 }
 
-/** Returns the Node arguments and environment for turbo. PATH is extended so that it finds pnpm. */
+/**
+ * Returns the Node arguments and environment that run turbo. `node_modules/.bin` is added to
+ * `PATH`, so that turbo finds pnpm.
+ */
 export function turboCommand(args, variables = {}, subcommand = "run") {
   const path = Object.keys(process.env).find((name) => name.toUpperCase() === "PATH") ?? "PATH";
   const env = {
@@ -125,8 +140,8 @@ function build(log) {
 }
 
 /**
- * Exits if Node is older than the packages' `engines` allow. Warns about later versions that the
- * development tools do not support.
+ * Exits if Node is older than 20.19, the minimum in the packages' `engines`. For a newer version
+ * that the development tools do not support (21 to 22.11), it only prints a warning.
  */
 export function checkNodeVersion(version) {
   if (toolsSupport(version)) return;

@@ -1,9 +1,10 @@
 /**
- * `node tools/run/publish.mjs FOLDER [--first]`: publishes the tarballs in a directory. It skips
+ * `node tools/run/publish.mjs DIRECTORY [--first]`: publishes the tarballs in a directory. It skips
  * versions that are already published, so it is safe to rerun after a failure.
  *
- * The release workflow cannot create new packages. Without `--first`, nothing is published unless
- * every package already exists in the registry.
+ * The release workflow cannot create new packages, so a maintainer publishes a package's first
+ * version with `--first`. Without that flag, nothing is published unless every package already
+ * exists in the registry.
  *
  * The publish job checks out only this file and `workspace.mjs`, so do not import other files.
  */
@@ -34,15 +35,15 @@ function publishedVersions(name) {
   throw new Error(`the registry lookup of ${name} failed:\n${stderr}`);
 }
 
-/** @returns the exit code. */
-function publish(folder, mayCreate) {
-  const packages = readdirSync(folder)
+/** Publishes the tarballs whose versions are not yet in the registry, and returns the exit code. */
+function publish(directory, mayCreate) {
+  const packages = readdirSync(directory)
     .filter((file) => file.endsWith(".tgz"))
-    .map((name) => resolve(folder, name))
+    .map((name) => resolve(directory, name))
     .map((file) => ({ ...manifestIn(file), file }))
     .map((each) => ({ ...each, published: publishedVersions(each.name) }));
   const unknown = packages.filter(({ published }) => published === undefined);
-  if (packages.length === 0) throw new Error(`there is no packed package in ${folder}`);
+  if (packages.length === 0) throw new Error(`there is no packed package in ${directory}`);
   if (unknown.length > 0 && !mayCreate) {
     const names = unknown.map(({ name }) => name).join(", ");
     console.error(
@@ -62,8 +63,8 @@ function publish(folder, mayCreate) {
 }
 
 if (isMain(import.meta.url)) {
-  const [, , folder, flag] = process.argv;
-  if (folder === undefined)
+  const [, , directory, flag] = process.argv;
+  if (directory === undefined)
     throw new Error("specify the directory that contains the packed packages");
-  process.exitCode = publish(folder, flag === "--first");
+  process.exitCode = publish(directory, flag === "--first");
 }

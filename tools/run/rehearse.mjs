@@ -14,7 +14,10 @@ import { installExtra, toolScript } from "./prepare.mjs";
 import { manifestOf, npmCommand, root } from "./workspace.mjs";
 
 const verdaccio = toolScript("verdaccio", "verdaccio", installExtra({ verdaccio: "6.2.9" }));
-/** The tests that read versions, changesets or change logs. */
+/**
+ * The tests that read version numbers, changesets or change logs, and could therefore break when
+ * the version is bumped.
+ */
 const tests = [
   "packages/cli/test/main.test.ts",
   "tools/releases",
@@ -27,8 +30,8 @@ const libraries = [
   ["@x/serf", "packages/serf/examples/deploy-event.mjs", /^deploy v1\.2\.3$/m],
 ];
 
-const folder = mkdtempSync(join(tmpdir(), "serf-rehearsal-"));
-const clone = join(folder, "clone");
+const directory = mkdtempSync(join(tmpdir(), "serf-rehearsal-"));
+const clone = join(directory, "clone");
 let registry;
 try {
   step("Clone the last commit", root, ["git", ["clone", "--quiet", root, clone]]);
@@ -38,7 +41,7 @@ try {
   step(`Pack ${version}`, clone, npm("run", "pack:packages"));
   step("Test what depends on the version", clone, npm("run", "unit", "--", ...tests), {
     ...process.env,
-    // Skip the long tests.
+    // Clear `CI`, because Vitest would otherwise run the long tests too.
     CI: "",
   });
 
@@ -56,7 +59,7 @@ try {
   assert.doesNotMatch(again, /^\+ /m);
 
   for (const [name, example, output] of libraries) {
-    const project = mkdtempSync(join(folder, "project-"));
+    const project = mkdtempSync(join(directory, "project-"));
     writeFileSync(join(project, "package.json"), "{}");
     step(`npm install ${name}`, project, npm("install", name, ...onlyOursFrom(port)));
     assert.equal(manifestOf(`node_modules/${name}`, project).version, version);
@@ -64,11 +67,11 @@ try {
     assert.match(step(`Run ${example}`, project, node("run.mjs")), output);
   }
   const npx = npmCommand("npx", ["--yes", "@x/serf-cli", "version"]);
-  assert.equal(step("npx @x/serf-cli version", folder, npx, env).split("\n")[0], version);
+  assert.equal(step("npx @x/serf-cli version", directory, npx, env).split("\n")[0], version);
   console.log(`Version ${version} can be released.`);
 } finally {
   await registry?.stop();
-  rmSync(folder, { recursive: true, force: true });
+  rmSync(directory, { recursive: true, force: true });
 }
 
 function node(...args) {
@@ -91,7 +94,7 @@ function step(title, cwd, [command, args], env = process.env) {
 
 /** Starts a Verdaccio registry that has no upstream and allows anonymous publishing. */
 function startRegistry(port) {
-  const config = join(folder, "verdaccio.json");
+  const config = join(directory, "verdaccio.json");
   const packages = { "@x/*": { access: "$all", publish: "$all" } };
   const log = { type: "stdout", level: "warn" };
   writeFileSync(
@@ -118,7 +121,7 @@ function startRegistry(port) {
 function onlyOursFrom(port) {
   return [
     `--@x:registry=http://127.0.0.1:${port}/`,
-    `--cache=${join(folder, "cache")}`,
+    `--cache=${join(directory, "cache")}`,
     "--no-audit",
   ];
 }
@@ -134,11 +137,11 @@ function environmentFor(port) {
     // npm requires a token to publish, so supply a dummy value.
     [`//127.0.0.1:${port}/:_authToken`]: "rehearsal",
     noproxy: "127.0.0.1",
-    cache: join(folder, "cache"),
+    cache: join(directory, "cache"),
     audit: false,
     "update-notifier": false,
   };
-  const file = join(folder, "npmrc");
+  const file = join(directory, "npmrc");
   writeFileSync(
     file,
     Object.entries(settings)

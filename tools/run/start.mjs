@@ -1,7 +1,8 @@
 /**
- * `npm start`: runs a real cluster of three agents on this machine, each with a small web service, to
- * try the commands.
- * `npm start -- FLAGS`: runs one agent with these flags.
+ * `npm start`: runs a demo cluster on this machine for trying out the CLI. It has three real
+ * agents, each with a small web service.
+ *
+ * `npm start -- FLAGS`: runs a single agent with these flags.
  */
 import { join } from "node:path";
 import { runCluster, runOne } from "./local-cluster.mjs";

@@ -1,7 +1,8 @@
 /**
- * `npm run test:install`: packs and lints the packages, then tests each installation method: every
- * library in an empty project, a global CLI install, and the git URL with npx, npm and pnpm. It
- * also runs the examples from docs/library.md on Node, Bun and Deno.
+ * `npm run test:install`: packs and lints the packages, then tests each installation method. It
+ * installs every library into an empty project, installs the CLI globally, and installs from the
+ * git URL with npx, npm and pnpm. It also runs the examples from docs/library.md on Node, Bun and
+ * Deno.
  *
  * It uses the current Node version and takes several minutes, mostly spent in npm.
  */
@@ -17,28 +18,28 @@ const publint = "publint@0.3.25";
 const areTheTypesWrong = "@arethetypeswrong/cli@0.18.5";
 const bun = "bun@1.5.0";
 const deno = "deno@2.9.6";
-const stepLimitMs = 300_000;
-const readyLimitMs = 30_000;
+const stepTimeoutMs = 300_000;
+const readyTimeoutMs = 30_000;
 
 await prepare();
 const { packageManager } = JSON.parse(readFileSync(join(root, "package.json"), "utf8"));
-const folder = mkdtempSync(join(tmpdir(), "serf-install-"));
+const tempDirectory = mkdtempSync(join(tmpdir(), "serf-install-"));
 let passed = 0;
 let failed = 0;
 try {
-  const packages = packInto(join(folder, "packages"));
+  const packages = packInto(join(tempDirectory, "packages"));
   for (const [name, file] of packages) {
     const { bin, exports: entries } = manifestIn(file);
     await step(`${name}: publint reports no problems`, () =>
-      npx(folder, publint, "run", file, "--strict"),
+      npx(tempDirectory, publint, "run", file, "--strict"),
     );
     // --force skips the registry lookup, since the package may not have been published yet.
     await step(`${name}: npm would publish it`, () =>
-      command(folder, "npm", "publish", "--force", "--dry-run", "--access=public", file),
+      command(tempDirectory, "npm", "publish", "--force", "--dry-run", "--access=public", file),
     );
     if (entries !== undefined) {
       await step(`${name}: its types are found`, () =>
-        npx(folder, areTheTypesWrong, "--profile=esm-only", "--format=ascii", file),
+        npx(tempDirectory, areTheTypesWrong, "--profile=esm-only", "--format=ascii", file),
       );
       await step(`${name}: can be imported in an empty project`, () => importAlone(name, packages));
     }
@@ -57,20 +58,20 @@ try {
   await step("the git URL: a clone gives the libraries to npm and pnpm", librariesFromGit);
   const url = `git+file://${root}`;
   await step("the git URL: npx runs the program", () => {
-    assertVersion(command(emptyFolder(), "npx", "--yes", url, "version"));
+    assertVersion(command(emptyProject(), "npx", "--yes", url, "version"));
   });
   await step("the git URL: npm installs the program globally", () => {
-    const prefix = join(folder, "from-git");
-    command(folder, "npm", "install", "--global", `--prefix=${prefix}`, "--no-audit", url);
-    assertVersion(command(folder, join(prefix, "bin", "serf"), "version"));
+    const prefix = join(tempDirectory, "from-git");
+    command(tempDirectory, "npm", "install", "--global", `--prefix=${prefix}`, "--no-audit", url);
+    assertVersion(command(tempDirectory, join(prefix, "bin", "serf"), "version"));
   });
   await step("the git URL: pnpm adds the program", () => {
-    const project = emptyFolder();
+    const project = emptyProject();
     npx(project, packageManager, "add", url);
     assertVersion(npx(project, packageManager, "exec", "serf", "version"));
   });
 } finally {
-  rmSync(folder, { recursive: true, force: true });
+  rmSync(tempDirectory, { recursive: true, force: true });
 }
 console.log(`${passed} passed, ${failed} failed`);
 process.exitCode = failed === 0 ? 0 : 1;
@@ -88,7 +89,7 @@ async function step(title, body) {
 
 /** Runs a command to completion and returns its stdout. */
 function command(cwd, program, ...args) {
-  const options = { cwd, encoding: "utf8", stdio: "pipe", timeout: stepLimitMs };
+  const options = { cwd, encoding: "utf8", stdio: "pipe", timeout: stepTimeoutMs };
   return execFileSync(program, args, options);
 }
 
@@ -96,15 +97,15 @@ function npx(cwd, ...args) {
   return command(cwd, "npx", "--yes", ...args);
 }
 
-function emptyFolder() {
-  const project = mkdtempSync(join(folder, "empty-"));
+function emptyProject() {
+  const project = mkdtempSync(join(tempDirectory, "empty-"));
   writeFileSync(join(project, "package.json"), '{ "type": "module" }');
   return project;
 }
 
 /** Installs the tarballs into a new project with a single command, and returns its directory. */
 async function tryLibraries(manager, files, args) {
-  const project = emptyFolder();
+  const project = emptyProject();
   await step(`${manager} installs the libraries with one command`, () => {
     command(project, ...args, ...files);
     addPrograms(project);
@@ -118,7 +119,7 @@ async function runPrograms(runtime, checks) {
 }
 
 async function tryRuntimes(project) {
-  const tools = emptyFolder();
+  const tools = emptyProject();
   const program = (name) => join(tools, "node_modules", ".bin", name);
   await step("Bun and Deno are installed", () =>
     command(tools, "npm", "install", "--no-audit", bun, deno),
@@ -129,10 +130,10 @@ async function tryRuntimes(project) {
 
 /** Installs the libraries from a clone, following docs/install.md. */
 function librariesFromGit() {
-  const clone = join(folder, "clone");
-  const vendor = join(folder, "vendor");
-  command(folder, "git", "clone", `file://${root}`, clone);
-  command(folder, "npm", "--prefix", clone, "run", "pack:packages", vendor);
+  const clone = join(tempDirectory, "clone");
+  const vendor = join(tempDirectory, "vendor");
+  command(tempDirectory, "git", "clone", `file://${root}`, clone);
+  command(tempDirectory, "npm", "--prefix", clone, "run", "pack:packages", vendor);
   const files = readdirSync(vendor)
     .filter((name) => /^x-(shards|serf|services|swim|gossip-broadcast|vivaldi)-\d/.test(name))
     .map((name) => join(vendor, name));
@@ -140,14 +141,14 @@ function librariesFromGit() {
     ["npm", "install", "--no-audit"],
     ["npx", "--yes", packageManager, "add"],
   ]) {
-    const project = emptyFolder();
+    const project = emptyProject();
     command(project, ...args, ...files);
     command(project, process.execPath, "--input-type=module", "--eval", 'import "@x/shards";');
   }
 }
 
 function importAlone(name, packages) {
-  const project = emptyFolder();
+  const project = emptyProject();
   command(project, "npm", "install", "--no-audit", "--no-fund", ...withOurs(name, packages));
   for (const entry of Object.keys(manifestIn(packages.get(name)).exports)) {
     if (entry.endsWith(".json")) continue;
@@ -161,11 +162,19 @@ function importAlone(name, packages) {
  * Installs a program and its dependencies into an empty prefix, and checks that the agent starts.
  */
 async function startAlone(program, file, packages) {
-  const prefix = join(folder, program);
+  const prefix = join(tempDirectory, program);
   const files = withOurs(manifestIn(file).name, packages);
-  command(folder, "npm", "install", "--global", `--prefix=${prefix}`, "--no-audit", ...files);
+  command(
+    tempDirectory,
+    "npm",
+    "install",
+    "--global",
+    `--prefix=${prefix}`,
+    "--no-audit",
+    ...files,
+  );
   const installed = join(prefix, "bin", program);
-  const caches = join(folder, `${program}-temporary`);
+  const caches = join(tempDirectory, `${program}-temporary`);
   mkdirSync(caches);
   const args = ["-node=installed", "-bind=127.0.0.1:0", "-rpc-addr=127.0.0.1:0"];
   const agent = spawn(installed, program === "serf" ? ["agent", ...args] : args, {
@@ -178,7 +187,7 @@ async function startAlone(program, file, packages) {
     agent.kill("SIGKILL");
   }
   // The agent must not cache executable code in the world-writable temporary directory.
-  const kept = command(folder, "ls", "-A", caches);
+  const kept = command(tempDirectory, "ls", "-A", caches);
   if (kept !== "") throw new Error(`files were left in the shared temporary directory: ${kept}`);
 }
 
@@ -186,7 +195,7 @@ function waitForOutput(agent, text) {
   return new Promise((resolve, reject) => {
     let output = "";
     const fail = (why) => reject(new Error(`${why}; output:\n${output}`));
-    setTimeout(() => fail(`no response after ${readyLimitMs} ms`), readyLimitMs).unref();
+    setTimeout(() => fail(`no response after ${readyTimeoutMs} ms`), readyTimeoutMs).unref();
     agent.once("error", reject).once("exit", (code) => fail(`exited with code ${code}`));
     agent.stdout.setEncoding("utf8").on("data", (chunk) => {
       output += chunk;

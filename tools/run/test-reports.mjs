@@ -1,4 +1,7 @@
-/** Totals the per-package Vitest reports, including reports restored from turbo's cache. */
+/**
+ * Adds up the test counts in each package's Vitest report, including reports that turbo restored
+ * from its cache.
+ */
 import { readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { packageFolders, root } from "./workspace.mjs";
@@ -16,24 +19,24 @@ export class TestReports {
    */
   constructor(print) {
     this.#print = print;
-    for (const folder of packageFolders()) {
-      const path = join(root, folder, "reports", "tests.json");
+    for (const directory of packageFolders()) {
+      const path = join(root, directory, "reports", "tests.json");
       rmSync(path, { force: true });
-      this.#awaited.set(folder, path);
+      this.#awaited.set(directory, path);
     }
   }
 
   /** Counts and prints the reports that were written since the last call. */
   readNew() {
-    for (const [folder, path] of this.#awaited) {
-      const report = readWhole(path);
+    for (const [directory, path] of this.#awaited) {
+      const report = readReport(path);
       if (report === undefined) continue;
-      this.#awaited.delete(folder);
-      this.#add(folder, report);
+      this.#awaited.delete(directory);
+      this.#add(directory, report);
     }
   }
 
-  #add(folder, report) {
+  #add(directory, report) {
     const passed = report.numPassedTests;
     // Count a test file that fails to load as a failure, although it reports no failed tests.
     const failed = report.numFailedTests || (report.success ? 0 : 1);
@@ -48,12 +51,12 @@ export class TestReports {
       skipped > 0 && `${skipped} skipped`,
       report.startTime < this.#startMs ? "unchanged" : `${seconds} s`,
     ];
-    this.#print(`${folder.padEnd(26)}${parts.filter(Boolean).join(", ")}`);
+    this.#print(`${directory.padEnd(26)}${parts.filter(Boolean).join(", ")}`);
   }
 }
 
-/** @returns `undefined` while the file is missing or half written. */
-function readWhole(path) {
+/** Parses a JSON report, or returns `undefined` if the file is missing or only partly written. */
+function readReport(path) {
   try {
     return JSON.parse(readFileSync(path, "utf8"));
   } catch (error) {

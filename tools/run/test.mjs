@@ -1,9 +1,10 @@
 /**
  * `npm test`: installs, builds, checks types, style and format, and runs every test.
  *
- * turbo runs the tasks of all packages, and skips those that passed with the same inputs. Further
- * arguments go to turbo: `npm test -- --force`, `npm test -- --filter=@x/swim`.
- * The last line is `N passed, N failed`; the exit code is 0 only if nothing failed.
+ * turbo runs the tasks of all packages, and skips any task that has already passed with the same
+ * inputs. Extra arguments are passed to turbo: `npm test -- --force`,
+ * `npm test -- --filter=@x/swim`. The last line is `N passed, N failed`; the exit code is 0 only if
+ * nothing failed.
  */
 import { spawn } from "node:child_process";
 import { once } from "node:events";
@@ -17,7 +18,8 @@ const isCi = Boolean(process.env.CI);
 await prepare((line) => console.log(line));
 
 /**
- * Part of turbo's cache key. Tests run external programs, so changing Node or installing a program
+ * A fingerprint of this machine for turbo's cache key: the Node version and the modification time
+ * of each `PATH` directory. Tests run external programs, so changing Node or installing a program
  * must invalidate cached results.
  */
 const machine = [
@@ -25,9 +27,9 @@ const machine = [
   ...(process.env.PATH ?? "").split(delimiter).map(changedAtMs),
 ].join();
 
-function changedAtMs(folder) {
+function changedAtMs(directory) {
   try {
-    return statSync(folder || ".").mtimeMs;
+    return statSync(directory || ".").mtimeMs;
   } catch {
     // Ignore missing or inaccessible PATH entries.
     return undefined;

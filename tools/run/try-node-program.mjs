@@ -21,12 +21,12 @@ const JEST = "jest@30.5.2";
 const UNDICI = "undici@7.30.4";
 
 const { packageManager } = JSON.parse(readFileSync(join(root, "package.json"), "utf8"));
-const folder = mkdtempSync(join(tmpdir(), "serf-node-program-"));
+const directory = mkdtempSync(join(tmpdir(), "serf-node-program-"));
 try {
-  const project = join(folder, "project");
+  const project = join(directory, "project");
   mkdirSync(project);
   writeFileSync(join(project, "package.json"), '{ "type": "module" }');
-  const packages = packInto(join(folder, "packages"));
+  const packages = packInto(join(directory, "packages"));
   const files = new Set(["@x/shards", "@x/agent"].flatMap((name) => withOurs(name, packages)));
   execFileSync("npx", ["--yes", packageManager, "add", JEST, UNDICI, ...files], {
     cwd: project,
@@ -45,5 +45,5 @@ try {
   }
   for (const line of await tryServices(project)) console.log(`ok: ${line}`);
 } finally {
-  rmSync(folder, { recursive: true, force: true });
+  rmSync(directory, { recursive: true, force: true });
 }

@@ -5,5 +5,5 @@
 import { runTool } from "./prepare.mjs";
 import { packageFolders } from "./workspace.mjs";
 
-const projects = packageFolders().map((folder) => `${folder}/test`);
+const projects = packageFolders().map((directory) => `${directory}/test`);
 process.exit(runTool("typescript", "tsc", ["-b", ...projects]));

@@ -1,4 +1,7 @@
-/** Locates the workspace packages and npm. Has no dependencies, so it works before an install. */
+/**
+ * Locates the workspace packages and npm. This module imports only Node's built-in modules, so it
+ * works before dependencies are installed.
+ */
 import { existsSync, readdirSync, readFileSync, realpathSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -12,13 +15,13 @@ export const root = fileURLToPath(new URL("../../", import.meta.url));
 export function packageFolders(groups = ["packages", "apps", "tools"], checkout = root) {
   return groups
     .flatMap((group) => readdirSync(join(checkout, group)).map((name) => `${group}/${name}`))
-    .filter((folder) => existsSync(join(checkout, folder, "package.json")))
+    .filter((directory) => existsSync(join(checkout, directory, "package.json")))
     .sort();
 }
 
 /** Reads a directory's `package.json`. */
-export function manifestOf(folder, checkout = root) {
-  return JSON.parse(readFileSync(join(checkout, folder, "package.json"), "utf8"));
+export function manifestOf(directory, checkout = root) {
+  return JSON.parse(readFileSync(join(checkout, directory, "package.json"), "utf8"));
 }
 
 /**
@@ -31,8 +34,9 @@ export function isMain(moduleUrl) {
 }
 
 /**
- * Returns the command and arguments that run `npm` or `npx` without a shell, which would split
- * paths at spaces. On Windows both are batch files, so their scripts are run directly with Node.
+ * Returns the command and arguments that run `npm` or `npx` without a shell. A shell is avoided
+ * because it would split paths at spaces. On Windows, both commands are batch files that need a
+ * shell, so their JavaScript entry points are run directly with Node.
  */
 export function npmCommand(name, args) {
   if (process.platform !== "win32") return [name, args];
