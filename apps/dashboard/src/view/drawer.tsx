@@ -1,4 +1,7 @@
-/** A side panel. When it closes, the focus returns to the element that had it before. */
+/**
+ * A side panel, which the user can close with Esc. When it closes, the focus returns to the element
+ * that had it before.
+ */
 import type { ComponentChild, ComponentChildren } from "preact";
 import { useLayoutEffect, useRef } from "preact/hooks";
 

@@ -10,8 +10,8 @@ import { instanceCells, lastResortNote, lineText, usableText } from "./service-t
 /** The maximum number of instances to list. It is low to leave room for the member table. */
 const INSTANCE_COUNT = 8;
 /**
- * How long health check outputs and drain details are cached. They are cached because each fetch
- * sends a query to the cluster.
+ * How long health check outputs and drain details are cached. Fetching them is expensive, because
+ * it sends queries that may be gossiped to the whole cluster.
  */
 const DETAILS_AGE_MS = 10_000;
 /**
