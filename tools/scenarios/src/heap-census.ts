@@ -31,7 +31,7 @@ export function census(root: object): Census {
   const counts = new Map<string, number>();
 
   /** Calls the inspector, which responds synchronously on the same thread. */
-  const post = <Answer>(method: string, parameters: object): Result => {
+  const post = <Result>(method: string, parameters: object): Result => {
     let response: Result | undefined;
     session.post(method, parameters, (error, result) => {
       if (error !== null) throw error;

@@ -4,7 +4,7 @@
 
 export interface Series {
   readonly label: string;
-  /** x and y, in the order in which they are drawn. */
+  /** The `[x, y]` points of the series, in drawing order. */
   readonly points: readonly (readonly [number, number])[];
   readonly shape?: "line" | "step" | "dots";
 }
@@ -14,7 +14,7 @@ export interface Plot {
   readonly xLabel: string;
   readonly yLabel: string;
   readonly series: readonly Series[];
-  /** Vertical lines at the times of events. */
+  /** Labelled vertical lines, for example to mark when each fault was injected. */
   readonly marks?: readonly { readonly x: number; readonly label: string }[];
   /** Whether the axes fit the data, as on a map, instead of always including zero. */
   readonly isMap?: boolean;
@@ -28,9 +28,12 @@ const LEFT = 74;
 const RIGHT = 16;
 const TOP = 16;
 const BOTTOM = 44;
-/** How many line styles there are. `report-style.ts` has a colour and dashes for each. */
+/**
+ * The number of line styles. `report-style.ts` defines a colour and a dash pattern for each, as the
+ * CSS classes `s0` to `s5`.
+ */
 const LINE_STYLE_COUNT = 6;
-/** Curves with more points are simplified, to keep the page small. */
+/** A series with more points than this is downsampled, to keep the page small. */
 const POINTS_LIMIT = 1_500;
 const LEGEND_LIMIT = 6;
 
@@ -40,7 +43,7 @@ interface Axis {
   readonly ticks: readonly number[];
 }
 
-/** An HTML figure with caption, plot and legend. */
+/** Renders a plot as an HTML `<figure>` with a caption, an SVG image and a legend. */
 export function plotHtml(plot: Plot): string {
   const points = plot.series.flatMap((series) => series.points);
   const body = points.length === 0 ? `<p class="empty">${escapeHtml(plot.empty)}</p>` : svg(plot);
@@ -58,7 +61,7 @@ export function escapeHtml(text: string): string {
 
 function svg(plot: Plot): string {
   const points = plot.series.flatMap((series) => series.points);
-  const xAxis = tight(
+  const xAxis = trimAxis(
     axisOf(
       points.map(([x]) => x),
       plot.isMap === true,
@@ -84,7 +87,7 @@ function svg(plot: Plot): string {
     ),
     `<line class="axis" x1="${LEFT}" x2="${WIDTH - RIGHT}" y1="${HEIGHT - BOTTOM}" y2="${HEIGHT - BOTTOM}"/>`,
     ...marksOf(plot, xAxis, x),
-    ...plot.series.map((series, index) => drawn(series, `s${index % LINE_STYLE_COUNT}`, x, y)),
+    ...plot.series.map((series, index) => drawSeries(series, `s${index % LINE_STYLE_COUNT}`, x, y)),
     `<text class="label" x="${(LEFT + WIDTH - RIGHT) / 2}" y="${HEIGHT - 6}" text-anchor="middle">${escapeHtml(plot.xLabel)}</text>`,
     `<text class="label" transform="translate(14 ${(HEIGHT - BOTTOM + TOP) / 2}) rotate(-90)" text-anchor="middle">${escapeHtml(plot.yLabel)}</text>`,
   ];
@@ -92,7 +95,7 @@ function svg(plot: Plot): string {
   return `<svg viewBox="0 0 ${WIDTH} ${HEIGHT}" role="img" aria-label="${name}">${parts.join("")}</svg>`;
 }
 
-function drawn(
+function drawSeries(
   { points, shape = "line" }: Series,
   lineStyle: string,
   x: (value: number) => number,
@@ -112,7 +115,10 @@ function drawn(
   return `<path class="line ${lineStyle}" d="${path.join("")}"/>`;
 }
 
-/** Draws the marks. Their labels are in several rows, so that they do not cover each other. */
+/**
+ * Draws the plot's labelled vertical lines. The labels are staggered over four rows to reduce
+ * overlap.
+ */
 function marksOf(plot: Plot, axis: Axis, x: (value: number) => number): string[] {
   const inside = (plot.marks ?? []).filter(
     (mark) => mark.x >= axis.least && mark.x <= axis.greatest,
@@ -157,8 +163,8 @@ function axisOf(values: readonly number[], isMap: boolean): Axis {
   };
 }
 
-/** Makes the time axis end at the last point. */
-function tight(axis: Axis, points: readonly (readonly [number, number])[]): Axis {
+/** Trims an x axis so that it ends at the last point instead of at the next round number. */
+function trimAxis(axis: Axis, points: readonly (readonly [number, number])[]): Axis {
   const last = points.reduce((greatest, [x]) => Math.max(greatest, x), -Infinity);
   if (axis.least < 0 || last <= axis.least) return axis;
   return { ...axis, greatest: last, ticks: axis.ticks.filter((tick) => tick <= last) };

@@ -1,6 +1,6 @@
 /**
- * `npm run sim tuning`: prints the simulated results of `docs/tuning.md`, which describes the
- * method.
+ * `npm run sim tuning`: simulates failure detection at several probe intervals, and prints the
+ * results table for `docs/tuning.md`. That page also describes the method.
  */
 import { stdout } from "node:process";
 import { table } from "../../bench/src/update-docs.ts";
@@ -15,9 +15,15 @@ const RUN_COUNT = 100;
 const LOSS_RUN_COUNT = 20;
 const STEP_MS = 100;
 
-/** A new cluster, at a random phase of its probe cycle. */
+/**
+ * One trial on a new cluster. The cluster first runs for a random time, so that the fault occurs at
+ * a random point in the probe cycle.
+ */
 class Run {
-  /** Keyed by member and incarnation, so a suspicion seen by several members counts once. */
+  /**
+   * The suspicions that have occurred, each stored as a member name and incarnation. A suspicion
+   * that several members see therefore counts only once.
+   */
   readonly suspicions = new Set<string>();
   readonly failures = new Set<string>();
   readonly #cluster: Cluster;
@@ -31,10 +37,10 @@ class Run {
       digest: false,
       onEvent: (_observer, event) => {
         if (!("member" in event)) return;
-        const verdict = `${event.member.name} ${event.member.incarnation}`;
-        if (event.kind === "member-suspected") this.suspicions.add(verdict);
+        const key = `${event.member.name} ${event.member.incarnation}`;
+        if (event.kind === "member-suspected") this.suspicions.add(key);
         if (event.kind !== "member-left") return;
-        this.failures.add(verdict);
+        this.failures.add(key);
         this.#failureEventCount += 1;
       },
     });
@@ -43,7 +49,10 @@ class Run {
     simulation.runFor(phase * (MEMBER_COUNT - 1) * probeIntervalMs);
   }
 
-  /** @returns the milliseconds until every other member has marked the victim as failed. */
+  /**
+   * Crashes the member `VICTIM`, and returns the time in milliseconds until every other member has
+   * marked it as failed.
+   */
   crash(scope: "process" | "machine"): number {
     this.#cluster.crash(VICTIM, scope);
     const isKnown = (): boolean => this.#failureEventCount >= MEMBER_COUNT - 1;
@@ -81,7 +90,8 @@ function measure(intervalMs: number): Record<string, string> {
       1,
       " s",
     );
-  // No absence can be tolerated for longer than the fastest detection, so the search starts there.
+  // Finds the longest pause or restart that no run reports as a failure. It cannot be longer than
+  // the fastest failure detection, so the search starts at that time and counts down.
   const tolerated = (absence: "pause" | "restart", detectionTimes: number[]): string => {
     let ms = Math.floor(Math.min(...detectionTimes) / STEP_MS) * STEP_MS;
     while (!seeds.every((seed) => start(seed).survives(absence, ms))) ms -= STEP_MS;

@@ -16,7 +16,7 @@ interface For {
 
 /** A scheduled failure of a member or of the network. */
 export type Fault =
-  /** Without `restartAfterMs` the member does not come back. */
+  /** Crashes a member. It restarts after `restartAfterMs`, or stays down if that is omitted. */
   | (At & {
       readonly kind: "crash";
       readonly member: string;
@@ -57,8 +57,9 @@ export interface FaultTarget {
 /**
  * Schedules a plan's faults relative to the current time.
  *
- * A fault is skipped if its member is not running, for example after an earlier crash. This keeps
- * every subset of a plan valid for shrinking.
+ * A fault is skipped if its member is not running, for example after an earlier crash. Any subset
+ * of a plan is therefore a valid plan too, which `smallestFailing` relies on when it shrinks a
+ * plan.
  */
 export function injectFaults(target: FaultTarget, plan: readonly Fault[]): void {
   for (const fault of plan) target.after(fault.atMs, () => begin(target, fault));
@@ -67,8 +68,8 @@ export function injectFaults(target: FaultTarget, plan: readonly Fault[]): void 
 /** Returns the time when a plan's last fault ends, in ms after injection. */
 export function planEndMs(plan: readonly Fault[]): number {
   return plan.reduce((endMs, fault) => {
-    const lastsMs = fault.kind === "crash" ? (fault.restartAfterMs ?? 0) : fault.forMs;
-    return Math.max(endMs, fault.atMs + lastsMs);
+    const durationMs = fault.kind === "crash" ? (fault.restartAfterMs ?? 0) : fault.forMs;
+    return Math.max(endMs, fault.atMs + durationMs);
   }, 0);
 }
 
@@ -110,16 +111,16 @@ function begin(target: FaultTarget, fault: Fault): void {
 function flap(
   target: FaultTarget,
   fault: Extract<Fault, { readonly kind: "flap" }>,
-  leftMs: number,
+  remainingMs: number,
 ): void {
-  if (leftMs <= 0) return;
+  if (remainingMs <= 0) return;
   const { from, to, isOneWay, downMs, upMs } = fault;
-  const lastsMs = Math.min(downMs, leftMs);
-  target.impair({ from, to, lossRatio: 1 }).forMs(lastsMs);
-  if (!isOneWay) target.impair({ from: to, to: from, lossRatio: 1 }).forMs(lastsMs);
+  const durationMs = Math.min(downMs, remainingMs);
+  target.impair({ from, to, lossRatio: 1 }).forMs(durationMs);
+  if (!isOneWay) target.impair({ from: to, to: from, lossRatio: 1 }).forMs(durationMs);
   // Advance by at least 1 ms, so that zero `downMs` and `upMs` cannot cause an infinite loop.
   const roundMs = Math.max(1, downMs + upMs);
-  target.after(roundMs, () => flap(target, fault, leftMs - roundMs));
+  target.after(roundMs, () => flap(target, fault, remainingMs - roundMs));
 }
 
 /**
@@ -212,12 +213,12 @@ function randomRule(
  *
  * @param run - runs a plan from the start, and must be deterministic. It signals failure by
  * returning true or throwing a `SimulationError`.
- * @param maxTries - the maximum number of runs. Default 60.
+ * @param maxRuns - the maximum number of runs. Default 60.
  */
 export function smallestFailing<Planned>(
   plan: readonly Planned[],
   run: (plan: readonly Planned[]) => unknown,
-  maxTries: number = 60,
+  maxRuns: number = 60,
 ): readonly Planned[] {
   const fails = (candidate: readonly Planned[]): boolean => {
     try {
@@ -229,7 +230,7 @@ export function smallestFailing<Planned>(
   };
   let smallest = plan;
   let index = 0;
-  for (let tries = 0; tries < maxTries && index < smallest.length; tries += 1) {
+  for (let attempt = 0; attempt < maxRuns && index < smallest.length; attempt += 1) {
     const fewer = smallest.toSpliced(index, 1);
     if (fails(fewer)) {
       smallest = fewer;

@@ -1,7 +1,8 @@
 /**
  * Latency distributions for the simulated network.
  *
- * Models are data, so that a scenario can come from a file and be printed with a failure.
+ * A latency model is plain data rather than a function, so that it can be loaded from a scenario
+ * file and printed when a run fails.
  */
 import type { SeededRandom } from "./seeded-random.ts";
 
@@ -9,14 +10,20 @@ import type { SeededRandom } from "./seeded-random.ts";
 export type LatencyModel =
   | { readonly kind: "constant"; readonly ms: number }
   | { readonly kind: "uniform"; readonly minMs: number; readonly maxMs: number }
-  /** Long-tailed: `medianMs · e^(σ·N(0,1))`, capped at `maxMs` (default 100 × the median). */
+  /**
+   * A long-tailed distribution: `medianMs · e^(σ·N(0,1))`, capped at `maxMs` (default 100 × the
+   * median).
+   */
   | {
       readonly kind: "log-normal";
       readonly medianMs: number;
       readonly sigma: number;
       readonly maxMs?: number;
     }
-  /** Measured RTTs, halved for one-way latency. Member i uses row and column `i mod size`. */
+  /**
+   * A square matrix of measured RTTs, which are halved to get one-way latencies. Member `i` uses
+   * row and column `i % size`, so the cluster may be larger than the matrix.
+   */
   | { readonly kind: "rtt-matrix"; readonly rttMs: readonly (readonly number[])[] };
 
 /** Samples the one-way latency of a packet, in ms. */

@@ -10,7 +10,10 @@ export type MemberSelection = "all" | readonly string[];
 export interface LinkRule {
   readonly from: MemberSelection;
   readonly to: MemberSelection;
-  /** The packet loss rate. TCP retransmits lost segments, and 1 blocks the link. Default 0. */
+  /**
+   * The fraction of UDP and TCP packets that are lost. TCP retransmits lost segments, so it is only
+   * delayed. A value of 1 blocks the link completely. Default 0.
+   */
   readonly lossRatio?: number;
   /** The loss rate for UDP only. A value of 1 blocks UDP and leaves TCP working. Default 0. */
   readonly datagramLossRatio?: number;
@@ -23,8 +26,8 @@ export interface LinkRule {
   /** The fraction of datagrams that are replayed after a long delay. Default 0. */
   readonly replayRatio?: number;
   /**
-   * Returns true to drop a datagram, for modelling a policer, tunnel or NAT. `bytes` includes the
-   * IP and UDP headers.
+   * Called for each datagram, which is dropped if the callback returns true. Use it to model a rate
+   * limiter, tunnel or NAT. `bytes` is the packet size, including the IP and UDP headers.
    */
   readonly dropsDatagram?: (bytes: number, from: string, to: string) => boolean;
   /** Rewrite the source address of datagrams, as a proxy would. Default false. */
@@ -45,7 +48,8 @@ export interface Undo {
 }
 
 /**
- * The combined effect of all rules on a link. `between` reuses this object, so do not retain it.
+ * The combined effect of all rules on one link. `LinkRules.between` overwrites the same object on
+ * every call, so do not keep a reference to it.
  */
 export interface LinkState {
   datagramLossRatio: number;
@@ -89,7 +93,10 @@ export class LinkRules {
     this.#state = { ...this.#base };
   }
 
-  /** Registers a member and recompiles the active rules, which may already refer to its name. */
+  /**
+   * Registers a member's name and index. The active rules' member masks are rebuilt, because a rule
+   * may name a member that is added only later.
+   */
   register(name: string, index: number): void {
     this.#indexOf.set(name, index);
     this.#names[index] = name;
@@ -97,8 +104,10 @@ export class LinkRules {
   }
 
   /**
-   * Adds a rule. @returns a function that removes it. @throws {RangeError} if a ratio is not 0 to
-   * 1.
+   * Activates a rule.
+   *
+   * @returns a function that removes the rule.
+   * @throws {RangeError} if a ratio is not between 0 and 1.
    */
   add(rule: LinkRule): Undo {
     checkRule(rule);
@@ -164,7 +173,7 @@ function applies({ from, to }: ActiveRule, source: number, target: number): bool
   return (from === undefined || from[source] === 1) && (to === undefined || to[target] === 1);
 }
 
-/** The probability that at least one of two independent things happens. */
+/** Returns the probability that at least one of two independent events occurs. */
 function either(first: number, second: number): number {
   return first + second - first * second;
 }

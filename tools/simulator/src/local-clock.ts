@@ -19,7 +19,10 @@ export class LocalClock {
     return this.#lastMs;
   }
 
-  /** Like `read`, but returns at least `localMs`, so that a timer never appears to fire early. */
+  /**
+   * Converts virtual time to local time, but returns at least `localMs`. Pass a timer's deadline as
+   * `localMs`, so that a rounding error cannot make the timer appear to fire early.
+   */
   readAtLeast(virtualMs: number, localMs: number): number {
     if (localMs > this.#lastMs) this.#lastMs = localMs;
     return this.read(virtualMs);

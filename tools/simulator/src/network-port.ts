@@ -3,9 +3,15 @@ import type { DatagramFailure, Endpoint, StreamEvent } from "./protocol-core.ts"
 import type { SeededRandom } from "./seeded-random.ts";
 import type { Traffic } from "./traffic-counters.ts";
 
-/** The view of a stream that a member uses when delivering events to its core. */
+/**
+ * The part of a simulated TCP connection that `SimulatedMember` needs in order to deliver the
+ * connection's events to its core.
+ */
 export interface StreamHandle {
-  /** Whether to deliver events. False once the core closes or resets the stream, or it fails. */
+  /**
+   * Whether the core should still receive this stream's events. It becomes false when the core
+   * closes or resets the stream, or when the stream fails.
+   */
   readonly isHeard: boolean;
   /** Notifies the stream that the core has handled an event. */
   handleDelivered(event: StreamEvent): void;
@@ -55,7 +61,7 @@ export class AddressBook {
     return this.#byAddress.get(endpoint.address)?.get(endpoint.port);
   }
 
-  /** Any member on the machine with this address. */
+  /** Returns any one member that has this IP address, regardless of its port. */
   anyAt(address: string): NetworkPort | undefined {
     return this.#byAddress.get(address)?.values().next().value;
   }

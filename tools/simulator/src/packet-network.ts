@@ -1,8 +1,8 @@
 /**
  * Simulates UDP, including delay, loss, duplication, corruption and reordering.
  *
- * These effects are decided at send time, using the sender's random generator. The receiver's state
- * is checked on arrival.
+ * These effects are decided at send time, using the sender's random generator. Whether the receiver
+ * is running and has buffer space is checked on arrival.
  *
  * Read next: `link-rules.ts`, `latency-model.ts`.
  */
@@ -18,7 +18,10 @@ import type { VirtualClock } from "./virtual-clock.ts";
 const HEADER_BYTES = 28;
 /** The maximum UDP payload over IPv4. Sending a larger datagram fails. */
 const MAX_DATAGRAM_BYTES = 65_507;
-/** The source address used by `rewritesSources` rules. Source: RFC 5737. */
+/**
+ * The source address that datagrams get on a link with a `rewritesSources` rule. It is from a range
+ * reserved for documentation. Source: RFC 5737.
+ */
 const PROXY_ADDRESS = "203.0.113.1";
 
 /** UDP options that apply to every link. */
@@ -31,7 +34,10 @@ export interface PacketNetworkOptions {
   readonly reorderDelayMs?: number;
   /** The maximum delay of a replayed datagram, in ms. Default 60,000. */
   readonly replayDelayMs?: number;
-  /** Larger IP packets are dropped. Default 65,535 bytes, which models IP fragmentation. */
+  /**
+   * The maximum IP packet size in bytes. Larger packets are dropped. Default 65,535, which models a
+   * network in which IP fragmentation works.
+   */
   readonly mtuBytes?: number;
   /** Each member's outgoing bandwidth, in bytes per second. Default unlimited. */
   readonly bandwidthBytesPerSecond?: number;

@@ -34,7 +34,7 @@ export type StreamEvent =
   | { readonly kind: "ended"; readonly streamId: StreamId }
   | { readonly kind: "failed"; readonly streamId: StreamId; readonly failure: StreamFailure };
 
-/** The operating system refused to send a datagram. */
+/** Describes a datagram that the simulated operating system could not send. */
 export interface DatagramFailure {
   readonly target: Endpoint;
   readonly message: string;

@@ -21,20 +21,28 @@ export interface CampaignOptions {
   readonly file: string;
   /** The number of seeds to run, starting at seed 1. */
   readonly seedCount: number;
-  /** Regression seeds to run in addition. Default none. */
+  /** Extra seeds that once exposed a bug and are kept as regression tests. Default none. */
   readonly keptSeeds?: readonly number[];
   /**
-   * Environment variables: `SIM_SEED=17` runs only seed 17, `SIM_SEEDS=1000` runs 1,000 seeds.
+   * The environment variables that override the choice of seeds, usually `process.env`.
+   * `SIM_SEED=17` runs only seed 17, and `SIM_SEEDS=1000` runs 1,000 seeds. Default none.
    */
   readonly environment?: Readonly<Record<string, string | undefined>>;
 }
 
-/** The seeds for a scenario, and coverage counters accumulated across its runs. */
+/**
+ * Runs one randomised scenario with many seeds. It splits the seeds into batches, one per test, and
+ * accumulates counters of notable events across all runs.
+ */
 export class Campaign {
   readonly batches: readonly SeedBatch[];
-  /** Whether the full set of seeds is running. Only assert on the counters if this is true. */
+  /**
+   * Whether at least the default number of seeds will run, which `SIM_SEED` or `SIM_SEEDS` can
+   * prevent. Assert on the counters only if this is true, because fewer seeds may miss a rare
+   * event.
+   */
   readonly runsAllSeeds: boolean;
-  /** How many seeds run. */
+  /** The total number of seeds that will run, across all batches. */
   readonly seedCount: number;
   readonly #file: string;
   readonly #counts = new Map<string, number>();
@@ -43,8 +51,8 @@ export class Campaign {
   /** @throws {RangeError} if `SIM_SEED` or `SIM_SEEDS` is not an integer. */
   constructor(options: CampaignOptions) {
     const { file, seedCount, keptSeeds = [], environment = {} } = options;
-    const only = wholeNumber(environment, "SIM_SEED");
-    const count = wholeNumber(environment, "SIM_SEEDS") ?? seedCount;
+    const only = readInteger(environment, "SIM_SEED");
+    const count = readInteger(environment, "SIM_SEEDS") ?? seedCount;
     const all = only === undefined ? [...new Set([...seeds(count), ...keptSeeds])] : [only];
     this.#file = file;
     this.seedCount = all.length;
@@ -88,7 +96,7 @@ export class Campaign {
     this.#counts.set(what, (this.#counts.get(what) ?? 0) + by);
   }
 
-  /** Increments a named counter only the first time it sees `value`. */
+  /** Increments a named counter unless `value` has already been counted under that name. */
   countDistinct(what: string, value: string): void {
     const known = `${what}: ${value}`;
     if (!this.#distinct.has(known)) this.count(what);
@@ -109,7 +117,7 @@ export class Campaign {
   }
 }
 
-function wholeNumber(
+function readInteger(
   environment: Readonly<Record<string, string | undefined>>,
   name: string,
 ): number | undefined {

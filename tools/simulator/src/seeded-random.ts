@@ -2,8 +2,8 @@
  * A seeded, splittable pseudorandom number generator for deterministic simulation.
  *
  * Each component forks its own generator, whose output depends only on the seed and the fork
- * labels. Removing a fault from a plan therefore leaves every member's random sequence unchanged,
- * which shrinking relies on.
+ * labels. Removing a fault from a plan therefore leaves every member's random sequence unchanged.
+ * Shrinking a failing plan relies on this, because the failure might otherwise disappear by chance.
  *
  * Source: sfc32 of PractRand (Chris Doty-Humphrey), a small chaotic generator with 128 bits of
  * state; labels are mixed in with the finaliser of MurmurHash3 (Austin Appleby). Not for secrets.
@@ -56,7 +56,7 @@ export class SeededRandom {
     return sum >>> 0;
   }
 
-  /** A number in `[0, 1)`, in steps of 2⁻³². */
+  /** Returns a number in `[0, 1)`, in steps of 2⁻³². */
   unit(): number {
     return this.uint32() * TO_UNIT;
   }
@@ -66,7 +66,7 @@ export class SeededRandom {
     return Math.floor(this.uint32() * TO_UNIT * bound);
   }
 
-  /** A number in `[min, max)`. */
+  /** Returns a number in `[min, max)`. */
   between(min: number, max: number): number {
     return min + this.uint32() * TO_UNIT * (max - min);
   }
@@ -80,8 +80,8 @@ export class SeededRandom {
   /**
    * Samples the standard normal distribution by the polar method (Marsaglia and Bray 1964).
    *
-   * Box-Muller is avoided because sine and cosine differ in the last bit between JavaScript
-   * engines.
+   * The Box-Muller method is avoided because it needs sine and cosine, whose results differ in the
+   * last bit between JavaScript engines. A seed would then not produce the same run everywhere.
    */
   normal(): number {
     for (;;) {
@@ -92,7 +92,11 @@ export class SeededRandom {
     }
   }
 
-  /** Returns a random element. @throws {RangeError} if the array is empty. */
+  /**
+   * Returns a random element.
+   *
+   * @throws {RangeError} if the array is empty.
+   */
   pick<Value>(values: readonly Value[]): Value {
     if (values.length === 0) throw new RangeError("nothing to pick from");
     return values[this.below(values.length)] as Value;

@@ -43,7 +43,10 @@ interface WaitingInput {
   readonly sinceMs: number;
 }
 
-/** Catches a core that keeps setting deadlines in the past, which would loop forever. */
+/**
+ * The maximum number of times that a core's timer may fire at one virtual instant. Without this
+ * limit, a core that keeps setting deadlines in the past would make the simulation loop forever.
+ */
 const MAX_TIMEOUTS_AT_ONE_TIME = 10_000;
 
 export class SimulatedMember<
@@ -130,7 +133,8 @@ export class SimulatedMember<
   }
 
   receiveDatagramFailure(failure: DatagramFailure): void {
-    // Queue the failure rather than re-entering the core. Real sockets also report it later.
+    // Queue the failure, because the core is still in the middle of sending and should not be
+    // re-entered. Real sockets also report send failures asynchronously.
     this.#enqueue({ kind: "datagram-failure", failure });
   }
 
@@ -140,7 +144,9 @@ export class SimulatedMember<
     else this.#enqueue({ kind: "stream", event, stream });
   }
 
-  /** Handles the expired deadline or the oldest queued input, whichever came first. */
+  /**
+   * Runs the core's expired timer or delivers the oldest queued input, whichever became due first.
+   */
   #wake(nowMs: number): void {
     if (this.#pauses.size > 0 || !this.isProcessUp) return;
     const waiting = this.#inbox[this.#inboxHead];
@@ -272,8 +278,9 @@ export class SimulatedMember<
   /** Executes the core's directives and re-arms its timer, after every call into the core. */
   #finish(cause: StepCause, input?: Input): void {
     this.traffic.steps += 1;
-    // A hook may re-enter the core while directives are executing. In that case the outer loop
-    // executes the new directives after the current batch, as the real driver does.
+    // An `onEvent` or `onReport` callback may call into the core while its directives are being
+    // executed. In that case, the outer `#finish` call executes the new directives after the
+    // current batch, as the real driver does.
     if (this.#isPerforming) return;
     this.#isPerforming = true;
     try {

@@ -1,4 +1,4 @@
-/** The errors of a simulation. */
+/** The error that a failed simulation throws, and its error codes. */
 
 /** The reason why a simulation failed. */
 export type SimulationErrorCode =
@@ -6,7 +6,7 @@ export type SimulationErrorCode =
   | "not-reached"
   /** A checker found an invariant violation. */
   | "violated"
-  /** A core or hook threw an exception, or a core requested an invalid deadline. */
+  /** A core or a callback threw an exception, or a core requested an invalid deadline. */
   | "core-failed";
 
 /** A simulation failure, with the information needed to reproduce it. */
@@ -16,7 +16,7 @@ export class SimulationError extends Error {
   readonly seed: number;
   /** Virtual time of the failure. */
   readonly atMs: number;
-  /** The last events, one per line. */
+  /** The most recent timeline entries before the failure, one per line. */
   readonly lastEvents: string;
 
   constructor(options: {

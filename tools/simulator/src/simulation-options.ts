@@ -7,25 +7,31 @@ import type { StepCause } from "./simulated-member.ts";
 import type { StreamNetworkOptions } from "./stream-network.ts";
 import type { TimelineOptions } from "./timeline.ts";
 
-/** Options of the network. */
+/** The conditions on the simulated network, which apply to every link and member. */
 export interface NetworkOptions extends PacketNetworkOptions, StreamNetworkOptions, NetworkRule {
   /** The one-way latency model. Default a constant 1 ms. */
   readonly latency?: LatencyModel;
   /**
-   * The UDP receive buffer size in bytes. Datagrams also use buffer space for kernel overhead (see
-   * `socket-buffer.ts`). Default 416 KiB.
+   * The size of each member's UDP receive buffer, in bytes. As on Linux, a datagram takes up more
+   * space than its payload because of kernel overhead (see `socket-buffer.ts`). Default 416 KiB.
    */
   readonly socketBufferBytes?: number;
-  /** The time to process one datagram or stream event, in ms. Default 0.1. */
+  /**
+   * The virtual time that a member takes to process one datagram or stream event, in ms. Default
+   * 0.1.
+   */
   readonly inputMs?: number;
 }
 
-/** Describes one call into a core. The object is reused, so do not retain it. */
+/**
+ * Describes one call into a core, for invariant checkers. The simulation overwrites the same object
+ * for every call, so do not keep a reference to it.
+ */
 export interface Step<Core> {
   readonly name: string;
   readonly core: Core;
   readonly cause: StepCause;
-  /** Virtual time. */
+  /** The virtual time of the call, in ms. */
   readonly nowMs: number;
 }
 
@@ -50,8 +56,8 @@ export interface SimulationOptions<Core, Event, Report> {
   /** Called with each report of a core. */
   readonly onReport?: (name: string, report: Report, nowMs: number) => void;
   /**
-   * Formats an event for the timeline. Short strings speed up large simulations. Default {@link
-   * textOf}.
+   * Formats an event for the timeline. Returning short strings speeds up large simulations. Default
+   * {@link textOf}.
    */
   readonly describeEvent?: (event: Event) => string;
   /** Returns the command that reproduces this run, for inclusion in error messages. */

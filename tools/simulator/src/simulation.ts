@@ -22,13 +22,17 @@ import { Traffic } from "./traffic-counters.ts";
 import { textOf } from "./format-value.ts";
 import { VirtualClock } from "./virtual-clock.ts";
 
-/** An agent handles about ten small datagrams in a millisecond. */
+/**
+ * The default time to process one input. A real agent handles about ten small datagrams per
+ * millisecond.
+ */
 const DEFAULT_INPUT_MS = 0.1;
 
 /**
  * A simulated cluster.
  *
- * @typeParam Core - the core of each member, with its `Event`s and `Report`s.
+ * @typeParam Core - the type of each member's protocol state machine, which emits `Event`s and
+ *   `Report`s.
  */
 export class Simulation<Core extends SimulatedCore<Event, Report>, Event, Report> {
   readonly seed: number;
@@ -67,7 +71,7 @@ export class Simulation<Core extends SimulatedCore<Event, Report>, Event, Report
     this.#streams = new StreamNetwork(world, network);
   }
 
-  /** Virtual milliseconds since the beginning. */
+  /** The virtual time since the start of the simulation, in ms. */
   get nowMs(): number {
     return this.#clock.nowMs;
   }
@@ -221,7 +225,8 @@ export class Simulation<Core extends SimulatedCore<Event, Report>, Event, Report
   /**
    * Restarts a crashed member.
    *
-   * @param core - a core that was started. Default: created by the member's `restart` option.
+   * @param core - the new core, which must already be started. By default, the member's `restart`
+   *   option creates it.
    * @throws {RangeError} if the member still runs, or if there is neither `core` nor a `restart`
    * option.
    */
@@ -234,7 +239,10 @@ export class Simulation<Core extends SimulatedCore<Event, Report>, Event, Report
     member.restart(next);
   }
 
-  /** Suspends a process. Its kernel keeps buffering input, and its timers fire on resumption. */
+  /**
+   * Suspends a member's process. The kernel keeps buffering its input, and timers that expire in
+   * the meantime fire when it resumes.
+   */
   pause(name: string): Outage {
     const member = this.#member(name);
     this.#record("fault", member, "pause");
@@ -255,7 +263,10 @@ export class Simulation<Core extends SimulatedCore<Event, Report>, Event, Report
     return this.#memberOutage(member, "drift", member.drift(rate));
   }
 
-  /** Returns one member's traffic counters, or by default the total including removed members. */
+  /**
+   * Returns one member's traffic counters. Without a name, returns the total for all members,
+   * including removed members.
+   */
   traffic(name?: string): Traffic {
     const total = new Traffic();
     if (name !== undefined) return total.add(this.#member(name).traffic);
@@ -367,10 +378,10 @@ export class Simulation<Core extends SimulatedCore<Event, Report>, Event, Report
     return member;
   }
 
-  #failure(code: SimulationErrorCode, fact: string, cause?: unknown): SimulationError {
+  #failure(code: SimulationErrorCode, reason: string, cause?: unknown): SimulationError {
     return new SimulationError({
       code,
-      fact,
+      fact: reason,
       seed: this.seed,
       atMs: this.#clock.nowMs,
       lastEvents: this.timeline.last(40),

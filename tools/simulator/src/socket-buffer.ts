@@ -2,10 +2,14 @@
  * Models Linux receive buffer accounting, which charges each datagram for its allocated memory
  * rather than its payload size.
  *
- * Source: measured on the loopback interface. Drivers of network cards often allocate more.
+ * Source: measured on the loopback interface. Network card drivers often allocate more memory per
+ * datagram.
  */
 
-/** `net.core.rmem_max` is 208 KiB on most machines, and the kernel doubles it. */
+/**
+ * The default size of a member's UDP receive buffer. On most Linux machines, `net.core.rmem_max`
+ * caps the requested size at 208 KiB, and the kernel then doubles that value.
+ */
 export const DEFAULT_SOCKET_BYTES: number = 2 * 208 * 1024;
 
 /** The headers and kernel metadata that are allocated together with the payload. */
@@ -13,7 +17,10 @@ const OVERHEAD_BYTES = 379;
 /** The kernel rounds each allocation up to one of these block sizes. */
 const SMALLEST_BLOCK_BYTES = 576;
 const BLOCK_BYTES = [SMALLEST_BLOCK_BYTES, 1_024, 2_048, 4_096, 8_192, 16_384];
-/** The `sk_buff` that describes a block. */
+/**
+ * The size of `sk_buff`, the kernel structure that is allocated for each datagram in addition to
+ * its data block.
+ */
 const SK_BUFF_BYTES = 256;
 
 /**

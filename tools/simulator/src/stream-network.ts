@@ -6,8 +6,8 @@
  * times out. A process crash closes its connections, whereas a machine crash leaves them half-open.
  * Writing to a connection that the peer has closed causes a reset.
  *
- * Two things are simplified: in-flight segments still arrive after a link goes down, and receive
- * windows are tracked directly rather than advertised.
+ * Two things are simplified: in-flight segments still arrive after a link goes down, and a sender
+ * knows the peer's receive window immediately instead of learning it from ACKs.
  *
  * Source: RFC 9293 §3.5, §3.6; RFC 6298 §2. The constants match Linux.
  */
@@ -17,11 +17,17 @@ import type { Endpoint, StreamEvent, StreamFailure, StreamId } from "./protocol-
 import { StreamSide } from "./stream-side.ts";
 
 export interface StreamNetworkOptions {
-  /** The minimum size of a received chunk, in bytes. Sizes are log-uniform. Default 1. */
+  /**
+   * The minimum size of the chunks in which a receiver gets data, in bytes. Chunk sizes are drawn
+   * from a log-uniform distribution. Default 1.
+   */
   readonly minChunkBytes?: number;
   /** The maximum size of a received chunk, in bytes. Default 65,536. */
   readonly maxChunkBytes?: number;
-  /** The timeout for a stalled connection, in ms. Default 924,600 (`tcp_retries2` = 15). */
+  /**
+   * How long a sender keeps retransmitting to an unreachable peer before the connection fails, in
+   * ms. Default 924,600, which matches Linux's `tcp_retries2` of 15.
+   */
   readonly giveUpMs?: number;
   /** The receive window in bytes. Data beyond it stays queued at the sender. Default 4 MiB. */
   readonly receiveBufferBytes?: number;
@@ -70,7 +76,7 @@ export class StreamNetwork {
     return this.#sides[port.index]?.size ?? 0;
   }
 
-  /** Opens a connection. The member gets `opened` or `failed`. */
+  /** Starts connecting to `remote`. The member later receives an `opened` or a `failed` event. */
   dial(port: NetworkPort, streamId: StreamId, remote: Endpoint, timeoutMs: number): void {
     const { clock } = this.#world;
     port.traffic.streamsDialled += 1;
@@ -160,9 +166,9 @@ export class StreamNetwork {
       !this.#isPacketDelivered(target, side.port)
     )
       return;
-    const answerMs = clock.nowMs + this.#latencyMs(target, side.port);
+    const replyAtMs = clock.nowMs + this.#latencyMs(target, side.port);
     if (!target.isProcessUp || addresses.portAt(side.remote) !== target) {
-      return this.#refuse(side, answerMs);
+      return this.#refuse(side, replyAtMs);
     }
     // Drop the SYN if the accept queue is full. The client will retransmit it.
     if ((this.#backlog[target.index] ?? 0) >= this.#options.acceptBacklog) return;
@@ -176,12 +182,12 @@ export class StreamNetwork {
       delivered: this.#delivered,
     });
     accepted.peer = side;
-    accepted.lastArrivalMs = answerMs;
+    accepted.lastArrivalMs = replyAtMs;
     side.peer = accepted;
     this.#register(accepted);
     target.traffic.streamsAccepted += 1;
     // Schedule the SYN-ACK first, so that it precedes any data that the core writes on accept.
-    clock.at(answerMs, () => this.#handleSynAck(side, accepted));
+    clock.at(replyAtMs, () => this.#handleSynAck(side, accepted));
     this.#notify(accepted, {
       kind: "accepted",
       streamId: accepted.streamId,
@@ -235,10 +241,10 @@ export class StreamNetwork {
   #sendAll(side: StreamSide, bytes: Uint8Array): void {
     const { random } = side.port;
     // Chunk sizes are log-uniform, so that both tiny and large chunks are common.
-    const least = Math.log(this.#options.minChunkBytes);
-    const greatest = Math.log(this.#options.maxChunkBytes);
+    const logMin = Math.log(this.#options.minChunkBytes);
+    const logMax = Math.log(this.#options.maxChunkBytes);
     for (let offset = 0; offset < bytes.length;) {
-      const size = Math.round(Math.exp(random.between(least, greatest)));
+      const size = Math.round(Math.exp(random.between(logMin, logMax)));
       const chunk = bytes.subarray(offset, offset + Math.max(1, size));
       offset += chunk.length;
       if (side.peer !== undefined) side.peer.unreadBytes += chunk.length;
@@ -266,7 +272,10 @@ export class StreamNetwork {
     this.#schedule(side, (other) => this.#handleReset(other));
   }
 
-  /** Sends a reset for a connection that `from` no longer has, unless the link is down. */
+  /**
+   * Sends a reset to `side` from the machine `from`, whose end of the connection no longer exists.
+   * Nothing is sent if that machine or the link is down.
+   */
   #sendResetTo(side: StreamSide, from: NetworkPort): void {
     if (!from.isMachineUp || !this.#isReachable(from, side.port)) return;
     const { clock } = this.#world;
@@ -294,11 +303,11 @@ export class StreamNetwork {
     const { nowMs } = clock;
     if (!side.isStalled) side.stalledSinceMs = nowMs;
     const retryMs = Math.min(FIRST_RETRY_MS * 2 ** side.retryCount, MAX_RETRY_MS);
-    const giveUpAtMs = side.stalledSinceMs + this.#options.giveUpMs;
+    const timeoutAtMs = side.stalledSinceMs + this.#options.giveUpMs;
     side.retryCount += 1;
-    side.retry = clock.at(Math.min(nowMs + retryMs, giveUpAtMs), (atMs) => {
+    side.retry = clock.at(Math.min(nowMs + retryMs, timeoutAtMs), (atMs) => {
       side.retry = undefined;
-      if (atMs < giveUpAtMs || this.#canPump(side)) this.#pump(side);
+      if (atMs < timeoutAtMs || this.#canPump(side)) this.#pump(side);
       else this.#fail(side, { code: "timed-out", message: "the other side does not answer" });
     });
   }

@@ -8,6 +8,8 @@ import type { Endpoint, StreamEvent, StreamId } from "./protocol-core.ts";
 import type { TimedEvent } from "./virtual-clock.ts";
 
 /**
+ * The state of one end of a connection:
+ *
  * - `dialling`: the handshake is in progress, and writes are buffered.
  * - `open`: the connection is established.
  * - `closing`: the core has closed the stream and gets no more events. Pending data is flushed.

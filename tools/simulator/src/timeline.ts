@@ -6,8 +6,11 @@ import crypto, { type Hash } from "node:crypto";
 import { fingerprint } from "./fingerprint.ts";
 import { textOf } from "./format-value.ts";
 
-/** The kinds of entries. Their order is part of the digest, so add new ones at the end. */
-const HAPPENINGS = [
+/**
+ * The kinds of timeline entry. Each kind's index in this array is hashed into the digest, so add
+ * new kinds at the end to keep existing digests unchanged.
+ */
+const ENTRY_KINDS = [
   "member-added",
   "member-removed",
   "datagram-sent",
@@ -26,7 +29,7 @@ const HAPPENINGS = [
   "fault",
 ] as const;
 
-export type Happening = (typeof HAPPENINGS)[number];
+export type Happening = (typeof ENTRY_KINDS)[number];
 
 interface Entry {
   readonly atMs: number;
@@ -53,7 +56,7 @@ const BUFFERED_ENTRIES = 128;
 /** Records and hashes the events of a simulation. */
 export class Timeline {
   readonly #hash: Hash | undefined;
-  /** Entries that are not hashed yet. */
+  /** Encoded entries that are waiting to be added to the hash in one batch. */
   readonly #buffer = new DataView(new ArrayBuffer(ENTRY_BYTES * BUFFERED_ENTRIES));
   #bufferedBytes = 0;
   readonly #names: string[] = [];
@@ -104,7 +107,7 @@ export class Timeline {
     const view = this.#buffer;
     const at = this.#bufferedBytes;
     view.setFloat64(at, atMs);
-    view.setInt32(at + 8, HAPPENINGS.indexOf(what));
+    view.setInt32(at + 8, ENTRY_KINDS.indexOf(what));
     view.setInt32(at + 12, member);
     view.setInt32(at + 16, other);
     view.setInt32(at + 20, size);
@@ -116,7 +119,10 @@ export class Timeline {
     if (this.#bufferedBytes === view.byteLength) this.#flush(this.#hash);
   }
 
-  /** SHA-256 of all entries so far, as 64 hexadecimal digits; empty if the digest is off. */
+  /**
+   * Returns the SHA-256 hash of all entries so far, as 64 hexadecimal digits. Returns an empty
+   * string if the `digest` option is off.
+   */
   digest(): string {
     return this.#hash === undefined ? "" : this.#flush(this.#hash).copy().digest("hex");
   }

@@ -6,11 +6,11 @@ export type DropReason =
   | "lost"
   /** Longer than the MTU. */
   | "too-large"
-  /** There is no member at that address and port. */
+  /** No running process was listening on that address and port. */
   | "no-listener"
   /** The sender's queue was full. */
   | "link-full"
-  /** The receiver did not read fast enough. */
+  /** The receiver's socket buffer was full, because the receiver did not read fast enough. */
   | "buffer-full";
 
 /** Traffic counters for one member or for the whole cluster. */
@@ -19,7 +19,10 @@ export class Traffic {
   datagramBytesSent = 0;
   datagramsReceived = 0;
   datagramBytesReceived = 0;
-  /** Inbound datagrams dropped by a full socket buffer. Senders count them as `buffer-full`. */
+  /**
+   * The number of inbound datagrams that were dropped because the socket buffer was full. The
+   * sender counts the same datagrams in `dropped["buffer-full"]`.
+   */
   datagramsOverflowed = 0;
   streamsDialled = 0;
   streamsAccepted = 0;
