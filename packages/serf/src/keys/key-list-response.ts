@@ -33,25 +33,25 @@ const MIN_BYTES_PER_KEY = 25;
  * @returns the encoded response, or `undefined` if it does not fit even without any keys. In that
  *   case the caller sends no response.
  */
-export function encodeKeyListResponse(answer: KeyListResponse): Uint8Array | undefined {
-  const keys = answer.keys.map(encodeBase64);
-  const mostKeys = Math.min(Math.floor(answer.bytesLimit / MIN_BYTES_PER_KEY), keys.length);
-  let encoded = encodeListed(answer, keys, "");
-  for (let count = mostKeys; encoded.length > answer.bytesLimit; count--) {
+export function encodeKeyListResponse(response: KeyListResponse): Uint8Array | undefined {
+  const keys = response.keys.map(encodeBase64);
+  const maxKeyCount = Math.min(Math.floor(response.bytesLimit / MIN_BYTES_PER_KEY), keys.length);
+  let encoded = encodeListed(response, keys, "");
+  for (let count = maxKeyCount; encoded.length > response.bytesLimit; count--) {
     if (count < 0) return undefined;
     const message = `truncated key list response, showing first ${count} of ${keys.length} keys`;
-    encoded = encodeListed(answer, keys.slice(0, count), message);
+    encoded = encodeListed(response, keys.slice(0, count), message);
   }
   return encoded;
 }
 
 function encodeListed(
-  answer: KeyListResponse,
+  response: KeyListResponse,
   keys: readonly string[],
   message: string,
 ): Uint8Array {
-  const [primary] = answer.keys;
-  const { lamportTime, id, from } = answer;
+  const [primary] = response.keys;
+  const { lamportTime, id, from } = response;
   const payload = encodeSerfMessage({
     kind: "key-response",
     result: true,

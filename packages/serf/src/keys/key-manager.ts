@@ -207,8 +207,8 @@ class KeyTally {
     increment(this.#primaryKeys, primaryKey);
   }
 
-  outcome(silent: readonly string[] = []): KeyOutcome {
-    for (const name of silent) this.#messages.set(name, "No answer in time");
+  outcome(nonResponders: readonly string[] = []): KeyOutcome {
+    for (const name of nonResponders) this.#messages.set(name, "No answer in time");
     const memberCount = this.#memberCount;
     const errorCount = this.#errorCount;
     const responseCount = this.#responseCount;

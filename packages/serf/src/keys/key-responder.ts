@@ -140,15 +140,15 @@ export class KeyResponder {
     result: boolean,
     message: string,
     nowMs: number,
-    facts: { readonly hasNoKeyring?: true } = {},
+    details: { readonly hasNoKeyring?: true } = {},
   ): void {
     this.#context.report({
       kind: "key-operation",
       operation,
-      ...facts,
+      ...details,
       ...(result ? {} : { failure: message === "" ? "the request cannot be decoded" : message }),
     });
-    const answer = encodeSerfMessage({
+    const response = encodeSerfMessage({
       kind: "key-response",
       result,
       message,
@@ -156,7 +156,7 @@ export class KeyResponder {
       primaryKey: "",
     });
     try {
-      query.reply.answer(answer, nowMs);
+      query.reply.answer(response, nowMs);
     } catch (error) {
       // The file write outlasted the query's deadline, so the result can no longer be sent.
       if (!(error instanceof SerfError)) throw error;

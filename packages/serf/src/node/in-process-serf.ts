@@ -82,7 +82,7 @@ export class InProcessSerf implements LocalSerf {
   readonly #snapshot: SnapshotFile | undefined;
   readonly #gate: InProcessSerfParts["gate"];
   readonly #resolve: Resolve;
-  readonly #clusterWait: ReadinessGate;
+  readonly #readiness: ReadinessGate;
   readonly #pending = new PendingCalls();
   readonly keys: KeyManager;
   readonly closed: Promise<void>;
@@ -99,7 +99,7 @@ export class InProcessSerf implements LocalSerf {
     this.catchUp = new PauseRecovery(parts.core.swim, parts.driver).catchUp;
     this.#snapshot = parts.snapshot;
     this.#gate = parts.gate;
-    this.#clusterWait = parts.wait;
+    this.#readiness = parts.wait;
     this.#resolve = parts.resolve;
     this.closed = new Promise((resolve) => {
       this.#markClosed = resolve;
@@ -135,10 +135,10 @@ export class InProcessSerf implements LocalSerf {
     return this.#core.isEncrypted;
   }
   get ready(): Promise<void> {
-    return this.#clusterWait.ready;
+    return this.#readiness.ready;
   }
   get isReady(): boolean {
-    return this.#clusterWait.isReady;
+    return this.#readiness.isReady;
   }
 
   giveUpMissing(name: string): void {
@@ -146,7 +146,7 @@ export class InProcessSerf implements LocalSerf {
   }
 
   noteSeeds(outcomes: readonly AddressOutcome[]): void {
-    this.#clusterWait.noteSeeds(outcomes);
+    this.#readiness.noteSeeds(outcomes);
   }
 
   member(name: string): Member | undefined {
@@ -321,7 +321,7 @@ export class InProcessSerf implements LocalSerf {
       this.#core.shutdown(nowMs, (count) => (this.#unsentCount = count)),
     );
     this.#pending.rejectAll(closedError());
-    this.#clusterWait.abandon(closedError());
+    this.#readiness.abandon(closedError());
     // Close both the driver and the snapshot even if one of them fails. Otherwise, a transport
     // error would lose the snapshot's unwritten lines.
     const outcomes = await Promise.allSettled([

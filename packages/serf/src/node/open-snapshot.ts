@@ -44,12 +44,12 @@ export async function openSnapshot(options: SnapshotFileOptions): Promise<Snapsh
   await recoverCompacted(filesystem, path);
   const found = await filesystem.read(path);
   let replay = await replayOf(found, options);
-  let hasOldLineBreaks = false;
+  let usesCarriageReturns = false;
   if (replay.completeBytes === 0 && replay.readBytes > 0) {
     // The file has no line feed, so try again with carriage returns as line separators.
     const other = await replayOf(await filesystem.read(path), options, CARRIAGE_RETURN);
-    hasOldLineBreaks = other.completeBytes === other.readBytes;
-    if (hasOldLineBreaks) replay = other;
+    usesCarriageReturns = other.completeBytes === other.readBytes;
+    if (usesCarriageReturns) replay = other;
   }
   const { state, completeBytes } = replay;
   const recovered = state.copy(options.dateMs?.());
@@ -69,7 +69,7 @@ export async function openSnapshot(options: SnapshotFileOptions): Promise<Snapsh
   }
   const log = new SnapshotLog(state, options);
   // Force a rewrite, because appending would mix LF and CR line endings.
-  if (hasOldLineBreaks) log.markLost();
+  if (usesCarriageReturns) log.markLost();
   return new SnapshotFile(
     { ...options, path, filesystem },
     { log, recovered, handle, completeBytes },

@@ -60,12 +60,12 @@ export class RequestFilters {
    */
   readonly #startMs: number;
 
-  /** @param allowance - the shared CPU budget. Defaults to a process-wide budget. */
+  /** @param cpuBudget - the shared CPU budget. Defaults to a process-wide budget. */
   constructor(
-    allowance: TokenBucket = (processCpuBudget ??= createCpuBudget()),
+    cpuBudget: TokenBucket = (processCpuBudget ??= createCpuBudget()),
     nowMs: number = performance.now(),
   ) {
-    this.#cpuBudget = allowance;
+    this.#cpuBudget = cpuBudget;
     this.#startMs = nowMs;
   }
 

@@ -1,19 +1,20 @@
 /**
- * Crash-safe file I/O for the snapshot, which survives a kill, a full disk and a power failure. The
- * counterpart in HashiCorp Serf is `Snapshotter` in `snapshot.go`.
+ * Crash-safe file I/O for the snapshot. The file stays usable after a killed process, a full disk
+ * or a power failure. The counterpart in HashiCorp Serf is `Snapshotter` in `snapshot.go`.
  *
  * - Lines are appended within 500 ms by a timer, or at once when `written` is called. When `flush`,
  *   `leave` or `close` succeeds, the lines are synced to the disk.
  * - A compaction replaces the file atomically: write, sync, rename, and sync the directory. If
  *   renaming is impossible (a bind-mounted file or a read-only directory), the file is rewritten in
  *   place.
- * - After a failed write nothing more is appended, since the file may end in the middle of a line.
- *   Every 30 s a compaction is tried, which writes the whole state again.
+ * - After a failed write, nothing more is appended, since the file may end in the middle of a line.
+ *   Instead, a compaction rewrites the whole state. If that fails too, it is retried every 30 s.
  *
- * Recording never waits and never throws. Reads and writes run one after the other.
+ * The `record*` methods only update memory, so they never block or throw. File operations are
+ * queued and run one at a time.
  *
- * Read next: `open-snapshot.ts`, `../snapshot/snapshot-log.ts`, which decides what is written and
- * when.
+ * Read next: `open-snapshot.ts`, which opens the file, and `../snapshot/snapshot-log.ts`, which
+ * decides what is written and when.
  *
  * Source: Serf specification §14, §20 items 26 to 30.
  */
@@ -32,7 +33,10 @@ import {
   type SnapshotHandle,
 } from "./snapshot-filesystem.ts";
 
-/** A diagnostic report about a problem with the snapshot file. The member keeps running. */
+/**
+ * A diagnostic report about the snapshot file, such as a failed write or a completed compaction.
+ * The member keeps running after a failure.
+ */
 export interface SnapshotReport {
   readonly kind:
     | "append-failed"
@@ -53,19 +57,24 @@ export interface SnapshotReport {
 /** Options of `openSnapshot`. */
 export interface SnapshotFileOptions extends Partial<SnapshotStateOptions>, SnapshotLogOptions {
   readonly path: string;
-  /** The retry delay after a failed write or compaction, in milliseconds. Default 30,000. */
+  /** The delay before a failed compaction is retried, in milliseconds. Default 30,000. */
   readonly retryPeriodMs?: number;
   readonly filesystem?: SnapshotFilesystem;
   readonly clock?: SnapshotClock;
   readonly onReport?: (report: SnapshotReport) => void;
-  /** Receives the duration of each write. */
+  /** Receives the duration of each append and each compaction, in milliseconds. */
   readonly onMeasure?: MeasureListener;
 }
 
-/** Source: Serf specification §17, snapshot error retry. */
+/**
+ * The default delay before a failed compaction is retried. Source: Serf specification §17, snapshot
+ * error retry.
+ */
 const DEFAULT_RETRY_PERIOD_MS = 30_000;
 
-/** The result of opening a snapshot. */
+/**
+ * The open file and replayed state that `openSnapshot` passes to the `SnapshotFile` constructor.
+ */
 export interface OpenedSnapshot {
   readonly log: SnapshotLog;
   readonly recovered: RecoveredSnapshot;
@@ -73,9 +82,12 @@ export interface OpenedSnapshot {
   readonly completeBytes: number;
 }
 
-/** An open snapshot. */
+/**
+ * An open snapshot file. It buffers recorded lines, appends them in the background, and compacts
+ * the file when it grows too large.
+ */
 export class SnapshotFile {
-  /** The content of the file when it was opened. */
+  /** The state that was recovered from the file when it was opened. */
   readonly recovered: RecoveredSnapshot;
   readonly #path: string;
   readonly #filesystem: SnapshotFilesystem;
@@ -86,19 +98,22 @@ export class SnapshotFile {
   readonly #log: SnapshotLog;
   #handle: SnapshotHandle;
   #fileBytes: number;
-  /** The last task in the queue. Never rejects. */
+  /** A promise that resolves when the last queued file operation has finished. Never rejects. */
   #queue: Promise<unknown> = Promise.resolve();
-  /** Tasks in the queue, including the running one. */
+  /** The number of queued file operations, including the running one. */
   #workCount = 0;
   #cancelTimer: (() => void) | undefined;
   #timerDueMs = Infinity;
   #isDueWriteQueued = false;
-  /** The directory must be synced, since a power failure could still undo the last rename. */
+  /**
+   * Whether the directory still has to be synced after a compaction. Until then, a power failure
+   * could undo the compaction's rename.
+   */
   #mustSyncDirectory = false;
   #noCompactionBeforeMs = -Infinity;
   #isClosed = false;
 
-  /** Use `openSnapshot`. */
+  /** Do not call this directly. Use `openSnapshot`, which recovers and opens the file first. */
   constructor(options: SnapshotFileOptions, opened: OpenedSnapshot) {
     this.#path = options.path;
     this.#filesystem = options.filesystem ?? nodeSnapshotFilesystem;
@@ -129,61 +144,86 @@ export class SnapshotFile {
     };
   }
 
-  /** Records an event; `memberTime` is the current member clock. Ignored after `close`. */
+  /**
+   * Records a member event, user event or query. Does nothing after `close`.
+   *
+   * @param memberTime - the current value of the Lamport clock for membership changes.
+   */
   record(event: SnapshotEvent, memberTime: LamportTime): void {
     this.#note((nowMs) => this.#log.record(event, memberTime, nowMs));
   }
 
-  /** Records the member clock. The core calls this shortly after the clock advances. */
+  /**
+   * Records the Lamport clock for membership changes. The core calls this shortly after the clock
+   * advances.
+   */
   recordClock(memberTime: LamportTime): void {
     this.#note((nowMs) => this.#log.recordClock(memberTime, nowMs));
   }
 
-  /** Records that a member known before the restart is no longer expected. */
+  /**
+   * Removes a member that was known before the restart from the snapshot, because this member has
+   * stopped waiting for it to return.
+   */
   recordGone(name: string): void {
     this.#note((nowMs) => this.#log.recordGone(name, nowMs));
   }
 
-  /** Records the local delivery offset in a sender session. */
+  /**
+   * Records how far this member has delivered the events of one sender session, so that delivery
+   * resumes there after a restart.
+   */
   recordRun(position: RunPosition): void {
     this.#note((nowMs) => this.#log.recordRun(position, nowMs));
   }
 
-  /** Records the id of this member's cluster. */
+  /** Records the ID of the cluster that this member belongs to. */
   recordCluster(id: number): void {
     this.#note((nowMs) => this.#log.recordCluster(id, nowMs));
   }
 
-  /** Records that events up to this time were sent before this member joined. */
+  /**
+   * Records that the user events up to this Lamport time were sent before this member joined, so
+   * that they are not replayed after a restart.
+   */
   recordArrival(eventTime: LamportTime): void {
     this.#note((nowMs) => this.#log.recordArrival(eventTime, nowMs));
   }
 
-  /** Records that a direct query has run. */
+  /**
+   * Records the session ID and sequence number of a direct query that this member handles, so that
+   * a retransmission does not run it again after a restart.
+   */
   recordCall(position: CallPosition): void {
     this.#note((nowMs) => this.#log.recordCall(position, nowMs));
   }
 
-  /** Records the hash of an event that is delivered without an event ID. */
+  /**
+   * Records the hash of an event that arrived without its event ID. After a restart, the hash
+   * prevents a second delivery if the event arrives again with its ID.
+   */
   recordCopy(hash: number): void {
     this.#note((nowMs) => this.#log.recordCopy(hash, nowMs));
   }
 
-  /** Records this member's network coordinate. Once a minute is enough. */
+  /** Records this member's network coordinate. The core calls this at most once a minute. */
   recordCoordinate(coordinate: Coordinate): void {
     this.#note((nowMs) => this.#log.recordCoordinate(coordinate, nowMs));
   }
 
   /**
-   * Whether no write is pending. Lines that were dropped in favour of a compaction are not counted.
+   * Whether there are no buffered lines and no file operations in progress. This can also be true
+   * after a failed write, when the buffered lines have been discarded and only a later compaction
+   * will save them.
    */
   get isSettled(): boolean {
     return this.#isClosed || (this.#workCount === 0 && this.#log.pendingLength === 0);
   }
 
   /**
-   * Resolves when everything recorded so far is in the file (but perhaps not synced), or when
-   * writing has failed, which is reported. Never rejects.
+   * Writes the buffered lines immediately, and resolves once everything recorded so far is in the
+   * file. The file is not synced. If writing fails, the error goes to `onReport` and the promise
+   * still resolves.
    */
   async written(): Promise<void> {
     await this.#enqueue(async () => {
@@ -196,7 +236,8 @@ export class SnapshotFile {
   }
 
   /**
-   * Records a graceful leave. Resolves when it is synced to the disk. Announce the leave only then.
+   * Records a graceful leave, and resolves once it is synced to disk. Wait for this before
+   * broadcasting the leave, so that a crash in between cannot make the member rejoin.
    *
    * @throws the file system's error if the write or sync fails.
    */
@@ -219,7 +260,8 @@ export class SnapshotFile {
   }
 
   /**
-   * Records the clock a last time, flushes and closes the file. Closing twice is allowed.
+   * Records the final value of the membership Lamport clock, then flushes and closes the file.
+   * Calling this twice is safe.
    *
    * @throws the file system's error if something could not be written. The file is closed
    *   nevertheless.
@@ -280,7 +322,7 @@ export class SnapshotFile {
       const isDue = this.#clock.nowMs() >= this.#nextDueMs();
       if (isDue || this.#isCompactionDue()) await this.#write();
     });
-    // The failure was reported already, and the write is tried again automatically.
+    // A failure has already gone to `onReport`, and the write is retried automatically.
     written.catch(() => undefined);
   }
 
@@ -309,7 +351,7 @@ export class SnapshotFile {
       this.#onMeasure?.("snapshot-append-ms", this.#clock.nowMs() - beganMs);
       this.#fileBytes += bytes.length;
     } catch (cause) {
-      // The file may end in the middle of a line now, so the log demands a compaction.
+      // The file may end in the middle of a line, so force a compaction instead of appending more.
       this.#log.markLost();
       this.#report("append-failed", `cannot append to ${this.#path}, rewriting it`, cause);
     }
@@ -327,7 +369,10 @@ export class SnapshotFile {
     await this.#syncDirectory();
   }
 
-  /** Writes a compacted file. Rejects if the file is incomplete afterwards. */
+  /**
+   * Rewrites the file from the in-memory state. A failure is always reported. It only causes a
+   * rejection if the existing file is missing lines because of an earlier failure.
+   */
   async #compact(): Promise<void> {
     const beganMs = this.#clock.nowMs();
     const content = this.#log.beginCompaction();
@@ -350,7 +395,8 @@ export class SnapshotFile {
     this.#report("compacted", `rewrote ${this.#path}, ${content.length} bytes`);
     this.#mustSyncDirectory = true;
     if (replaced !== handle) await closeQuietly(replaced);
-    // A failure can be ignored here, because `#sync` retries for callers that need durability.
+    // A failure can be ignored here. Callers that need durability go through `#sync`, which retries
+    // the directory sync.
     await this.#syncDirectory().catch(() => undefined);
   }
 
@@ -365,7 +411,10 @@ export class SnapshotFile {
     }
   }
 
-  /** Replaces the snapshot's content, in place if renaming fails, and returns the open file. */
+  /**
+   * Replaces the snapshot's content and returns the handle to append to. If the file cannot be
+   * replaced by a rename, it is overwritten in place.
+   */
   async #writeCompacted(content: Uint8Array): Promise<SnapshotHandle> {
     try {
       return await this.#replace(content);
@@ -400,7 +449,8 @@ export class SnapshotFile {
 }
 
 /**
- * Closes a file and ignores errors. Use it for a replaced file, or while handling an earlier error.
+ * Closes a file and ignores errors. Use it when a close error does not matter: for a file that has
+ * been replaced, or while handling an earlier error.
  */
 export async function closeQuietly(handle: SnapshotHandle): Promise<void> {
   await handle.close().catch(() => undefined);

@@ -18,12 +18,12 @@ export interface SnapshotHandle {
   append(bytes: Uint8Array): Promise<void>;
   /** Truncates the file to the given length. */
   truncate(lengthBytes: number): Promise<void>;
-  /** Resolves when everything written survives a power failure. */
+  /** Flushes everything written so far to disk (`fsync`), so that it survives a power failure. */
   sync(): Promise<void>;
   close(): Promise<void>;
 }
 
-/** The operations that a snapshot needs. Every method may reject. */
+/** The file system operations that a snapshot needs. Every method may reject. */
 export interface SnapshotFilesystem {
   /**
    * Streams the file in chunks, or returns `undefined` if it does not exist. The result can be
@@ -31,9 +31,11 @@ export interface SnapshotFilesystem {
    */
   read(path: string): Promise<AsyncIterable<Uint8Array> | undefined>;
   /**
+   * Opens a file for appending, in one of two modes:
+   *
    * - `append` creates the file if it does not exist.
-   * - `create` rejects if the path exists, also as a link. The new file gets the owner and mode of
-   *   the file at `model`.
+   * - `create` always creates a new file, and rejects if the path exists, even as a symbolic link.
+   *   The new file gets the owner and permissions of the file at `model`.
    */
   open(path: string, mode: "append" | "create", model?: string): Promise<SnapshotHandle>;
   /** Renames a file, atomically replacing any existing `target`. */
@@ -49,8 +51,10 @@ export interface SnapshotFilesystem {
 }
 
 /**
- * Mode of a snapshot. Deviation: HashiCorp Serf marks a compacted file as executable (0755) for no
- * reason. Source: Serf specification §14.
+ * The permissions of a new snapshot file.
+ *
+ * Deviation: HashiCorp Serf needlessly marks a compacted file as executable (0755). Source: Serf
+ * specification §14.
  */
 const SNAPSHOT_MODE = 0o644;
 const CHUNK_BYTES = 65_536;
@@ -100,7 +104,7 @@ export function snapshotFilesystemOn(platform: NodeJS.Platform): SnapshotFilesys
   };
 }
 
-/** The file system of this machine. */
+/** The real file system, configured for the current platform. */
 export const nodeSnapshotFilesystem: SnapshotFilesystem = snapshotFilesystemOn(process.platform);
 
 const nothing = (): Promise<undefined> => Promise.resolve(undefined);
@@ -130,7 +134,12 @@ async function* readChunks(file: FileHandle): AsyncIterable<Uint8Array> {
   }
 }
 
-/** @param endPosition - returns the offset for the next write, or `null` in append mode. */
+/**
+ * Adapts a Node.js file handle to the `SnapshotHandle` interface.
+ *
+ * @param endPosition - returns the offset for the next write, or `null` if the file was opened with
+ *   `O_APPEND`.
+ */
 function nodeHandle(file: FileHandle, endPosition: () => Promise<number | null>): SnapshotHandle {
   return {
     async append(bytes) {

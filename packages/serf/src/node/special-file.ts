@@ -6,12 +6,18 @@ import type { Stats } from "node:fs";
 import { stat } from "node:fs/promises";
 import { devNull } from "node:os";
 
-/** Ignores `stat` errors, because the file operation that follows will report them. */
+/**
+ * Like `stat`, but returns `undefined` on any error. The file operation that follows will run into
+ * the same problem and report it.
+ */
 function statIfPossible(path: string): Promise<Stats | undefined> {
   return stat(path).catch(() => undefined);
 }
 
-/** Whether `path` is the null device, under any name. Operators use it to disable a file. */
+/**
+ * Whether `path` is the null device, under any name. Operators configure `/dev/null` as a path to
+ * turn off the writing of that file.
+ */
 export async function isNullDevice(path: string): Promise<boolean> {
   const found = await statIfPossible(path);
   return (

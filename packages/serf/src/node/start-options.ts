@@ -26,7 +26,10 @@ import type { SnapshotReport } from "./snapshot-file.ts";
 
 type ProtocolOptions = Omit<SerfOptionsInput, "name" | "swim">;
 
-/** All options of the protocol, plus addresses, files and listeners. All are optional. */
+/**
+ * The options of `startSerf`: the protocol settings, plus addresses, file paths and callbacks. All
+ * are optional.
+ */
 export interface StartSerfOptions extends ProtocolOptions, RetryJoinOptions {
   /** The member's name, which must be unique in the cluster. Default: the host name. */
   readonly name?: string;
@@ -53,9 +56,9 @@ export interface StartSerfOptions extends ProtocolOptions, RetryJoinOptions {
    */
   readonly ignoreOldEvents?: boolean;
   /**
-   * @internal Whether the caller has seeds that it will join after startup. The agent sets this,
-   *   because it opens its ports first. It logs the wait itself and passes the join results to
-   *   `noteSeeds`.
+   * @internal Whether the caller has seeds that it will join itself after startup, in which case
+   *   `ready` waits for a peer. The agent sets this, because it opens its ports before it joins.
+   *   The caller must pass the join results to `noteSeeds` and log a long wait itself.
    */
   readonly joinsLater?: boolean;
 
@@ -83,7 +86,7 @@ export interface StartSerfOptions extends ProtocolOptions, RetryJoinOptions {
   /** Rejoin after a restart even if this member had left. Default `false`. */
   readonly rejoinAfterLeave?: boolean;
 
-  /** Options of the membership layer. */
+  /** Options for the underlying SWIM layer, which handles membership and failure detection. */
   readonly swim?: Partial<Omit<SwimOptionsInput, "name" | "meta" | "keyring" | "profile">>;
   /**
    * A custom transport to use instead of sockets on `bind`. Closing the member also closes the
@@ -91,8 +94,8 @@ export interface StartSerfOptions extends ProtocolOptions, RetryJoinOptions {
    */
   readonly transport?: Transport;
   /**
-   * The resolver configuration file. `join` queries the first name server in this file. Default
-   * `/etc/resolv.conf`.
+   * The path of the DNS resolver configuration. To resolve a seed's host name, `join` queries the
+   * first name server in this file. Default `/etc/resolv.conf`.
    */
   readonly dnsConfigPath?: string;
   /**
@@ -103,13 +106,14 @@ export interface StartSerfOptions extends ProtocolOptions, RetryJoinOptions {
   /**
    * Receives every event immediately and in order. With `snapshotPath`, delivery waits until the
    * event is recorded in the snapshot, so that it is not delivered again after a crash. An error
-   * thrown by this callback becomes an uncaught exception. Default: events are dropped.
+   * thrown by this callback becomes an uncaught exception. Default: no callback, so events are only
+   * available through `events()`.
    */
   readonly onEvent?: (event: SerfEvent) => void;
   /**
    * A logger such as `console` or pino, which receives diagnostic reports as rate-limited log
-   * lines. `console` receives no debug lines, because it has no level filter. Default: nothing is
-   * logged.
+   * lines. Debug lines are not sent to `console`, because it has no level filter and would print
+   * them all. Default: nothing is logged.
    */
   readonly log?: Logger;
   /**
@@ -135,13 +139,16 @@ export interface StartSerfOptions extends ProtocolOptions, RetryJoinOptions {
 
 /** A diagnostic report about the contents of a recovered snapshot. */
 export type SnapshotRecoveryReport =
-  /** "Ignoring previous leave in snapshot". */
+  /** The snapshot records a graceful leave, which was ignored because `rejoinAfterLeave` is set. */
   | { readonly kind: "leave-ignored"; readonly message: string }
   | { readonly kind: "line-skipped"; readonly message: string };
 
 const { callback, flag, record, signal, text, textOrTexts, unchecked } = argumentKinds;
 
-/** The options that are not part of the protocol. */
+/**
+ * The expected type of each option that `startSerf` handles itself, as opposed to the protocol
+ * options that it passes to the core.
+ */
 const START_KINDS: Readonly<
   Record<Exclude<keyof StartSerfOptions, keyof ProtocolOptions>, ArgumentKind>
 > = {
@@ -178,7 +185,10 @@ const KNOWN_OPTIONS = new Set([
   ...swimOptionNames.map((name) => `swim.${name}`),
 ]);
 
-/** Maps misplaced or misnamed options, such as SWIM options outside `swim`, to the correct form. */
+/**
+ * Maps each commonly misplaced or misnamed option to the correct form, which a warning then
+ * suggests. An example is a SWIM option given outside `swim`.
+ */
 const NESTED_SWIM_OPTIONS = new Map<string, string>([
   ...swimOptionNames
     .filter((name) => !(name in KINDS))
@@ -191,7 +201,11 @@ const NESTED_SWIM_OPTIONS = new Map<string, string>([
   .set("startJoin", "join")
   .set("port", 'bind: "ADDRESS:PORT"');
 
-/** @throws {TypeError} if an option has the wrong type or a `retryJoin` entry is not an address. */
+/**
+ * Validates the options of `startSerf`, and warns about options that look misspelt or misplaced.
+ *
+ * @throws {TypeError} if an option has the wrong type or a `retryJoin` entry is not an address.
+ */
 export function checkStartOptions(options: StartSerfOptions): void {
   checkArgument('argument "options" of startSerf', options, record);
   warnOfExposure("startSerf", options, (name) => KNOWN_OPTIONS.has(name));

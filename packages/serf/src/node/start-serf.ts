@@ -43,7 +43,10 @@ import { checkStartOptions, protocolOptions, type StartSerfOptions } from "./sta
 
 const DEFAULT_BIND = "0.0.0.0";
 
-/** Opened resources. They are closed if the start fails. */
+/**
+ * The options and the resources that have been opened for a starting member. The transport and the
+ * snapshot are closed again if startup fails.
+ */
 interface OpenedResources {
   readonly options: StartSerfOptions;
   readonly transport: Transport;
@@ -54,10 +57,12 @@ interface OpenedResources {
 /**
  * Starts a member: binds UDP and TCP on one port, announces itself, and joins the given addresses.
  *
- * @throws {RangeError | TypeError} naming the option, its value and the allowed range.
+ * @throws {RangeError | TypeError} for an invalid option. The message gives the option, its value
+ *   and the allowed range.
  * @throws {SerfError} `tags-too-large`, `invalid-name`, `invalid-base64`, `join-failed`.
- * @throws {KeyringError | KeyringFileError} if the keys cannot be used; `SwimError`
- *   `no-private-address`; or the system's error for an address or a file.
+ * @throws {KeyringError | KeyringFileError} if the keys cannot be used. It can also throw a
+ *   `SwimError` with the code `no-private-address` if there is no address to advertise, or the
+ *   system's error if an address cannot be bound or a file cannot be opened.
  *
  * @example
  * const serf = await startSerf({ name: "blue", bind: "127.0.0.1:7946", tags: { role: "web" } });
@@ -70,7 +75,8 @@ export async function startSerf(options: StartSerfOptions = {}): Promise<LocalSe
 }
 
 /**
- * Like `startSerf`, but reports missed events to `onOverflow`, in order with the `onEvent` calls.
+ * Like `startSerf`, but also calls `onOverflow` when user events never reached this member. These
+ * calls and the `onEvent` calls are made in the same order as the items in the event stream.
  */
 export async function startSerfWithOverflowListener(
   given: StartSerfOptions,
@@ -83,27 +89,27 @@ export async function startSerfWithOverflowListener(
   const keyring = await keyringOf(options);
   const snapshot = await openSnapshotOf(options);
   let transport: Transport | undefined;
-  let live: InProcessSerf;
+  let serf: InProcessSerf;
   try {
     transport = options.transport ?? (await bindSockets(options));
     options.signal?.throwIfAborted();
-    live = launch({ options, transport, snapshot, keyring }, subscribers, onOverflow);
+    serf = launch({ options, transport, snapshot, keyring }, subscribers, onOverflow);
   } catch (error) {
     await transport?.close();
     await snapshot?.close(0n);
     throw error;
   }
-  startSerfRetryJoin(live, transport, options);
+  startSerfRetryJoin(serf, transport, options);
   try {
     const { signal, ignoreOldEvents = true } = options;
-    await live.join(options.join ?? [], {
+    await serf.join(options.join ?? [], {
       ignoreOldEvents,
       ...(signal === undefined ? {} : { signal }),
     });
     subscribers.finishStartup();
-    return live;
+    return serf;
   } catch (error) {
-    await live.close();
+    await serf.close();
     throw error;
   }
 }
@@ -114,10 +120,11 @@ function launch(
   onOverflow: (overflow: SerfOverflow) => void,
 ): InProcessSerf {
   const { options, transport, snapshot } = opened;
-  // Assigned later, because the environment refers to the driver but must be created first.
+  // The driver is assigned later because of a circular dependency: it needs the core, and the core
+  // needs the `enter` callback, which uses the driver.
   let driver: NodeDriver<SerfEvent, SerfReport | SwimReport> | undefined;
-  let live: InProcessSerf | undefined;
-  let wait: ReadinessGate | undefined;
+  let serf: InProcessSerf | undefined;
+  let readiness: ReadinessGate | undefined;
   const enter: Enter = (action) => {
     if (driver === undefined || driver.isClosed) {
       throw new SerfError("not-alive", "this member is shut down: start a new member");
@@ -151,16 +158,17 @@ function launch(
   driver = new NodeDriver<SerfEvent, SerfReport | SwimReport>(core, transport, {
     onEvent: raise,
     onReport(report) {
-      // Detect readiness from reports, because the snapshot and coalescing can delay events.
-      if (report.kind === "member-changed" && report.member.name !== core.name) wait?.end();
+      // The member is ready once it has found a peer. Detect this from reports instead of member
+      // events, because coalescing and snapshot writes can delay events.
+      if (report.kind === "member-changed" && report.member.name !== core.name) readiness?.end();
       const overflow = overflowOf(report);
       if (overflow !== undefined) raise(overflow);
       onReport(report);
-      // After a lost name conflict the core stops by itself. Then the sockets and files are closed
-      // too.
+      // The core shuts itself down after it loses a name conflict. In that case, close the sockets
+      // and files too.
       if (report.kind !== "shut-down" || report.reason !== "name-conflict") return;
       // File errors have already been reported, and `closed` resolves regardless.
-      live?.closeBecause(report.reason).catch(() => undefined);
+      serf?.closeBecause(report.reason).catch(() => undefined);
     },
     ...(options.onTransportReport && { onTransportReport: options.onTransportReport }),
     ...(options.onMeasure && { onMeasure: options.onMeasure }),
@@ -170,23 +178,23 @@ function launch(
     core.start(nowMs);
     if (hasRetryJoin(options)) core.expectCluster(nowMs);
   });
-  wait = new ReadinessGate({
+  readiness = new ReadinessGate({
     hasSeeds: hasRetryJoin(options) || options.joinsLater === true,
     missing: () => core.missingMembers(),
     clock: driver.clock,
     timeoutMs: options.readyTimeoutMs,
     suppressesWarning: options.onRetryJoin !== undefined || options.joinsLater !== undefined,
   });
-  live = new InProcessSerf({
+  serf = new InProcessSerf({
     core,
     driver,
     events: subscribers.buffer,
     snapshot,
     gate,
-    wait,
+    wait: readiness,
     resolve: joinResolver(transport, options.dnsConfigPath),
   });
-  return live;
+  return serf;
 }
 
 function environmentOf(opened: OpenedResources, enter: Enter): SerfEnvironment {
@@ -219,10 +227,15 @@ function environmentOf(opened: OpenedResources, enter: Enter): SerfEnvironment {
   };
 }
 
-/** Runs an action inside the core at the current time. @throws {SerfError} `not-alive`. */
+/**
+ * Runs an action through the driver, which supplies the current time and then performs any I/O that
+ * the core requests.
+ *
+ * @throws {SerfError} `not-alive` if the member is closed.
+ */
 type Enter = (action: (nowMs: number) => void) => void;
 
-/** Runs an action inside the core, or drops it if the member has been closed. */
+/** Runs an action through the driver, or skips the action if the member has been closed. */
 function enterUnlessClosed(enter: Enter, action: () => void): void {
   try {
     enter(action);
@@ -232,7 +245,8 @@ function enterUnlessClosed(enter: Enter, action: () => void): void {
 }
 
 /**
- * Connects the snapshot to the core. A leave waits for the write, and proceeds even if it fails.
+ * Connects the snapshot file to the core. When the member leaves, the core waits until the leave
+ * has been written to the snapshot, but continues even if that write fails.
  */
 function snapshotPort(snapshot: SnapshotFile, enter: Enter): SnapshotRecorder {
   return snapshot.recorder((settled) => {

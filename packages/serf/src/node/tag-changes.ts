@@ -1,4 +1,7 @@
-/** Computes the result of `setTags` and `updateTags`, for both in-process and threaded members. */
+/**
+ * Computes a member's new tags for `setTags` and `updateTags`. Members in the main thread and in a
+ * worker thread share this code.
+ */
 import { isDrainTag, type TagChange, tagsWhere } from "@x/services/internal";
 import { argumentKinds, checkOptions, normaliseTags, type TagsInput } from "../core/arguments.ts";
 import type { Tags } from "../member.ts";
@@ -39,8 +42,8 @@ export function updatedTags(serf: RunningSerf, change: Partial<TagChange>): Tags
 }
 
 /**
- * Warns if `setTags` removed a drain tag, which is easy to do by accident and restores traffic
- * early.
+ * Warns if `setTags` removed the tag that marks a drain. This is easy to do by accident, because
+ * `setTags` replaces all tags, and it sends traffic back to the drained instances too early.
  */
 export function warnOfEndedDrain(before: Tags, after: Tags): void {
   const ended = Object.keys(before).find((tag) => isDrainTag(tag) && !Object.hasOwn(after, tag));

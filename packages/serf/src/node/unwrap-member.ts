@@ -10,7 +10,9 @@ export interface HasMember<Serf extends RunningSerf = RunningSerf> {
 }
 
 /**
- * Throws a `TypeError` if a node was passed instead of `node.serf`. Partial members are accepted.
+ * Throws a `TypeError` if the caller passed a node instead of its member, `node.serf`. Other
+ * objects are not checked, so an object that implements only part of the member interface is
+ * accepted.
  */
 export function rejectNodeArgument(given: object): void {
   if (!("serf" in Object(given))) return;
@@ -19,7 +21,10 @@ export function rejectNodeArgument(given: object): void {
 }
 
 /**
- * Returns the given member, or the member of a node or agent. @throws {TypeError} otherwise.
+ * Returns `given` if it is a member, or `given.serf` if it is a node or agent.
+ *
+ * @param call - the name of the calling function, for error messages.
+ * @throws {TypeError} for any other value.
  * @internal
  */
 export function unwrapMember<Serf extends RunningSerf>(

@@ -2,19 +2,23 @@
  * Write-ahead logging for event delivery. An event is delivered only after the snapshot has
  * recorded it, so a killed member does not redeliver the event after restarting.
  *
- * Writes are not synced. They survive a process crash, and syncing each event against power failure
- * would cost too much. Events that arrive during a write share the next write (group commit).
+ * Writes are not synced to disk, so they survive a process crash but not a power failure. Syncing
+ * for each event would be too slow. Events that arrive during a write share the next write (group
+ * commit).
  *
- * A broken disk does not block delivery. If a write fails, events are delivered anyway. If it
- * hangs, events are released in order once `holdMs`, `heldLimit` or 8 MiB is reached.
+ * A broken disk does not block delivery. If a write fails, events are delivered anyway. If a write
+ * hangs, the waiting events are delivered in order once they have waited `holdMs`, number
+ * `heldLimit`, or total 8 MiB.
  *
  * Deviation: HashiCorp Serf delivers first and writes within 500 ms. If it is killed in between, it
- * delivers the event again.
+ * delivers the event again after the restart.
  */
 
-/** What the gate needs to know about the snapshot. */
+/** The part of the snapshot file's interface that `WriteAheadGate` uses to wait for writes. */
 export interface WriteAheadLog {
-  /** Whether all recorded lines are in the file. */
+  /**
+   * Whether the snapshot has no write pending, so that an event can be delivered without waiting.
+   */
   readonly isSettled: boolean;
   /**
    * Resolves when everything recorded so far is in the file, or cannot be written. Never rejects.
@@ -26,13 +30,21 @@ export interface WriteAheadLog {
 export interface WriteAheadGateOptions<Event> {
   readonly record: WriteAheadLog;
   readonly deliver: (event: Event) => void;
-  /** Called with the reason when held events are delivered before their lines are written. */
+  /**
+   * Called with the reason when a write takes too long and the waiting events are delivered before
+   * the snapshot has recorded them.
+   */
   readonly onBypass?: (message: string) => void;
-  /** How many events may be held. Default 8,192. */
+  /** How many events may wait for a write before they are delivered anyway. Default 8,192. */
   readonly heldLimit?: number;
-  /** Returns an event's size in bytes. If omitted, the byte limit does not apply. */
+  /**
+   * Returns an event's size in bytes. If omitted, the 8 MiB limit on waiting events does not apply.
+   */
   readonly sizeOf?: (event: Event) => number;
-  /** How long events may be held, in milliseconds. Default 1,000. */
+  /**
+   * How long events wait for a write before they are delivered anyway, in milliseconds. Default
+   * 1,000.
+   */
   readonly holdMs?: number;
 }
 
@@ -40,9 +52,9 @@ const DEFAULT_HELD_LIMIT = 8_192;
 const HELD_BYTES_LIMIT = 8 * 1_048_576;
 const DEFAULT_HOLD_MS = 1_000;
 
-/** Holds events back until the snapshot's lines about them are written. */
+/** Delays each event until the snapshot lines that record it have been written to the file. */
 export class WriteAheadGate<Event> {
-  readonly #record: WriteAheadLog;
+  readonly #log: WriteAheadLog;
   readonly #deliver: (event: Event) => void;
   readonly #onBypass: (message: string) => void;
   readonly #heldLimit: number;
@@ -50,18 +62,21 @@ export class WriteAheadGate<Event> {
   readonly #sizeOf: (event: Event) => number;
   /** The total size of all undelivered events. */
   #heldBytes = 0;
-  /** Events whose lines are in the current write. */
+  /** The events that will be delivered when the snapshot write in progress finishes. */
   #inCurrentWrite: Event[] = [];
   /** Events that arrived during the current write and must wait for the next write. */
   #held: Event[] = [];
   #isWaiting = false;
-  /** Set while the current write is stalled, during which events are delivered immediately. */
+  /**
+   * Whether the gate has stopped waiting for a stalled write. Until that write finishes, new events
+   * are delivered immediately.
+   */
   #isBypassed = false;
   #isReleasing = false;
   #timer: NodeJS.Timeout | undefined;
 
   constructor(options: WriteAheadGateOptions<Event>) {
-    this.#record = options.record;
+    this.#log = options.record;
     this.#deliver = options.deliver;
     this.#onBypass = options.onBypass ?? (() => undefined);
     this.#heldLimit = options.heldLimit ?? DEFAULT_HELD_LIMIT;
@@ -72,7 +87,7 @@ export class WriteAheadGate<Event> {
   /** Delivers the event: at once if nothing waits to be written, otherwise after the write. */
   push(event: Event): void {
     this.#heldBytes += this.#sizeOf(event);
-    const isFree = this.#isBypassed || (!this.#isWaiting && this.#record.isSettled);
+    const isFree = this.#isBypassed || (!this.#isWaiting && this.#log.isSettled);
     if (isFree && !this.#isReleasing) {
       this.#deliverOne(event);
       return;
@@ -87,7 +102,10 @@ export class WriteAheadGate<Event> {
     }
   }
 
-  /** Delivers all held events in order, including new ones that their delivery causes. */
+  /**
+   * Delivers all waiting events in order, without waiting for the snapshot. Events that are pushed
+   * during these deliveries are delivered too.
+   */
   release(): void {
     this.#disarm();
     this.#isReleasing = true;
@@ -104,7 +122,7 @@ export class WriteAheadGate<Event> {
       this.#inCurrentWrite = this.#held;
       this.#held = [];
       this.#arm();
-      await this.#record.written();
+      await this.#log.written();
       this.#disarm();
       this.#isBypassed = false;
       this.#deliverWritten();

@@ -2,28 +2,40 @@
  * Decodes snapshot lines, tolerating what an editor or PowerShell may introduce: `\r\n`, a
  * byte-order mark, UTF-16 and trailing spaces.
  *
- * The encoding is detected per line, because the member appends UTF-8 lines to the edited file.
+ * The encoding is detected per line, because one file can mix encodings: the member appends UTF-8
+ * lines even if an editor has saved the file as UTF-16.
  */
 import { decodeName } from "@x/swim/wire/internal";
 
 const BYTE_ORDER_MARK = "\u{FEFF}";
 
-/** These lines end with a name, and a name may end with a space or a carriage return. */
+/**
+ * Matches the lines that end with a member name. They cannot simply be trimmed, because a name may
+ * itself end with a space or a carriage return.
+ */
 const ENDS_WITH_NAME = /^(not-alive|# forget|# absent): /;
 
 /** Decodes the lines of one file, in order. */
 export class LineDecoder {
-  /** Characters that the editor has added at the end of each line, as seen in an earlier line. */
+  /**
+   * The trailing white space, such as `\r`, that an editor added to the last line that could be
+   * trimmed safely. Only this suffix is removed from lines that end with a member name.
+   */
   #tail = "";
 
-  /** @param bytes - without the line break. */
+  /**
+   * Decodes one line, and removes any trailing white space that an editor has added.
+   *
+   * @param bytes - the line, without its line break.
+   */
   decode(bytes: Uint8Array): string {
     const text = decodeLine(bytes);
     if (ENDS_WITH_NAME.test(text)) {
       return text.endsWith(this.#tail) ? text.slice(0, text.length - this.#tail.length) : text;
     }
     const trimmed = text.trimEnd();
-    // An incomplete line such as `clock: `: here the space belongs to the line.
+    // In a line without a value, such as `clock: `, the trailing space is part of the separator and
+    // was not added by an editor.
     if (trimmed.endsWith(":")) return text;
     this.#tail = text.slice(trimmed.length);
     return trimmed;
@@ -33,7 +45,8 @@ export class LineDecoder {
 function decodeLine(bytes: Uint8Array): string {
   const [first, second, , fourth] = bytes;
   const hasMark = first === 0xff && second === 0xfe;
-  // Zero bytes in the first two characters indicate UTF-16, since every line starts with ASCII.
+  // Every line starts with ASCII characters, so zeros in the second and fourth bytes indicate
+  // little-endian UTF-16.
   if (hasMark || (second === 0 && fourth === 0))
     return decodeUtf16(bytes.subarray(hasMark ? 2 : 0));
   const text = decodeName(bytes);

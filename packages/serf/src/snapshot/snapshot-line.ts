@@ -3,8 +3,8 @@
  *
  * HashiCorp Serf reads `alive:`, `not-alive:`, `clock:`, `event-clock:`, `query-clock:` and
  * `leave`. It ignores `coordinate:` lines, which its versions before 2017 wrote, and lines that
- * start with `#`. Additional information is stored in such lines, so that either program can read
- * the other's file:
+ * start with `#`. This implementation stores its additional information in those ignored lines
+ * (right column), so that each implementation can read the other's file:
  *
  *     alive: NAME IP:PORT            # failed: NAME IP:PORT
  *     not-alive: NAME                # forget: NAME
@@ -18,7 +18,8 @@
  *                                    # absent: UNIX_MILLISECONDS NAME
  *
  * Names are raw bytes and may contain spaces. Addresses contain none, so a line is split at its
- * last space. A name with a line break is not written, since it would create false lines.
+ * last space. A name with a line break is not written, since the text after the break would be read
+ * as a separate line.
  *
  * Read next: `snapshot-state.ts`, which applies the lines.
  *
@@ -36,26 +37,37 @@ export type SnapshotLine =
   | { readonly kind: "not-alive"; readonly name: string }
   /** Our extension: a failed member to reconnect to after a restart. */
   | { readonly kind: "failed"; readonly name: string; readonly address: string }
-  /** Our extension: a failed member that should no longer be retried. */
+  /**
+   * Our extension: removes a member that a `failed` line added, so that it is not reconnected to.
+   */
   | { readonly kind: "forget"; readonly name: string }
-  /** Our extension: when the member of an earlier line failed or went missing. */
+  /**
+   * Our extension: the Unix time at which a member failed or went missing. It applies to a member
+   * that an earlier `alive` or `failed` line added.
+   */
   | { readonly kind: "absent"; readonly name: string; readonly dateMs: number }
   | { readonly kind: keyof typeof CLOCK_TITLES; readonly lamportTime: LamportTime }
   | { readonly kind: "leave" }
-  /** Our extension: the local delivery offset in a sender session. */
+  /** Our extension: how far this member has delivered the events of one sender session. */
   | ({ readonly kind: "run" } & RunPosition)
-  /** Our extension: the cluster in which a sender session began. */
+  /** Our extension: the ID of the cluster in which the sender session with the ID `run` began. */
   | { readonly kind: "home"; readonly run: number; readonly cluster: number }
-  /** Our extension: events up to this time were sent before this member joined. */
+  /** Our extension: the user events up to this Lamport time were sent before this member joined. */
   | { readonly kind: "arrival"; readonly lamportTime: LamportTime }
-  /** Our extension: the highest sequence number among a session's direct queries handled here. */
+  /**
+   * Our extension: the highest sequence number of the direct queries that this member has handled
+   * from one sender session. It prevents a retransmitted query from running again after a restart.
+   */
   | ({ readonly kind: "call" } & CallPosition)
   /**
-   * Our extension: the hash of an event that was delivered without an event ID, and so has no
-   * offset.
+   * Our extension: the hash of an event that was delivered without its event ID. No `run` line
+   * covers such an event, so the hash is needed to recognise a duplicate after a restart.
    */
   | { readonly kind: "copy"; readonly hash: number }
-  /** Our extension: the local cluster ID, or 0. Session offsets are complete up to `lastTime`. */
+  /**
+   * Our extension: the ID of this member's cluster, or 0 if none is recorded. The line also states
+   * that the `run` lines are up to date as of the event Lamport time `lastTime`.
+   */
   | { readonly kind: "cluster"; readonly id: number; readonly lastTime: LamportTime }
   /** The local network coordinate. HashiCorp Serf has ignored this line since 2017. */
   | { readonly kind: "coordinate"; readonly coordinate: Coordinate };
@@ -63,7 +75,7 @@ export type SnapshotLine =
 /** The result of parsing a line. */
 export type ParsedLine =
   | SnapshotLine
-  /** A comment, or a coordinate that cannot be used. */
+  /** A line to skip silently: an unrecognised comment or an invalid coordinate. */
   | { readonly kind: "nothing" }
   /** A malformed line, with HashiCorp Serf's error message. */
   | { readonly kind: "unreadable"; readonly problem: string };
@@ -85,15 +97,15 @@ const CLOCK_TITLES = {
   "query-clock": "query clock time",
 } as const;
 
-/** Most dimensions a saved coordinate may have; members of a Serf cluster use 8. */
+/** The maximum number of dimensions in a saved network coordinate. Serf members normally use 8. */
 const DIMENSION_LIMIT = 64;
 
 /**
  * Formats a line, including its line break. Returns `undefined` if a name or address contains a
  * line break.
  *
- * Deviation: HashiCorp Serf writes any name, which allows line injection. Source: Serf
- * specification §20 item 23.
+ * Deviation: HashiCorp Serf writes any name, so a peer with a line break in its name can inject
+ * lines into the snapshot. Source: Serf specification §20 item 23.
  */
 export function formatSnapshotLine(line: SnapshotLine): string | undefined {
   switch (line.kind) {
@@ -208,16 +220,17 @@ function parseMember(kind: "alive" | "failed", text: string): SnapshotLine | und
 }
 
 function parseClock(kind: keyof typeof CLOCK_TITLES, digits: string): ParsedLine {
-  const refusal = (why: string): ParsedLine =>
+  const parseError = (why: string): ParsedLine =>
     unreadable(
       `Failed to convert ${CLOCK_TITLES[kind]}: ` +
         `strconv.ParseUint: parsing ${JSON.stringify(digits)}: ${why}`,
     );
-  if (!/^[0-9]+$/.test(digits)) return refusal("invalid syntax");
-  // Any number of leading zeros is allowed, as in HashiCorp Serf. Longer numbers are out of range.
+  if (!/^[0-9]+$/.test(digits)) return parseError("invalid syntax");
+  // Any number of leading zeros is allowed, as in HashiCorp Serf. A number with more than 20
+  // significant digits cannot fit in 64 bits, so it is rejected without being converted.
   const significant = digits.replace(/^0+(?=.)/, "");
   const lamportTime = significant.length > 20 ? MAX_LAMPORT_TIME + 1n : BigInt(significant);
-  return lamportTime > MAX_LAMPORT_TIME ? refusal("value out of range") : { kind, lamportTime };
+  return lamportTime > MAX_LAMPORT_TIME ? parseError("value out of range") : { kind, lamportTime };
 }
 
 function parseCoordinate(text: string): ParsedLine {
@@ -225,7 +238,7 @@ function parseCoordinate(text: string): ParsedLine {
     const coordinate = coordinateOf(JSON.parse(text));
     return coordinate ? { kind: "coordinate", coordinate } : { kind: "nothing" };
   } catch (error) {
-    // HashiCorp Serf ignores such a line silently.
+    // Skip invalid JSON without a report, since HashiCorp Serf ignores all coordinate lines.
     if (error instanceof SyntaxError) return { kind: "nothing" };
     throw error;
   }

@@ -20,22 +20,32 @@ import type { LamportTime, MemberEvent } from "../serf-event.ts";
 import { formatSnapshotLine, type SnapshotLine } from "./snapshot-line.ts";
 import type { SnapshotState } from "./snapshot-state.ts";
 
-/** What a snapshot records. User events and queries may be passed as they are. */
+/**
+ * An event that the snapshot records. For user events and queries, only the kind and the Lamport
+ * time are needed, so the full event object can be passed too.
+ */
 export type SnapshotEvent =
   | MemberEvent
   | { readonly kind: "user" | "query"; readonly lamportTime: LamportTime };
 
 /** Options of a `SnapshotLog`. */
 export interface SnapshotLogOptions {
-  /** Files shorter than this are not compacted, in bytes. Default 131,072. */
+  /**
+   * The file size in bytes below which the snapshot is not compacted to save space. Default
+   * 131,072.
+   */
   readonly minimumCompactionBytes?: number;
-  /** How long a line may wait in memory, in milliseconds. Default 500. */
+  /** How long a line may stay buffered before it is written, in milliseconds. Default 500. */
   readonly flushPeriodMs?: number;
-  /** The buffer limit in characters. Overflowing it forces a compaction. Default 1 MiB. */
+  /**
+   * The maximum size of the buffered lines, in characters. If it is exceeded, the buffer is
+   * discarded and the file is rewritten by a compaction instead. Default 1,048,576.
+   */
   readonly pendingLimit?: number;
   /**
-   * Returns the Unix time in milliseconds, used to timestamp failures. `startSerf` passes
-   * `Date.now`. Default: failures have no timestamp.
+   * Returns the Unix time in milliseconds, used to record when a member failed or went missing.
+   * `startSerf` uses `Date.now`, or the virtual clock on a test network. Default: these times are
+   * not recorded.
    */
   readonly dateMs?: () => number;
 }
@@ -44,7 +54,10 @@ const DEFAULT_MINIMUM_COMPACTION_BYTES = 128 * 1024;
 const DEFAULT_FLUSH_PERIOD_MS = 500;
 const DEFAULT_PENDING_LIMIT = 1024 * 1024;
 
-/** Average length of an alive member in a compacted file. Source: Serf specification §17. */
+/**
+ * The assumed size in bytes of one alive member's line, used to estimate the size of a compacted
+ * file. Source: Serf specification §17.
+ */
 const BYTES_PER_MEMBER = 128;
 
 /**
@@ -55,7 +68,10 @@ const COMPACTION_FACTOR = 2;
 /** The buffer length that triggers an immediate flush. It matches HashiCorp Serf's write buffer. */
 const FLUSH_AT_ONCE_LENGTH = 4096;
 
-/** Lines that wait to be written to the file. */
+/**
+ * Turns recorded changes into snapshot lines, and buffers those lines until they are written to the
+ * file.
+ */
 export class SnapshotLog {
   readonly #state: SnapshotState;
   readonly #minimumCompactionBytes: number;
@@ -65,10 +81,13 @@ export class SnapshotLog {
   #pending: string[] = [];
   #pendingLength = 0;
   #pendingSinceMs = Infinity;
-  /** The pending lines covered by the running compaction, which are requeued if it fails. */
+  /**
+   * The buffered lines and the `mustCompact` flag from when the running compaction began. They are
+   * restored if the compaction fails.
+   */
   #inCompaction: { readonly lines: readonly string[]; readonly mustCompact: boolean } | undefined;
   #mustCompact = false;
-  /** Length of the last compacted content. */
+  /** The size in bytes of the content produced for the latest compaction. */
   #compactedBytes = 0;
   #hasLeft = false;
 
@@ -82,13 +101,14 @@ export class SnapshotLog {
     this.#dateMs = options.dateMs;
   }
 
-  /** Characters waiting to be written. */
+  /** The total length of the buffered lines, in characters. */
   get pendingLength(): number {
     return this.#pendingLength;
   }
 
   /**
-   * Whether delivered user events are still being recorded.
+   * Whether delivered user events are recorded. Recording stops when the member leaves, unless
+   * `rejoinAfterLeave` is set.
    *
    * Deviation: HashiCorp Serf stops recording at the leave even with `rejoinAfterLeave`, so events
    * that arrive during the leave are redelivered after a restart.
@@ -98,8 +118,10 @@ export class SnapshotLog {
   }
 
   /**
-   * Records an event or query. Queries are still recorded after a leave. `memberTime` is the
-   * current member clock.
+   * Records a member event, user event or query. After a leave, member events are ignored but
+   * queries are still recorded.
+   *
+   * @param memberTime - the current value of the Lamport clock for membership changes.
    */
   record(event: SnapshotEvent, memberTime: LamportTime, nowMs: number): void {
     switch (event.kind) {
@@ -125,29 +147,40 @@ export class SnapshotLog {
   }
 
   /**
-   * Records the last used Lamport time, which is the clock minus one. As in HashiCorp Serf, this
-   * continues after a leave, so that peers accept the member's intents when it rejoins.
+   * Records the last Lamport time used for a membership change, which is `memberTime` minus one. As
+   * in HashiCorp Serf, recording continues after a leave. Otherwise, the member could restart with
+   * an old clock, and peers would reject its join intent as stale.
    */
   recordClock(memberTime: LamportTime, nowMs: number): void {
-    // A clock of 0 has used no time. HashiCorp Serf underflows here (§20 item 30).
+    // A clock at 0 has no last used time to record. HashiCorp Serf subtracts one anyway and
+    // underflows (Serf specification §20 item 30).
     if (memberTime === 0n) return;
     const lamportTime = memberTime - 1n;
     if (supersedesSavedTime(lamportTime, this.#state.lamportTime))
       this.#append({ kind: "clock", lamportTime }, nowMs);
   }
 
-  /** Records that a member known before the restart is no longer expected. */
+  /**
+   * Removes a member that was known before the restart from the snapshot, because this member has
+   * stopped waiting for it to return.
+   */
   recordGone(name: string, nowMs: number): void {
     if (!this.#hasLeft) this.#append({ kind: "not-alive", name }, nowMs);
   }
 
-  /** Timestamps a member's failure or absence, unless a timestamp is already recorded. */
+  /**
+   * Records the current time as the time when a member failed or went missing, unless such a time
+   * is already recorded.
+   */
   recordAbsent(name: string, nowMs: number): void {
     if (this.#hasLeft || this.#dateMs === undefined || this.#state.absentDates.has(name)) return;
     this.#append({ kind: "absent", name, dateMs: Math.floor(this.#dateMs()) }, nowMs);
   }
 
-  /** Records the local delivery offset in a sender session. */
+  /**
+   * Records how far this member has delivered the events of one sender session, so that delivery
+   * resumes there after a restart.
+   */
   recordRun(position: RunPosition, nowMs: number): void {
     if (!this.#recordsDeliveries) return;
     this.#append({ kind: "run", ...position }, nowMs);
@@ -157,28 +190,37 @@ export class SnapshotLog {
     this.#markPositionsComplete(this.#state.eventLamportTime, nowMs);
   }
 
-  /** Records that events up to this time were sent before this member joined. */
+  /**
+   * Records that the user events up to this Lamport time were sent before this member joined, so
+   * that they are not replayed after a restart.
+   */
   recordArrival(lamportTime: LamportTime, nowMs: number): void {
     if (this.#hasLeft) return;
-    // Also advance `event-clock`, which is all that HashiCorp Serf or a restart without offsets
-    // uses.
+    // Also advance the `event-clock` line. HashiCorp Serf relies on that line alone to skip old
+    // events, and so does this implementation if the snapshot has no sender session offsets.
     this.record({ kind: "user", lamportTime }, 0n, nowMs);
     if (lamportTime !== this.#state.arrivalTime)
       this.#append({ kind: "arrival", lamportTime }, nowMs);
   }
 
-  /** Records that a direct query has run. */
+  /**
+   * Records the session ID and sequence number of a direct query that this member handles, so that
+   * a retransmission does not run it again after a restart.
+   */
   recordCall({ number, run }: CallPosition, nowMs: number): void {
     if (number > (this.#state.directQueryNumbers.get(run) ?? 0))
       this.#append({ kind: "call", run, number }, nowMs);
   }
 
-  /** Records the hash of an event that is delivered without an event ID. */
+  /**
+   * Records the hash of an event that arrived without its event ID. After a restart, the hash
+   * prevents a second delivery if the event arrives again with its ID.
+   */
   recordCopy(hash: number, nowMs: number): void {
     if (this.#recordsDeliveries) this.#append({ kind: "copy", hash }, nowMs);
   }
 
-  /** Records the id of this member's cluster, until the leave. */
+  /** Records the ID of the cluster that this member belongs to. Does nothing after a leave. */
   recordCluster(id: number, nowMs: number): void {
     if (this.#hasLeft || id === this.#state.cluster) return;
     this.#append({ kind: "cluster", id, lastTime: 0n }, nowMs);
@@ -190,20 +232,28 @@ export class SnapshotLog {
     this.#append({ kind: "coordinate", coordinate }, nowMs);
   }
 
-  /** Records a graceful leave. Flush and sync the file before the leave continues. */
+  /**
+   * Records a graceful leave. The caller must flush and sync the file before the leave is
+   * broadcast.
+   */
   recordLeave(nowMs: number): void {
     if (this.#hasLeft) return;
     this.#append({ kind: "leave" }, nowMs);
     this.#hasLeft = true;
   }
 
-  /** When waiting lines must be written; `Infinity` if none wait. */
+  /**
+   * Returns the time at which the buffered lines are due to be written, or `Infinity` if the buffer
+   * is empty.
+   */
   nextFlushMs(): number {
     if (this.#pendingLength >= FLUSH_AT_ONCE_LENGTH) return this.#pendingSinceMs;
     return this.#pendingSinceMs + this.#flushPeriodMs;
   }
 
-  /** Removes and returns the waiting lines. If they cannot be written, call `markLost`. */
+  /**
+   * Empties the buffer and returns its lines as bytes. If they cannot be written, call `markLost`.
+   */
   takePending(): Uint8Array {
     const text = this.#pending.join("");
     this.#clearPending();
@@ -219,7 +269,10 @@ export class SnapshotLog {
     this.#clearPending();
   }
 
-  /** Lines are missing in the file. It must be compacted before anything is appended. */
+  /**
+   * Whether the file is missing lines. If so, a compaction must rewrite it before anything more is
+   * appended.
+   */
   get mustCompact(): boolean {
     return this.#mustCompact;
   }
@@ -228,7 +281,8 @@ export class SnapshotLog {
    * Whether the file is due for compaction.
    *
    * Deviation: HashiCorp Serf assumes a fixed size per member, so long names make it compact after
-   * every line. Here the file must also have doubled since the last compaction.
+   * every line. This implementation also requires the file to have doubled in size since the last
+   * compaction.
    */
   wantsCompaction(fileBytes: number): boolean {
     if (this.#mustCompact) return true;
@@ -237,7 +291,11 @@ export class SnapshotLog {
     return fileBytes > Math.max(assumedBytes, doubledBytes, this.#minimumCompactionBytes);
   }
 
-  /** The content of a new file, including the waiting lines. `endCompaction` must follow. */
+  /**
+   * Starts a compaction, and returns the complete content of the new file. That content already
+   * reflects the buffered lines, so the buffer is emptied. The caller must call `endCompaction`
+   * afterwards.
+   */
   beginCompaction(): Uint8Array {
     this.#inCompaction = { lines: this.#pending, mustCompact: this.#mustCompact };
     this.#mustCompact = false;
@@ -247,7 +305,10 @@ export class SnapshotLog {
     return content;
   }
 
-  /** Finishes a compaction. On failure, the lines that it covered are queued again. */
+  /**
+   * Finishes a compaction. If it failed, the lines that `beginCompaction` took from the buffer are
+   * put back. If the file was already missing lines, another compaction is required instead.
+   */
   endCompaction(outcome: "done" | "failed", nowMs: number): void {
     const covered = this.#inCompaction;
     this.#inCompaction = undefined;
@@ -262,8 +323,9 @@ export class SnapshotLog {
   }
 
   /**
-   * Records that session offsets are complete up to `lastTime`. Replay discards the offsets if it
-   * finds a higher `event-clock`.
+   * Records that the saved delivery offsets of all sender sessions are up to date as of the event
+   * Lamport time `lastTime`. Call this before appending an `event-clock` line, because replay
+   * discards the offsets as stale if it finds an `event-clock` above the recorded time.
    */
   #markPositionsComplete(lastTime: LamportTime, nowMs: number): void {
     const { cluster: id = 0, hasPositions, positionsTime } = this.#state;

@@ -20,17 +20,25 @@ import {
   type SnapshotLine,
 } from "./snapshot-line.ts";
 
-/** What a member knows after a restart. */
+/** The state recovered from a snapshot file, plus diagnostics from reading the file. */
 export interface RecoveredSnapshot extends RecoveredState {
-  /** There was a `leave` line, but it was ignored because of `rejoinAfterLeave`. */
+  /**
+   * Whether the file contains a `leave` line that was ignored because `rejoinAfterLeave` is set.
+   */
   readonly hasIgnoredLeave: boolean;
-  /** Lines that could not be parsed, with HashiCorp Serf's messages; at most `PROBLEM_LIMIT`. */
+  /**
+   * An error message for each line that could not be parsed, in HashiCorp Serf's wording. Only the
+   * first `PROBLEM_LIMIT` messages are kept.
+   */
   readonly problems: readonly string[];
 }
 
 /** Options of a `SnapshotState`. */
 export interface SnapshotStateOptions {
-  /** A leave does not clear the known members. */
+  /**
+   * Whether to ignore `leave` lines, so that the member keeps its known peers and can rejoin them
+   * after a restart.
+   */
   readonly rejoinAfterLeave: boolean;
   /** The maximum number of alive members kept. The oldest is evicted first. Default 262,144. */
   readonly aliveLimit?: number;
@@ -43,16 +51,22 @@ export const PROBLEM_LIMIT = 64;
 
 const DEFAULT_ALIVE_LIMIT = 262_144;
 const DEFAULT_FAILED_LIMIT = 1024;
-/** The maximum size of `copyHashes`. For comparison, a push/pull covers 512 Lamport times. */
+/**
+ * The maximum number of event hashes kept in `copyHashes`. Such events arrive by push/pull, and
+ * this limit is twice the 512 Lamport times whose events one push/pull carries by default.
+ */
 const COPY_LIMIT = 1024;
 
 const LINE_FEED = 0x0a;
 
-/** The state after all lines so far. */
+/** The in-memory state that results from applying a snapshot's lines in order. */
 export class SnapshotState implements RecoveredSnapshot {
   readonly alive: Map<string, string> = new Map();
   readonly failed: Map<string, string> = new Map();
-  /** When members of `alive` or `failed` failed or went missing, in Unix milliseconds. */
+  /**
+   * When each member failed or went missing, as Unix time in milliseconds, keyed by name. Only
+   * members in `alive` or `failed` can have an entry.
+   */
   readonly absentDates: Map<string, number> = new Map();
   readonly problems: string[] = [];
   lamportTime: LamportTime = 0n;
@@ -61,11 +75,17 @@ export class SnapshotState implements RecoveredSnapshot {
   coordinate: Coordinate | undefined;
   cluster: number | undefined;
   arrivalTime: LamportTime | undefined;
-  /** Delivery offsets by session ID, least recently updated first. */
+  /**
+   * How far this member has delivered each sender session's events, keyed by session ID. The least
+   * recently updated session comes first.
+   */
   readonly positions: Map<number, RunPosition> = new Map();
-  /** The positions are complete up to this time of the event clock. */
+  /** The event Lamport time as of which `positions` is known to be up to date. */
   positionsTime: LamportTime = 0n;
-  /** The highest direct query sequence number per session, least recently updated first. */
+  /**
+   * The highest sequence number of the direct queries handled from each sender session, keyed by
+   * session ID. The least recently updated session comes first.
+   */
   readonly directQueryNumbers: Map<number, number> = new Map();
   /** The hashes of events that were delivered without an event ID, oldest first. */
   readonly copyHashes: Map<number, true> = new Map();
@@ -76,12 +96,12 @@ export class SnapshotState implements RecoveredSnapshot {
     this.#options = options;
   }
 
-  /** Whether a cluster ID or any session offset is recorded. */
+  /** Whether the snapshot holds a cluster ID or the delivery offset of any sender session. */
   get hasPositions(): boolean {
     return this.cluster !== undefined || this.positions.size > 0;
   }
 
-  /** Applies one line. */
+  /** Updates the state with one snapshot line. */
   apply(line: SnapshotLine): void {
     switch (line.kind) {
       case "alive":
@@ -107,8 +127,9 @@ export class SnapshotState implements RecoveredSnapshot {
         this.lamportTime = line.lamportTime;
         return;
       case "event-clock":
-        // The offsets are stale if another implementation advanced the event clock without updating
-        // them.
+        // An event clock beyond `positionsTime` means that another implementation, such as
+        // HashiCorp Serf, delivered events without updating the sender session offsets. The offsets
+        // are then stale, so discard them.
         if (line.lamportTime > this.positionsTime) this.#clearPositions();
         this.eventLamportTime = line.lamportTime;
         return;
@@ -141,9 +162,10 @@ export class SnapshotState implements RecoveredSnapshot {
   }
 
   /**
-   * A copy of the current state that later lines do not change.
+   * Returns a copy of the current state, which later lines do not affect.
    *
-   * @param dateMs - the current date, from which `absentForMs` is computed.
+   * @param dateMs - the current Unix time in milliseconds, used to compute how long each member has
+   *   been failed or missing (`absentForMs`).
    */
   copy(dateMs: number = 0): RecoveredSnapshot {
     // Clamp ages at zero, because the wall clock may have been set back.
@@ -170,7 +192,9 @@ export class SnapshotState implements RecoveredSnapshot {
     };
   }
 
-  /** The shortest text that produces this state: the content of a compacted file. */
+  /**
+   * Serialises the state as the content of a compacted snapshot file, without any superseded lines.
+   */
   compactedText(): string {
     const lines: SnapshotLine[] = [];
     for (const [name, address] of this.alive) lines.push({ kind: "alive", name, address });
@@ -197,7 +221,10 @@ export class SnapshotState implements RecoveredSnapshot {
     return lines.map((line) => formatSnapshotLine(line) ?? "").join("");
   }
 
-  /** At the limit, the oldest member is evicted together with its date. */
+  /**
+   * Adds a member to `members`. If that exceeds `limit`, the oldest member is evicted, along with
+   * its entry in `absentDates`.
+   */
   #addMember(
     members: Map<string, string>,
     { name, address }: Extract<SnapshotLine, { kind: "alive" | "failed" }>,
@@ -251,7 +278,10 @@ export class SnapshotState implements RecoveredSnapshot {
   }
 }
 
-/** Longer lines are reported and skipped. No name that fits in a packet can exceed this limit. */
+/**
+ * The maximum length of a snapshot line in bytes. Longer lines are reported and skipped. Valid
+ * lines stay below this limit, because a member name must fit in a packet.
+ */
 export const LINE_BYTES_LIMIT: number = 128 * 1024;
 
 /**
@@ -263,7 +293,10 @@ export class SnapshotReplay {
   /** The offset just after the last line break. The caller should truncate the file here. */
   completeBytes = 0;
   readBytes = 0;
-  /** The beginning of the current line; empty while a line that is too long is skipped. */
+  /**
+   * The bytes read so far of the current line. It stays empty while an overlong line is being
+   * skipped.
+   */
   #partialLine: Uint8Array = new Uint8Array(0);
   #isOverlong = false;
   readonly #decoder = new LineDecoder();
@@ -320,7 +353,7 @@ export class SnapshotReplay {
   }
 }
 
-/** Like `SnapshotReplay`, for a whole file at once. */
+/** Replays a whole snapshot file that is already in memory. */
 export function replaySnapshot(bytes: Uint8Array, options: SnapshotStateOptions): SnapshotReplay {
   const replay = new SnapshotReplay(options);
   replay.push(bytes);

@@ -127,9 +127,9 @@ export function checkAnnounceOptions(options: AnnounceServiceOptions): void {
   const unknown = entries.flatMap(([name]) => (Object.hasOwn(KINDS, name) ? [] : name));
   if (unknown.length === 0) return;
   const advice = `Supported options: ${Object.keys(KINDS).join(", ")}`;
-  const refused = unknown.filter((name) => UNSUPPORTED_KEYS.test(name));
-  if (refused.length > 0) {
-    throw new TypeError(`announceService does not support ${refused.join(", ")}. ${advice}`);
+  const unsupported = unknown.filter((name) => UNSUPPORTED_KEYS.test(name));
+  if (unsupported.length > 0) {
+    throw new TypeError(`announceService does not support ${unsupported.join(", ")}. ${advice}`);
   }
   process.emitWarning(`announceService ignores ${unknown.join(", ")}. ${advice}`, {
     code: "UNKNOWN_OPTION",

@@ -47,9 +47,9 @@ export async function followServices(
     tryConnection: makesTries ? tryTcp : undefined,
     warn: (text) => onWarning?.(text),
   });
-  const observe = (news: MemberNews<Member>): void => {
+  const observe = (update: MemberNews<Member>): void => {
     const exchange = serf.isReady === false ? "only-itself" : "done";
-    reader.observe(news, { exchange, isReady: true, hasReachedNoPeer: false, reason: "" });
+    reader.observe(update, { exchange, isReady: true, hasReachedNoPeer: false, reason: "" });
   };
   const feed = new MemberNewsFeed(serf, clock, observe);
   const noteReady = (): void => {

@@ -36,18 +36,18 @@ export function documentSourceOf(serf: Pick<RunningSerf, "query">): DocumentSour
 /** Watches the member list and reports changes in batches. @internal */
 export class MemberNewsFeed {
   readonly #serf: WatchedSerf;
-  readonly #onNews: (news: MemberNews<Member>) => void;
+  readonly #onUpdate: (update: MemberNews<Member>) => void;
   readonly #changed = new Map<string, Member | undefined>();
   readonly #suspects = new Set<string>();
   readonly #stop: () => void;
   #revision = Number.NaN;
 
-  /** @param onNews - called immediately with the full list, and then with each batch of changes. */
-  constructor(serf: WatchedSerf, clock: Clock, onNews: (news: MemberNews<Member>) => void) {
+  /** @param onUpdate - called immediately with the full list, and then with each batch of changes. */
+  constructor(serf: WatchedSerf, clock: Clock, onUpdate: (update: MemberNews<Member>) => void) {
     this.#serf = serf;
-    this.#onNews = onNews;
+    this.#onUpdate = onUpdate;
     this.#stop =
-      serf.watchMembers?.((...news) => this.#queueChange(...news)) ?? this.#startPolling(clock);
+      serf.watchMembers?.((...change) => this.#queueChange(...change)) ?? this.#startPolling(clock);
     this.#sendAll();
   }
 
@@ -71,7 +71,7 @@ export class MemberNewsFeed {
     const changed = [...this.#changed];
     if (changed.length === 0) return;
     this.#changed.clear();
-    this.#onNews({
+    this.#onUpdate({
       members: changed.flatMap(([, member]) => member ?? []),
       removed: changed.filter(([, member]) => member === undefined).map(([name]) => name),
       suspects: this.#suspects,
@@ -81,7 +81,7 @@ export class MemberNewsFeed {
   #sendAll(): void {
     const { localMember, members, memberRevision } = this.#serf;
     this.#revision = memberRevision;
-    this.#onNews({ self: localMember.name, members, isComplete: true });
+    this.#onUpdate({ self: localMember.name, members, isComplete: true });
   }
 
   #startPolling(clock: Clock): () => void {

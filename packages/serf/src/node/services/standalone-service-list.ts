@@ -125,8 +125,8 @@ export class StandaloneServiceList implements ServiceList {
   async #serveDocuments(): Promise<void> {
     this.#servesDocuments = true;
     const { name } = this.#serf.localMember;
-    const reading: SubscribeOptions = { isBystander: true };
-    for await (const event of this.#serf.events(reading)) {
+    const subscribeOptions: SubscribeOptions = { isBystander: true };
+    for await (const event of this.#serf.events(subscribeOptions)) {
       if (event.kind !== "query" || event.name !== DOCUMENT_QUERY) continue;
       respondWithin(event, name, (byteLimit) => this.documents.answer(event.payload, byteLimit));
     }

@@ -1,8 +1,9 @@
 /**
- * Runs a member in a worker thread, so that it answers probes while the application is blocked.
+ * Runs a member in a worker thread, so that it keeps responding to failure detection probes while
+ * the application's event loop is blocked.
  *
- * Read `start-serf-thread.ts`, `thread-serf-proxy.ts` (parent thread) and `thread-main.ts`
- * (worker).
+ * To read the source, start with `start-serf-thread.ts`, then `thread-serf-proxy.ts` (the parent
+ * thread's side) and `thread-main.ts` (the worker's side).
  *
  * @packageDocumentation
  */

@@ -1,4 +1,4 @@
-/** Starts a member in a worker thread with one call. */
+/** Starts a worker thread that runs a member, and returns a proxy for that member. */
 import { threadCode } from "#thread-code";
 import {
   MemberThread,
@@ -19,15 +19,17 @@ import { ThreadSerfProxy } from "./thread-serf-proxy.ts";
 import type { SerialisedEvent } from "./thread-messages.ts";
 
 /**
- * The options of `startSerf`, except callbacks whose results the member needs synchronously. The
- * member gets a copy of `keyring`.
+ * The options of `startSerfThread`. They are those of `startSerf`, except for `transport` and the
+ * callbacks whose results the member needs synchronously, which cannot work across threads. The
+ * worker gets a copy of `keyring`, so key rotations do not change the caller's object.
  */
 export interface StartSerfThreadOptions
   extends Omit<StartSerfOptions, "transport" | "vetoMembers" | "reapTimeoutFor">, ThreadOptions {}
 
 /**
- * Like `startSerf`, but runs the member in a worker thread. The member keeps answering probes while
- * the application is blocked, and events, queries and responses are buffered.
+ * Like `startSerf`, but runs the member in a worker thread. While the application's event loop is
+ * blocked, the member keeps responding to probes, so peers do not declare it failed. Incoming
+ * events, queries and responses are buffered until the application can handle them.
  *
  * @throws the errors of `startSerf`, or a `TypeError` for an option that a worker cannot support.
  *

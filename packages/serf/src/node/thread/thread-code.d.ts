@@ -1,4 +1,5 @@
 /**
- * `thread-main.ts` and all that it imports, as one script. `tools/run/thread-code.mjs` writes it.
+ * The source code of the worker thread: `thread-main.ts` and its imports, bundled into one script
+ * by `tools/run/thread-code.mjs`.
  */
 export declare const threadCode: string;

@@ -32,7 +32,10 @@ class WorkerApi {
   });
   readonly #outgoingQueries = new Map<number, RunningQuery>();
   #lastKey = 0;
-  /** Set by `run`, before the parent thread calls any other method. */
+  /**
+   * The member that runs in this worker. `run` sets it before the parent thread calls any other
+   * method.
+   */
   declare member: LocalSerf;
 
   async run({
@@ -53,14 +56,15 @@ class WorkerApi {
     );
     onStarted();
     await this.member.closed;
-    // This throws if a file could not be closed.
+    // The member is already closed. Calling `close` again rethrows any error from closing its files
+    // or sockets, so that the error reaches the parent thread.
     await this.member.close();
   }
 
   /** Starts closing the member, and returns the number of unsent events. */
   close(): number {
     let unsentCount = 0;
-    // Ignore errors here, because `run` awaits the same close and throws them.
+    // Ignore errors here. `run` awaits the same promise and passes any error to the parent thread.
     this.member.close({ onUnsent: (count) => (unsentCount = count) }).catch(() => undefined);
     return unsentCount;
   }

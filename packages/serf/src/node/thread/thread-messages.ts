@@ -3,7 +3,11 @@ import type { Member } from "../../member.ts";
 import type { MemberEvent, QueryEvent, UserEvent } from "../../serf-event.ts";
 import type { RunningQuery } from "../running-serf.ts";
 
-/** A cloneable event. A query carries a `key` to respond with, and the worker's time of sending. */
+/**
+ * An event in a form that can be sent between threads. A query's `respond` method is replaced by
+ * `key`, which the parent thread passes back to respond. `sentMs` is when the worker forwarded the
+ * query, on the worker's clock.
+ */
 export type SerialisedEvent =
   | MemberEvent
   | UserEvent
@@ -14,18 +18,18 @@ export interface QueryProgress extends Pick<RunningQuery, "lamportTime" | "expec
   readonly missing: readonly string[];
 }
 
-/** A query that the parent thread has started. */
+/** The worker's description of a query that it has started on behalf of the parent thread. */
 export interface StartedQuery extends Pick<RunningQuery, "id"> {
   readonly progress: QueryProgress;
   readonly key: number;
   /**
-   * The time left until the deadline. It is relative, because the threads' clock origins may
-   * differ.
+   * The milliseconds left until the query's deadline. An absolute time would not work, because the
+   * two threads' clocks may have different origins.
    */
   readonly leftMs: number;
 }
 
-/** The members at one revision. */
+/** A copy of the member list, with the `memberRevision` at which it was taken. */
 export interface MemberList {
   readonly revision: number;
   readonly members: readonly Member[];

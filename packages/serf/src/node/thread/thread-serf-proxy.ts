@@ -44,7 +44,8 @@ import {
 const { number, record, signal, text } = argumentKinds;
 
 /**
- * The properties that are cached, like the member list, to stay readable after the worker exits.
+ * The member properties that are cached in the parent thread, so that they stay readable after the
+ * worker exits. The member list is cached separately.
  */
 const FINAL_VALUES = [
   "localMember",
@@ -55,7 +56,10 @@ const FINAL_VALUES = [
   "stats",
 ];
 
-/** Passes each call to the thread in which the member runs. */
+/**
+ * Implements the member API in the parent thread by forwarding each call to the worker thread that
+ * runs the member.
+ */
 export class ThreadSerfProxy implements LocalSerf {
   readonly clock: Clock = systemClock;
   readonly keys: KeyManager;
@@ -67,7 +71,7 @@ export class ThreadSerfProxy implements LocalSerf {
   #offsetMs = -Infinity;
   #ready: Promise<void> | undefined;
   #markClosed: () => void = () => undefined;
-  /** Why a file or socket could not be closed. */
+  /** The error that the worker got while closing a file or socket, which `close` rethrows. */
   #closeError: Error | undefined;
 
   constructor(thread: MemberThread, events: EventBuffer<SerfEvent | Overflow>) {
@@ -144,8 +148,8 @@ export class ThreadSerfProxy implements LocalSerf {
 
   async updateTags(change: Partial<TagChange>, options: Cancellable = {}): Promise<void> {
     checkOptions("updateTags", options, { signal });
-    const setting = { ...options, mayEndDrain: true };
-    await this.#thread.request("member.setTags", [updatedTags(this, change)], setting);
+    const setTagsOptions = { ...options, mayEndDrain: true };
+    await this.#thread.request("member.setTags", [updatedTags(this, change)], setTagsOptions);
   }
 
   userEvent(name: string, payload?: Payload, options: { coalesce?: boolean } = {}): void {
@@ -197,7 +201,8 @@ export class ThreadSerfProxy implements LocalSerf {
       thread.request("forgetQuery", [key]).catch(() => undefined);
     };
     const onAnswer = (answer: QueryAnswer): void => answers.push(answer);
-    // This only fails when the member is shut down, which ends its queries.
+    // This request only rejects if the member has shut down. The query is over in that case too, so
+    // end the stream either way.
     thread
       .request<QueryProgress | undefined>("readAnswers", [key], { onAnswer })
       .then(end, () => end());
@@ -237,7 +242,8 @@ export class ThreadSerfProxy implements LocalSerf {
   /**
    * Rebuilds an event received from the worker, restoring a query's `respond` method.
    *
-   * @returns `undefined` for a query whose deadline has passed while this program was blocked.
+   * @returns the event, or `undefined` for a query whose deadline passed while the parent thread
+   *   was blocked.
    */
   eventOf(sent: SerialisedEvent): SerfEvent | undefined {
     if (sent.kind !== "query") return sent;
@@ -247,7 +253,10 @@ export class ThreadSerfProxy implements LocalSerf {
     return { ...query, timeoutMs, respond: this.#responder(key) };
   }
 
-  /** Caches the values that must outlive the worker, and updates the clock offset. */
+  /**
+   * Caches the member list and the other properties that must stay readable after the worker exits.
+   * Also updates the estimated offset between the two threads' clocks.
+   */
   readAll(): void {
     this.#ageMs(this.#thread.read("nowMs"));
     this.#currentList();
@@ -265,8 +274,9 @@ export class ThreadSerfProxy implements LocalSerf {
   }
 
   /**
-   * Estimates the age of a worker timestamp, assuming that the fastest message so far had no
-   * latency.
+   * Estimates how many milliseconds ago the worker took the timestamp `threadMs`. The offset
+   * between the two threads' clocks is unknown, so it is estimated by assuming that the fastest
+   * message so far arrived instantly.
    */
   #ageMs(threadMs: number): number {
     const offsetMs = threadMs - this.clock.nowMs();
@@ -274,7 +284,10 @@ export class ThreadSerfProxy implements LocalSerf {
     return this.#offsetMs - offsetMs;
   }
 
-  /** Creates `respond` outside `eventOf`, so that the closure does not retain the query. */
+  /**
+   * Creates a query's `respond` function. This is a separate method because a closure created
+   * inside `eventOf` could keep the whole query, including its payload, in memory.
+   */
   #responder(key: number): (payload: Payload) => void {
     return (payload) => this.#thread.call("respond", key, payload);
   }

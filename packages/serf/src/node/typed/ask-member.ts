@@ -13,7 +13,7 @@ import { decodeValue, encodeValue, type Parse } from "./payload-codec.ts";
 /** The part of the member interface needed to query a single peer. */
 export type AskingSerf = Pick<LocalSerf, "query" | "member" | "isReady" | "state">;
 
-/** Options of a call to one member. */
+/** Options for `askMember`. */
 export interface AskMemberOptions extends Cancellable {
   /**
    * The timeout in milliseconds. 0 selects the default. Default: the standard query timeout. That
@@ -22,7 +22,10 @@ export interface AskMemberOptions extends Cancellable {
   readonly timeoutMs?: number;
 }
 
-/** The query name, target, request and response validator of one call. */
+/**
+ * Describes one `askMember` call: the query name, the target member, the request value, and the
+ * function that validates the response.
+ */
 export interface MemberCall<Answer> {
   readonly name: string;
   readonly member: string;
@@ -32,7 +35,10 @@ export interface MemberCall<Answer> {
 
 const { number, signal, text } = argumentKinds;
 
-/** See `DefinedQuery.askMember`. */
+/**
+ * Sends a direct query to one member and returns its decoded response. This implements
+ * `DefinedQuery.askMember`, which documents the errors.
+ */
 export async function askMember<Answer>(
   serf: AskingSerf,
   call: MemberCall<Answer>,
@@ -43,16 +49,17 @@ export async function askMember<Answer>(
   checkArgument("member", member, text);
   checkOptions("askMember", options, { timeoutMs: number, signal });
   const payload = encodeValue(call.question);
-  const absence = absenceOf(serf, member);
-  // Fail fast only once ready. Until then the query is held, and the target may still appear.
-  if (absence !== undefined && serf.isReady) throw absence;
-  const asking = {
+  const unavailableError = unavailableErrorFor(serf, member);
+  // Fail fast if the target is not a live member, but only once this member is ready. Before that,
+  // the member list is incomplete and the query is delayed, so the target may still appear.
+  if (unavailableError !== undefined && serf.isReady) throw unavailableError;
+  const queryOptions = {
     ...options,
     filterNodes: [member],
     wantsFailures: true,
     rerunsAfterRestart: true,
   };
-  for await (const answer of serf.query(name, payload, asking)) {
+  for await (const answer of serf.query(name, payload, queryOptions)) {
     if (answer.kind === "response" && answer.from === member) return valueOf(answer.payload, call);
   }
   if (serf.state === "shutdown") {
@@ -62,7 +69,7 @@ export async function askMember<Answer>(
     );
   }
   throw (
-    absenceOf(serf, member) ??
+    unavailableErrorFor(serf, member) ??
     new SerfError(
       "query-timeout",
       `${shownValue(member)} did not respond to ${shownValue(name)} in time: check that it handles this query, or raise timeoutMs`,
@@ -70,7 +77,7 @@ export async function askMember<Answer>(
   );
 }
 
-function absenceOf(serf: AskingSerf, name: string): SerfError | undefined {
+function unavailableErrorFor(serf: AskingSerf, name: string): SerfError | undefined {
   const status = serf.member(name)?.status;
   if (status === "alive" || status === "leaving") return undefined;
   return status === undefined

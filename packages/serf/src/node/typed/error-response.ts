@@ -1,9 +1,10 @@
 /**
- * The error response that a failed handler sends, so that the requester need not wait for a
- * timeout.
+ * Encodes and decodes the error response that is sent when a typed query handler fails. Without
+ * this response, the requester would have to wait for a timeout.
  *
- * Only typed callers of direct queries receive it (`wire/error-response-marker.ts`). It is JSON
- * inside a MessagePack extension, so it cannot be confused with an ordinary value.
+ * An error response is only sent for a direct query, and the requester drops it unless the query
+ * was made through the typed API (`wire/error-response-marker.ts`). The error is encoded as JSON
+ * inside a MessagePack extension type, so it cannot be confused with an ordinary value.
  */
 import { decode, encode, ExtData } from "@msgpack/msgpack";
 import { errorCode, isError, messageOf } from "@x/swim/internal";
@@ -20,7 +21,7 @@ export interface ErrorResponse {
   readonly error: Error;
 }
 
-/** Encodes a thrown value, without its stack trace. */
+/** Encodes a thrown value as an error response. The stack trace is not included. */
 export function encodeErrorResponse(
   thrown: unknown,
   { isTooLarge }: { readonly isTooLarge: boolean },
@@ -35,7 +36,9 @@ export function encodeErrorResponse(
 }
 
 /**
- * Decodes an error response, or returns `undefined` for a normal response. @throws if malformed.
+ * Decodes an error response, or returns `undefined` for a normal response.
+ *
+ * @throws if the payload is marked as an error response but is malformed.
  */
 export function decodeErrorResponse(payload: Uint8Array): ErrorResponse | undefined {
   if (!isErrorResponse(payload)) return undefined;

@@ -1,6 +1,9 @@
 /**
- * Events and queries whose payloads are plain values. Declare a name and a type once, then send,
- * receive and answer. Read `typed-event.ts`, `typed-query.ts`, then `payload-codec.ts`.
+ * Typed events and queries, whose payloads are plain JavaScript values instead of bytes. Declare
+ * the name and type once with `defineEvent` or `defineQuery`, and use that definition to send,
+ * receive and respond.
+ *
+ * To read the source, start with `typed-event.ts` and `typed-query.ts`, then `payload-codec.ts`.
  *
  * @packageDocumentation
  */

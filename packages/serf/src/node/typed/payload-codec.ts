@@ -2,7 +2,8 @@
  * Serialises typed payloads as standard MessagePack. A value that would not survive a round trip is
  * rejected with an error that gives its path.
  *
- * Types are detected with `Object.prototype.toString`, because `instanceof` fails across realms.
+ * Types are detected with `Object.prototype.toString`, because `instanceof` fails for objects from
+ * another realm, such as a `node:vm` context.
  */
 import {
   decode,
@@ -15,12 +16,17 @@ import {
 import { MsgpackScanner } from "@x/swim/wire/internal";
 
 /**
- * Validates a received value, like zod's `schema.parse`.
- * @throws if it has another type.
+ * A function that validates a received value and returns it with its proper type, like zod's
+ * `schema.parse`.
+ *
+ * @throws if the value is invalid.
  */
 export type Parse<Value> = (value: unknown) => Value;
 
-/** The maximum nesting depth that `MsgpackScanner` supports. */
+/**
+ * The limit on a payload's nesting depth. It keeps payloads within the depth that `MsgpackScanner`
+ * accepts when the receiver validates them.
+ */
 const DEPTH_LIMIT = 31;
 
 /** The remedy to suggest in the error for each unsupported type. */
@@ -45,7 +51,9 @@ extensionCodec.register({
 });
 
 /**
- * Encodes a value, omitting `undefined` fields. @throws {TypeError} if any part is not plain data.
+ * Encodes a value as MessagePack, omitting `undefined` fields.
+ *
+ * @throws {TypeError} if any part of the value is not plain data.
  */
 export function encodeValue(value: unknown): Uint8Array {
   assertSerialisable(value, []);
@@ -58,8 +66,8 @@ export function encodeValue(value: unknown): Uint8Array {
  * @throws if the payload is not exactly one value, or `parse` rejects it.
  */
 export function decodeValue<Value>(payload: Uint8Array, parse: Parse<Value> | undefined): Value {
-  // Check first that the payload is complete, because the decoder allocates arrays from their
-  // declared length.
+  // Check that the payload is complete before decoding it. The decoder allocates each array from
+  // its declared length, so a short payload that declares a huge array could exhaust memory.
   const scanner = new MsgpackScanner();
   if (scanner.scan(payload, 0, payload.length) !== payload.length || !scanner.isComplete) {
     throw new RangeError("not a single MessagePack value");
@@ -70,7 +78,12 @@ export function decodeValue<Value>(payload: Uint8Array, parse: Parse<Value> | un
   return parse === undefined ? (value as Value) : parse(value);
 }
 
-/** @param path - the keys that lead to the value. It is changed during the call. */
+/**
+ * Throws a `TypeError` if any part of the value would not survive a MessagePack round trip.
+ *
+ * @param path - the keys that lead from the root to `value`, for error messages. The recursion uses
+ *   this array as a stack.
+ */
 function assertSerialisable(value: unknown, path: (string | number)[]): void {
   if (path.length >= DEPTH_LIMIT) {
     throw new TypeError(

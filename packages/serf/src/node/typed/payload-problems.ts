@@ -1,4 +1,7 @@
-/** Reports lost, undecodable and unanswered payloads through a callback instead of throwing. */
+/**
+ * Reports problems with typed events and queries through a callback instead of throwing. The
+ * problems are lost events, undecodable payloads and queries that got no response.
+ */
 import { messageOf } from "@x/swim/internal";
 
 /** Describes a failure to handle an event or query. */
@@ -6,10 +9,11 @@ export interface PayloadProblem {
   /**
    * - `undecodable`: the payload was skipped because it is not valid MessagePack or `parse`
    *   rejected it.
-   * - `unanswered`: the handler threw, its response was too large or too late, or too many queries
-   *   are queued for it.
-   * - `overflow`: events of any name were lost, because the consumer was too slow or they never
-   *   reached this member. Reload any state that depends on receiving every event.
+   * - `unanswered`: a query got no normal response. The handler threw, its response was too large
+   *   or too late, or 1,024 calls to the handler were already in progress.
+   * - `overflow`: events were lost, because the consumer was too slow or they never reached this
+   *   member. The lost events may have had any name. Reload any state that depends on receiving
+   *   every event.
    */
   readonly kind: "undecodable" | "unanswered" | "overflow";
   /** The name of the event or query. */
@@ -29,7 +33,10 @@ export interface ProblemOptions {
   readonly onProblem?: (problem: PayloadProblem) => void;
 }
 
-/** Creates the default `onProblem`. It warns once per kind, so that peers cannot flood the log. */
+/**
+ * Creates the default `onProblem` callback. It emits only one process warning per kind of problem,
+ * so that peers cannot flood the log with bad payloads.
+ */
 export function problemWarner(): (problem: PayloadProblem) => void {
   const warned = new Set<string>();
   return ({ kind, name, message }) => {

@@ -13,7 +13,10 @@ export interface ReceivedEvent<Value> {
   readonly event: UserEvent;
 }
 
-/** The name and type of an event. It can be used with any member. */
+/**
+ * A typed user event, as returned by `defineEvent`. It is not tied to a member, so each method
+ * takes the member to use.
+ */
 export interface TypedEvent<Value> {
   readonly name: string;
   /**
@@ -29,8 +32,8 @@ export interface TypedEvent<Value> {
     },
   ): void;
   /**
-   * Yields subsequent events with this name, including those sent locally, until the member is
-   * closed.
+   * Subscribes to the events with this name and yields their decoded values, until the member is
+   * closed. Events that this member sends are included.
    */
   receive(
     serf: Pick<RunningSerf, "events">,
@@ -39,7 +42,7 @@ export interface TypedEvent<Value> {
 }
 
 /**
- * Declares an event.
+ * Declares a user event with a name and a payload type.
  *
  * @param options.parse - validates received values. If omitted, values are not checked at runtime.
  *
@@ -60,10 +63,11 @@ export function defineEvent<Value>(
   const declared = { kind: "user", name, parse: options.parse, warn: problemWarner() } as const;
   return {
     name,
-    send(serf, value, sending) {
+    send(serf, value, sendOptions) {
       rejectNodeArgument(serf);
-      serf.userEvent(name, encodeValue(value), sending);
+      serf.userEvent(name, encodeValue(value), sendOptions);
     },
-    receive: (serf, reading = {}) => subscribeTyped<UserEvent, Value>(serf, declared, reading),
+    receive: (serf, receiveOptions = {}) =>
+      subscribeTyped<UserEvent, Value>(serf, declared, receiveOptions),
   };
 }

@@ -10,19 +10,22 @@ import { decodeValue, encodeValue, type Parse } from "./payload-codec.ts";
 import { problemOf, problemWarner, type ProblemOptions } from "./payload-problems.ts";
 import { subscribeTyped, type ReceiveOptions } from "./typed-subscription.ts";
 
-/** The answer of one member. */
+/** One member's decoded response to a typed query. */
 export interface TypedAnswer<Answer> {
   readonly from: string;
   readonly value: Answer;
 }
 
-/** A running query. Iterate it to get the answers. Acks are not among them. */
+/** A running typed query. Iterate it to get the decoded responses. Acks are not yielded. */
 export interface TypedAnswers<Answer>
   extends
     AsyncIterable<TypedAnswer<Answer>>,
     Pick<RunningQuery, "expected" | "missing" | "close"> {}
 
-/** The name and types of a query. It can be used with any member. */
+/**
+ * A query name together with its request and response types. It is not tied to a member, so each
+ * method takes the member to use.
+ */
 export interface TypedQuery<Question, Answer> {
   readonly name: string;
   /**
@@ -35,7 +38,8 @@ export interface TypedQuery<Question, Answer> {
     options?: QueryOptions & ProblemOptions,
   ): TypedAnswers<Answer>;
   /**
-   * Registers a handler for this query. Handlers run concurrently.
+   * Registers a handler for this query. The handler's return value is sent as the response. An
+   * async handler can be running for several queries at once.
    *
    * @returns a promise that resolves when the member closes, or rejects when `signal` aborts.
    */
@@ -52,9 +56,9 @@ export interface DefinedQuery<Question, Answer> extends TypedQuery<Question, Ans
    * Queries one member directly. The request and response can each be up to 96 KiB, including
    * headers. The handler runs at most once, unless the member restarts during the call.
    *
-   * @throws {SerfError} `answer-failed` for the handler's error, `query-too-large`,
-   *   `response-too-large`, `no-such-member`, `member-failed`, `query-timeout`,
-   *   `answer-undecodable`; or as `ask`.
+   * @throws {SerfError} `answer-failed` if the remote handler threw, or `query-too-large`,
+   *   `response-too-large`, `no-such-member`, `member-failed`, `query-timeout` or
+   *   `answer-undecodable`. It also throws the same errors as `ask`.
    */
   askMember(
     serf: AskingSerf,
@@ -68,7 +72,7 @@ export interface DefinedQuery<Question, Answer> extends TypedQuery<Question, Ans
 const CONCURRENT_HANDLER_LIMIT = 1_024;
 
 /**
- * Declares a query.
+ * Declares a query with a name, a request type and a response type.
  *
  * @param options - validators for received values. If omitted, values are not checked at runtime.
  *
@@ -99,7 +103,12 @@ export function defineQuery<Question, Answer>(
     onSkipped: respondWithError,
   } as const;
 
-  /** @param failed - collects the names of the members that sent an error response. */
+  /**
+   * Yields the decoded responses. Error responses and undecodable responses go to `onProblem`
+   * instead.
+   *
+   * @param failed - collects the names of the members that sent an error response.
+   */
   async function* decoded(
     answers: AsyncIterable<QueryAnswer>,
     failed: Set<string>,
@@ -127,25 +136,28 @@ export function defineQuery<Question, Answer>(
 
   return {
     name,
-    ask(serf, question, { onProblem = warn, ...asking } = {}) {
+    ask(serf, question, { onProblem = warn, ...queryOptions } = {}) {
       rejectNodeArgument(serf);
-      const query = serf.query(name, encodeValue(question), { ...asking, wantsFailures: true });
+      const query = serf.query(name, encodeValue(question), {
+        ...queryOptions,
+        wantsFailures: true,
+      });
       const failed = new Set<string>();
       return {
         get expected() {
           return query.expected;
         },
-        missing: () => [...query.missing(), ...(asking.ack === true ? [] : failed)],
+        missing: () => [...query.missing(), ...(queryOptions.ack === true ? [] : failed)],
         close: () => query.close(),
         [Symbol.asyncIterator]: () => decoded(query, failed, onProblem),
       };
     },
-    askMember: (serf, member, question, asking = {}) =>
-      askMember(serf, { name, member, question, parse }, asking),
-    async answer(serf, respond, reading = {}) {
+    askMember: (serf, member, question, queryOptions = {}) =>
+      askMember(serf, { name, member, question, parse }, queryOptions),
+    async answer(serf, respond, receiveOptions = {}) {
       checkArgument("respond", respond, callback);
-      const queries = subscribeTyped<QueryEvent, Question>(serf, declared, reading);
-      const { onProblem = warn } = reading;
+      const queries = subscribeTyped<QueryEvent, Question>(serf, declared, receiveOptions);
+      const { onProblem = warn } = receiveOptions;
       let runningCount = 0;
       const answerOne = async (question: Question, event: QueryEvent): Promise<void> => {
         runningCount += 1;
@@ -158,7 +170,8 @@ export function defineQuery<Question, Answer>(
           event.respond(answer);
         } catch (cause) {
           const problem = problemOf("unanswered", { name, from: event.sourceNode }, cause);
-          // Strip HashiCorp Serf's misleading "key query" prefix, which only its RPC clients need.
+          // The core copies HashiCorp Serf's error message, whose prefix mentions a "key query" for
+          // every kind of query. Only RPC clients need that exact wording, so strip the prefix.
           const message = problem.message.replace(`${RESPOND_ERROR_PREFIX} `, "");
           if (answer === undefined) respondWithError(event, cause);
           else if (cause instanceof SerfError && cause.code === "response-too-large") {
@@ -181,15 +194,16 @@ export function defineQuery<Question, Answer>(
 }
 
 /**
- * Sends an error response to a direct query. Senders of gossiped queries expect silence on failure.
+ * Sends an error response, but only for a direct query. The sender of a gossiped query expects a
+ * member whose handler fails to stay silent.
  */
 function respondWithError(event: QueryEvent, thrown: unknown, kind = { isTooLarge: false }): void {
   if (event.isDirect !== true) return;
   try {
     event.respond(encodeErrorResponse(thrown, kind));
   } catch (error) {
-    // The deadline has passed or this member is closed. The caller still reports the problem
-    // locally.
+    // The error response cannot be sent, because the deadline has passed or this member is closed.
+    // The original problem is still reported to the local `onProblem`.
     if (!(error instanceof SerfError)) throw error;
   }
 }

@@ -1,4 +1,7 @@
-/** Picks the events or queries of one name from all events of a member, and decodes them. */
+/**
+ * Filters a member's event stream for the user events or queries with a given name, and decodes
+ * their payloads.
+ */
 import { argumentKinds, checkOptions } from "../../core/arguments.ts";
 import type { QueryEvent, UserEvent } from "../../serf-event.ts";
 import { overflowMessage } from "../lost-events.ts";
@@ -7,7 +10,7 @@ import type { Cancellable, RunningSerf } from "../running-serf.ts";
 import { decodeValue, type Parse } from "./payload-codec.ts";
 import { problemOf, type PayloadProblem, type ProblemOptions } from "./payload-problems.ts";
 
-/** The options of `events`, and `onProblem`. */
+/** Options for receiving typed events or queries: those of `serf.events()`, plus `onProblem`. */
 export interface ReceiveOptions extends Cancellable, ProblemOptions {
   /**
    * The maximum number of events buffered for this consumer. Default: the member's
@@ -21,7 +24,7 @@ export interface TypedDefinition<Event, Value> {
   readonly kind: Event extends { readonly kind: infer Kind } ? Kind : never;
   readonly name: string;
   readonly parse: Parse<Value> | undefined;
-  /** The default of `onProblem`. */
+  /** The callback to use if the subscriber passes no `onProblem`. */
   readonly warn: (problem: PayloadProblem) => void;
   /** Called, in addition to `onProblem`, for each event that cannot be decoded. */
   readonly onSkipped?: (event: Event, error: unknown) => void;
@@ -29,7 +32,10 @@ export interface TypedDefinition<Event, Value> {
 
 const { callback, number, signal } = argumentKinds;
 
-/** Subscribes immediately, so that events are buffered even before iteration starts. */
+/**
+ * Returns the events or queries that match a definition, with their decoded values. It subscribes
+ * immediately, so events are buffered even before iteration starts.
+ */
 export function subscribeTyped<Event extends UserEvent | QueryEvent, Value>(
   serf: Pick<RunningSerf, "events">,
   { kind, name, parse, warn, onSkipped }: TypedDefinition<Event, Value>,
@@ -37,12 +43,13 @@ export function subscribeTyped<Event extends UserEvent | QueryEvent, Value>(
 ): AsyncIterable<{ readonly event: Event; readonly value: Value }> {
   rejectNodeArgument(serf);
   checkOptions(JSON.stringify(name), options, { signal, bufferLimit: number, onProblem: callback });
-  const { onProblem = warn, ...reading } = options;
-  const subscription = { ...reading, isBystander: kind !== "user" };
+  const { onProblem = warn, ...eventsOptions } = options;
+  const subscription = { ...eventsOptions, isBystander: kind !== "user" };
   const events = serf.events(subscription);
   return (async function* () {
     for await (const event of events) {
-      // Only user events can be lost on the network.
+      // An overflow with a `reason` counts user events that never reached this member, so it does
+      // not concern a query subscription. Without a `reason`, the local buffer overflowed.
       if (event.kind === "overflow" && (kind === "user" || event.reason === undefined)) {
         onProblem({ kind: "overflow", name, message: overflowMessage(event) });
       }
