@@ -3,7 +3,7 @@
  * by static paths so that Bun's compiler can embed them.
  */
 "use strict";
-const words = process.argv.slice(2);
+const args = process.argv.slice(2);
 Object.defineProperty(process, "title", {
   get: () => "serf",
   set(title) {
@@ -11,15 +11,15 @@ Object.defineProperty(process, "title", {
   },
 });
 // `serf agent` skips the CLI bundle, unless it must print the help or the version.
-if (words[0] === "agent" && !words.some((word) => /^--?(h|help|v|version)$/.test(word))) {
+if (args[0] === "agent" && !args.some((arg) => /^--?(h|help|v|version)$/.test(arg))) {
   // Ignore SIGHUP while the bundle loads, so that an early reload does not kill the agent.
   process.on("SIGHUP", () => {});
-  require("../../apps/cli/dist/bundle/agent.cjs").main(words.slice(1));
+  require("../../apps/cli/dist/bundle/agent.cjs").main(args.slice(1));
   // Release startup memory after two seconds, when the initial join has probably finished.
   setTimeout(() => {
     require("../../apps/cli/src/standalone-binary/release-startup-memory.ts").releaseStartupPages();
   }, 2_000).unref();
-} else if (words[0] === "licenses") {
+} else if (args[0] === "licenses") {
   // The binary embeds the licence notices, which the npm package ships as a separate file.
   process.stdout.on("error", ({ code }) => process.exit(code === "EPIPE" ? 0 : 1));
   process.stdout.write(require("../../dist/LICENSES.txt"));
