@@ -11,11 +11,11 @@ describe("gossip in a simulated cluster", () => {
     cluster.tell(0, rumour);
     const rounds = cluster.runUntilQuiet(24);
 
-    const heard = cluster.heardBy(rumour);
-    expect(heard).toBeGreaterThanOrEqual(199);
+    const receivedCount = cluster.heardBy(rumour);
+    expect(receivedCount).toBeGreaterThanOrEqual(199);
     // Each member that received the broadcast transmits it 12 times, which is the retransmit limit
     // for 200 members with a multiplier of 4.
-    expect(cluster.packetCount).toBe(12 * heard);
+    expect(cluster.packetCount).toBe(12 * receivedCount);
     expect(rounds).toBeGreaterThanOrEqual(6);
   });
 
@@ -67,8 +67,8 @@ describe("gossip in a simulated cluster", () => {
     rumours.forEach((rumour, index) => cluster.tell(index % 50, rumour));
     cluster.runUntilQuiet(200);
 
-    const heard = rumours.reduce((sum, rumour) => sum + cluster.heardBy(rumour), 0);
-    expect(heard / (300 * 50)).toBeGreaterThan(0.999);
+    const receivedCount = rumours.reduce((sum, rumour) => sum + cluster.heardBy(rumour), 0);
+    expect(receivedCount / (300 * 50)).toBeGreaterThan(0.999);
   });
 
   it("is deterministic for a given seed", () => {

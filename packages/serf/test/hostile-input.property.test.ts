@@ -32,10 +32,10 @@ const mutated = fc
     fc.option(fc.nat(400)),
     fc.uint8Array({ maxLength: 20 }),
   )
-  .map(([index, changes, cutAt, tail]) => {
+  .map(([index, changes, truncateAt, tail]) => {
     const bytes = [...(vectors[index] ?? [])];
     for (const [at, value] of changes) if (at < bytes.length) bytes[at] = value;
-    const kept = cutAt === null ? bytes : bytes.slice(0, cutAt);
+    const kept = truncateAt === null ? bytes : bytes.slice(0, truncateAt);
     return Uint8Array.from([...kept, ...tail]);
   });
 
@@ -70,7 +70,7 @@ describe("hostile input", () => {
     ["_serf_install-key", [], 0],
   ])(
     "survives %s with an expired deadline or a tiny response size limit",
-    (name, payload, answerCount) => {
+    (name, payload, responseCount) => {
       const keyring = Keyring.create([], new Uint8Array(16));
       const advertiseEndpoint = { address: "10.0.0.1", port: 7_946 };
       const parts = new SerfParts({
@@ -94,7 +94,7 @@ describe("hostile input", () => {
         });
       }
 
-      expect(parts.takeSent()).toHaveLength(answerCount);
+      expect(parts.takeSent()).toHaveLength(responseCount);
     },
   );
 

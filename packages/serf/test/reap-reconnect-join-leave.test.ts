@@ -282,11 +282,11 @@ describe("SnapshotRejoin (Serf specification §6.4)", () => {
     expect(names(parts).slice(1)).toEqual([missing]);
     parts.swim.joins[1]?.settled(failed);
     parts.advance(3_600_000);
-    const tries = names(parts).slice(1);
-    expect(new Set(tries)).toEqual(new Set([missing]));
-    expect(tries.length).toBeLessThan(60);
+    const attempts = names(parts).slice(1);
+    expect(new Set(attempts)).toEqual(new Set([missing]));
+    expect(attempts.length).toBeLessThan(60);
     parts.advance(3_600_000);
-    expect(names(parts).slice(1)).toHaveLength(tries.length);
+    expect(names(parts).slice(1)).toHaveLength(attempts.length);
   });
 
   it("finds the only valid address among tens of thousands", () => {

@@ -51,9 +51,11 @@ it.each(seeds)(
     const calls: Promise<{ answer: string; fromMs: number; untilMs: number }>[] = [];
     const callOften = (): void => {
       const fromMs = network.clock.nowMs();
-      const asked = query.ask(`user:${calls.length % 97}`, calls.length, { timeoutMs: 60_000 });
+      const pending = query.ask(`user:${calls.length % 97}`, calls.length, { timeoutMs: 60_000 });
       calls.push(
-        asked.catch(String).then((answer) => ({ answer, fromMs, untilMs: network.clock.nowMs() })),
+        pending
+          .catch(String)
+          .then((answer) => ({ answer, fromMs, untilMs: network.clock.nowMs() })),
       );
       timer = network.clock.startTimer(callOften, 50);
     };
@@ -93,9 +95,9 @@ it.each(seeds)(
         .map(({ name }) => name);
       const mayRunTwice = names.some((name) => faulty.includes(name));
       const mayDisagree = faulty.length > 0 && call.answer.includes("membership has not converged");
-      const isRight =
+      const isCorrect =
         (names.length <= 1 || mayRunTwice) && (names.includes(call.answer) || mayDisagree);
-      return isRight ? [] : [{ ...call, names }];
+      return isCorrect ? [] : [{ ...call, names }];
     });
     expect(unexplained).toEqual([]);
     expect(ownedAfterPause).toEqual([]);

@@ -6,25 +6,28 @@ import { createTestNetwork as createSwimNetwork } from "@x/swim/testing";
 
 const NAMES = ["ip-10-0-1-185.eu-west-1.compute.internal", "web-2", "web-3", "web-4"] as const;
 
-/** Starts a member that responds with its name and records each handled request in `runs`. */
-async function startWorker(network: SerfTestNetwork, name: string, runs: number[] = []) {
+/**
+ * Starts a member that responds to owner queries with its own name. It appends each request that it
+ * handles to `handled`.
+ */
+async function startWorker(network: SerfTestNetwork, name: string, handled: number[] = []) {
   const serf: LocalSerf = await network.start({ name, retryJoin: NAMES });
   const shards = followShards(serf, { service: "count" });
   const query = shards.query<number, string>("who");
-  void query.answer((_key, call) => (runs.push(call), name), { onProblem() {} });
+  void query.answer((_key, call) => (handled.push(call), name), { onProblem() {} });
   const stop = await network.until(announceService(serf, { name: "count", port: 8080 }));
   return { serf, shards, query, stop };
 }
 
-async function startWorkers(network: SerfTestNetwork, runs?: number[]) {
+async function startWorkers(network: SerfTestNetwork, handled?: number[]) {
   const workers = [];
-  for (const name of NAMES) workers.push(await startWorker(network, name, runs));
+  for (const name of NAMES) workers.push(await startWorker(network, name, handled));
   await network.advance(3_000);
   return workers as [(typeof workers)[0], ...typeof workers];
 }
 
 describe("an owner query", () => {
-  it("is answered by the key's owner, without a round trip for local keys", async () => {
+  it("is handled by the key's owner, without a round trip for local keys", async () => {
     await using network = createTestNetwork({ latencyMs: 5 });
     const [{ shards, query }] = await startWorkers(network);
 
@@ -54,16 +57,16 @@ describe("an owner query", () => {
     const query = followShards(router, { service: "count" }).query<number, string>("who");
 
     await expect(network.until(query.ask("a", 0))).rejects.toMatchObject({ code: "no-owner" });
-    const answer = query.ask("a", 1);
+    const response = query.ask("a", 1);
     await startWorker(network, "web-2");
 
-    expect(await network.until(answer)).toBe("web-2");
+    expect(await network.until(response)).toBe("web-2");
   });
 
   it("loses no requests during restarts, a crash and a pause", async () => {
     await using network = createTestNetwork({ latencyMs: 2, lossRatio: 0.02 });
-    const runs: number[] = [];
-    const workers = await startWorkers(network, runs);
+    const handled: number[] = [];
+    const workers = await startWorkers(network, handled);
     const router = await network.start({ name: "router", join: "web-2" });
     const query = followShards(router, { service: "count" }).query<number, string>("who");
     const calls: Promise<string>[] = [];
@@ -75,10 +78,10 @@ describe("an owner query", () => {
 
     for (const { serf, stop } of workers) {
       await network.until(stop());
-      await startWorker(network, serf.localMember.name, runs);
+      await startWorker(network, serf.localMember.name, handled);
     }
     await network.advance(2_000);
-    expect(new Set(runs).size).toBe(runs.length);
+    expect(new Set(handled).size).toBe(handled.length);
     network.crash("web-2");
     await network.advance(10_000);
     network.pause("web-3");
@@ -87,8 +90,10 @@ describe("an owner query", () => {
     await network.advance(3_000);
     timer.cancel();
 
-    const answers = await network.until(Promise.all(calls));
-    expect(answers.filter((answer) => !(NAMES as readonly string[]).includes(answer))).toEqual([]);
+    const responses = await network.until(Promise.all(calls));
+    expect(
+      responses.filter((response) => !(NAMES as readonly string[]).includes(response)),
+    ).toEqual([]);
   });
 
   it("requires a Serf member", async () => {
@@ -142,8 +147,8 @@ it("retries while the new owner has not yet learned that the old owner failed", 
 
   network.crash(NAMES[2]);
   await network.until(() => first.serf.member(NAMES[2])?.status === "failed");
-  const asked = first.shards.query<null, string>("late").ask(key, null);
+  const pending = first.shards.query<null, string>("late").ask(key, null);
   network.clock.startTimer(() => lagging.update(NAMES.filter((name) => name !== NAMES[2])), 4_000);
 
-  expect(await network.until(asked)).toBe(NAMES[1]);
+  expect(await network.until(pending)).toBe(NAMES[1]);
 });

@@ -1,4 +1,7 @@
-/** Tests pause handling with real stopped or blocked processes, which run the built packages. */
+/**
+ * Tests pause handling with real child processes that are stopped or blocked. These tests need a
+ * build, because the child processes run the built packages.
+ */
 import { fork } from "node:child_process";
 import { describe, it, type TestContext } from "vitest";
 import { startSerf } from "@x/serf/node";

@@ -114,17 +114,17 @@ describe("a member that was paused", () => {
 
   it("responds to a request that arrived during the pause", async () => {
     await using network = createTestNetwork({ latencyMs: 1 });
-    const [sleeper, asker] = await network.startCluster(NAMES);
+    const [sleeper, requester] = await network.startCluster(NAMES);
     void followShards(sleeper)
       .query("who")
       .answer(() => SLEEPER);
     network.pause(SLEEPER);
-    const answer = followShards(asker).query("who").ask(KEY);
+    const response = followShards(requester).query("who").ask(KEY);
     await network.advance(2_100);
 
     network.resume(SLEEPER);
 
-    expect(await network.until(answer)).toBe(SLEEPER);
+    expect(await network.until(response)).toBe(SLEEPER);
   });
 
   it("initially owns no keys on SWIM, even if followShards is called after the pause", async () => {

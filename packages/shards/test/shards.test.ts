@@ -3,7 +3,10 @@ import { setImmediate, setTimeout } from "node:timers/promises";
 import { describe, expect, it } from "vitest";
 import { Shards } from "@x/shards";
 
-/** Creates shards in which the local member, "me", owns every key. */
+/**
+ * Creates a `Shards` instance whose only member is the local member "me", which therefore owns
+ * every key.
+ */
 function alone(): Shards {
   const shards = new Shards("me");
   shards.update(["me"]);

@@ -2,7 +2,8 @@
  * Measures coordinate update throughput. One iteration is 1,000 observations.
  *
  * On a two-core virtual machine, an observation takes 1.1 µs in HashiCorp Serf. This package takes
- * 0.78 µs with the default options (seventeen steps), and 0.45 µs with `referenceVivaldiOptions`.
+ * 0.78 µs with the default options (one step for the new sample and 16 that replay stored samples),
+ * and 0.45 µs with `referenceVivaldiOptions`.
  *
  * Without the following optimisations, the default options took 1.28 µs:
  *
@@ -10,7 +11,7 @@
  * - Independent accumulators and multiplying by a reciprocal saved 0.1 µs.
  * - Checking bounds before finiteness saved 0.03 µs.
  *
- * Copying snapshots from a cached plain array gave no worthwhile gain.
+ * Copying the returned coordinate from a cached plain array gave no worthwhile gain.
  */
 import { bench, describe } from "vitest";
 import { SeededRandom } from "@x/simulator";

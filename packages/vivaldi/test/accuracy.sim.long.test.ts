@@ -130,7 +130,8 @@ describe("With the default settings", { timeout: 300_000 }, () => {
       return population.accuracy().mean;
     });
 
-    // 150 cycles give six samples per peer, and the median filter suppresses the first two.
+    // With 25 members, 150 cycles give about six samples per peer after the change. The median
+    // filter suppresses the first two, so only about four show the new RTT.
     expect(ours).toBeLessThan(0.05);
     expect(ours).toBeLessThan(reference ?? 0);
   });

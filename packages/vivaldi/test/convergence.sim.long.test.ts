@@ -1,7 +1,7 @@
 /**
- * The convergence simulations of coordinates specification §7. HashiCorp Serf's test thresholds
- * only hold for one random seed, so these tests compare against its error distribution over 1,000
- * seeds.
+ * Runs the convergence simulations of coordinates specification §7. The thresholds in HashiCorp
+ * Serf's own tests hold for only one random seed. These tests therefore compare against the
+ * distribution of HashiCorp Serf's error over 1,000 seeds.
  */
 import { describe, expect, it } from "vitest";
 import { seeds } from "@x/simulator";
@@ -22,7 +22,9 @@ interface Spread {
   readonly network: string;
   readonly truth: LatencyMatrix;
   readonly dimensionality: number;
-  /** Percentiles, across seeds, of HashiCorp Serf's mean and maximum error. */
+  /**
+   * HashiCorp Serf's mean error (`mean`) and maximum error (`max`), as percentiles across seeds.
+   */
   readonly mean: { readonly p50: number; readonly p99: number };
   readonly max: { readonly p50: number; readonly p99: number };
 }
@@ -87,7 +89,8 @@ describe(
     it.each(spreads)("$network", (spread) => {
       const results = accuracies(spread, referenceVivaldiOptions, 100);
 
-      // About one seed in 100 should exceed each of the two 99th percentiles, so allow three.
+      // Of 100 seeds, about one should exceed the 99th percentile of the mean error, and about one
+      // that of the maximum error. Allow three in total.
       const beyond = results.filter(
         ({ mean, max }) => mean > spread.mean.p99 || max > spread.max.p99,
       );

@@ -27,7 +27,8 @@ describe("Estimated RTT", () => {
   it("is symmetric", () => {
     fc.assert(
       fc.property(pair, ([a, b]) => {
-        // Skip adjusted distances near zero, where rounding decides whether adjustments apply.
+        // Adjustments apply only if the adjusted distance is positive. Skip distances near zero,
+        // where rounding could make that decision differ between the two directions.
         const adjusted = rawDistanceSeconds(a, b) + a.adjustment + b.adjustment;
         fc.pre(Math.abs(adjusted) > 1e-9);
         // Floating-point addition is not associative, so allow a difference of one nanosecond.

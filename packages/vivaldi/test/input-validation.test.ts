@@ -24,7 +24,7 @@ describe.each([
     [{ ...valid, vector: "00000000" }, "dimension-mismatch"],
     [{ ...valid, vector: { length: 8 } }, "dimension-mismatch"],
     [{ vector: valid.vector }, "not-finite"],
-    // JSON writes NaN as null.
+    // A NaN that was sent as JSON arrives as null.
     [{ ...valid, vector: valid.vector.with(3, null as never) }, "not-finite"],
     [{ ...valid, error: null }, "not-finite"],
     [{ ...valid, height: "0.001" }, "not-finite"],

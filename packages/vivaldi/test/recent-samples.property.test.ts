@@ -4,7 +4,10 @@ import { RecentSamples } from "../src/recent-samples.ts";
 
 const CAPACITY = 4;
 
-/** Mostly small indices, which repeat, and some large indices, which force the array to grow. */
+/**
+ * Generates member indices. Most are small, so that the same member recurs. Some are large, so that
+ * the array indexed by member has to grow.
+ */
 const member = fc.oneof({ weight: 4, arbitrary: fc.nat(6) }, { weight: 1, arbitrary: fc.nat(40) });
 
 const step = fc.oneof(
@@ -125,7 +128,8 @@ describe("RecentSamples", () => {
     const other = { vector: [0, 0], error: 1, adjustment: 0, height: 0 };
     const measure = (members: readonly number[], rounds: number): void => {
       for (let round = 0; round < rounds; round++) {
-        // Reverse the order each round, to produce the longest possible gap between two samples.
+        // Reverse the order each round. The member that comes first in one round comes last in the
+        // next, which is the longest possible gap between two of its samples.
         for (const each of round % 2 === 0 ? members : members.toReversed()) {
           samples.hold(each, other, 1, each);
           samples.expire();
@@ -150,7 +154,10 @@ describe("RecentSamples", () => {
   });
 });
 
-/** Removes the evicted sample from the model, and asserts that it was not the newest sample. */
+/**
+ * Removes from the model the sample that `RecentSamples` has evicted, and asserts that it was not
+ * the newest sample.
+ */
 function dropMissing(
   model: Map<number, { readonly rtt: number }>,
   held: readonly number[],

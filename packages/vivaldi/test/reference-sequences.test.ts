@@ -1,4 +1,7 @@
-/** The sequences of coordinates specification §6, computed with HashiCorp Serf's code. */
+/**
+ * Tests against the update sequences in coordinates specification §6, whose expected values were
+ * computed with HashiCorp Serf's code.
+ */
 import { describe, expect, it } from "vitest";
 import type { Coordinate } from "@x/vivaldi";
 import { CoordinateClient, estimatedRttNanoseconds, referenceVivaldiOptions } from "@x/vivaldi";

@@ -5,12 +5,18 @@ import { LatencyFilter } from "../src/latency-filter.ts";
 import type { VectorCase, VectorStep, WireCoordinate } from "./support/vectors.ts";
 import { coordinateOf, optionsOf, secondsOf, vectorCases } from "./support/vectors.ts";
 
-/** A random source that throws, because the recorded results do not depend on randomness. */
+/**
+ * A random source that throws if it is used. HashiCorp Serf drew no random number in the recorded
+ * cases that use this source, so our implementation must not draw one either.
+ */
 function noDraw(): number {
   throw new Error("the reference drew no random number here");
 }
 
-/** The reset cases request a random direction, but its value does not affect the result. */
+/**
+ * A constant random source for the `reset` cases. They draw a random direction, but its value does
+ * not affect the result.
+ */
 function constantDraw(): number {
   return 0.3;
 }

@@ -11,7 +11,8 @@ const real = (min: number, max: number): fc.Arbitrary<number> =>
   fc.double({ min, max, noNaN: true });
 
 const other: fc.Arbitrary<Coordinate> = fc.record({
-  // The test truncates these vectors to the dimensionality in use.
+  // Generate the largest dimensionality, 9. The test truncates each vector to the dimensionality in
+  // its options.
   vector: fc.oneof(
     fc.constant([0, 0, 0, 0, 0, 0, 0, 0, 0]),
     fc.array(real(-0.1, 0.1), { minLength: 9, maxLength: 9 }),
@@ -55,7 +56,8 @@ const refinement: fc.Arbitrary<RefinementOptions> = fc.record({
 
 const options: fc.Arbitrary<VivaldiOptions> = fc
   .record({
-    // Cover the four-way unrolled loops with and without a remainder.
+    // The vector loops are unrolled four times, so cover dimensionalities both with and without a
+    // remainder modulo 4.
     dimensionality: fc.constantFrom(2, 4, 5, 8, 9),
     errorMax: fc.constantFrom(0.5, 1.5),
     errorGain: real(0.01, 1),
@@ -127,9 +129,10 @@ describe("RefinedUpdateRule", () => {
   it("clears the rounding error left by a huge sample after a full replay cycle", () => {
     const { refinement: base, ...chosen } = { ...defaultVivaldiOptions, positionGain: 0 };
     if (base === undefined) throw new Error("the default rule is the refined one");
-    // Use one replay per observation and zero gain, so that the position stays fixed.
+    // Zero gain keeps the position fixed. With one replay per observation, each observation
+    // advances the replay cursor by exactly one sample.
     const stationary = { replaysPerObservation: 1, replayGain: 0, gainBoost: 0 };
-    // Disable outlier clamping.
+    // Disable outlier clamping, so that the huge RTT below takes full effect.
     const unclamped = { forceLimitRtts: 1e18, outlierFactor: 1e18 };
     const refined = { ...base, ...stationary, ...unclamped };
     const position = new Position(chosen);
@@ -166,7 +169,10 @@ function truncated(chosen: VivaldiOptions, coordinate: Coordinate): Coordinate {
   return { ...coordinate, vector: coordinate.vector.slice(0, chosen.dimensionality) };
 }
 
-/** Compares with a tolerance of 1e-7, because the model sums in a different order. */
+/**
+ * Asserts that the values match to within 1e-7. They are not exactly equal, because the model adds
+ * floating-point numbers in a different order.
+ */
 function expectNear(actual: readonly number[], expected: readonly number[]): void {
   actual.forEach((value, index) => {
     expect(Math.abs(value - (expected[index] ?? Number.NaN))).toBeLessThan(1e-7);

@@ -1,4 +1,7 @@
-/** Accuracy on multi-region networks. `bench/accuracy-table.ts` generates the README's table. */
+/**
+ * Tests accuracy on multi-region networks. `bench/accuracy-table.ts` generates the corresponding
+ * table in the README.
+ */
 import { describe, expect, it } from "vitest";
 import { defaultVivaldiOptions, referenceVivaldiOptions } from "@x/vivaldi";
 import { resultOf, shapes } from "./support/regions.ts";

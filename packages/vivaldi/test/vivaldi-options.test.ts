@@ -30,7 +30,7 @@ const BOUNDS: readonly (readonly [path: string, least: number, most: number])[] 
   ["refinement.adjustmentPrior", 0, 65_536],
 ];
 
-/** The options whose lower bound of 0 is exclusive. */
+/** The options that must be greater than 0, although `BOUNDS` lists 0 as their lower bound. */
 const OPEN: ReadonlySet<string> = new Set([
   "errorMax",
   "errorGain",
@@ -42,7 +42,10 @@ const OPEN: ReadonlySet<string> = new Set([
   "refinement.forceLimitRtts",
 ]);
 
-/** Overrides one default. A low `errorMax` also lowers the error minimums to keep them valid. */
+/**
+ * Returns the default options with the option at `path` set to `value`. For a low `errorMax`, it
+ * also lowers `errorMin` and `restoredErrorMin`, which must not exceed `errorMax`.
+ */
 function withOption(path: string, value: number): VivaldiOptions {
   const [outer = "", inner] = path.split(".");
   const { defence } = defaultVivaldiOptions;

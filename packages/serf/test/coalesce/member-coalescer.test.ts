@@ -303,8 +303,8 @@ describe("MemberCoalescer, with arbitrary events", () => {
     fc.assert(
       fc.property(windows, (changes) => {
         const coalescer = new MemberCoalescer();
-        const heardAll: MemberEvent[] = [];
-        const heard: MemberEvent[] = [];
+        const uncoalesced: MemberEvent[] = [];
+        const coalesced: MemberEvent[] = [];
         const present = new Set<string>();
         for (const window of changes) {
           for (const { kind, name, role } of window) {
@@ -313,13 +313,13 @@ describe("MemberCoalescer, with arbitrary events", () => {
             if (!present.has(name)) continue;
             if (kind === "member-reap") present.delete(name);
             const event = memberEvent(kind, member(name, { tags: { role } }));
-            heardAll.push(event);
+            uncoalesced.push(event);
             coalescer.add(event);
           }
-          heard.push(...coalescer.take());
+          coalesced.push(...coalescer.take());
         }
 
-        expect(known(heard)).toEqual(known(heardAll));
+        expect(known(coalesced)).toEqual(known(uncoalesced));
       }),
       { numRuns: 1000 },
     );
@@ -358,8 +358,8 @@ describe("MemberCoalescer, with arbitrary events", () => {
 
 describe.each([{ address: "127.0.0.2" }, { port: 7947 }])(
   "a member whose endpoint changes: %j",
-  (place) => {
-    const moved = member("a", place);
+  (endpoint) => {
+    const moved = member("a", endpoint);
     const afterJoin = (...events: readonly MemberEvent[]): string[] => {
       const coalescer = new MemberCoalescer();
       coalesce(coalescer, memberEvent("member-join", a));

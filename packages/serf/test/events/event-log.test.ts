@@ -166,11 +166,11 @@ describe("EventLog", () => {
     );
     const limits = fc.integer({ min: 200, max: 3_000 });
     fc.assert(
-      fc.property(arrivals, limits, fc.boolean(), (items, eventBufferBytesLimit, hasSerials) => {
+      fc.property(arrivals, limits, fc.boolean(), (items, eventBufferBytesLimit, hasEventIds) => {
         const parts = new SerfParts({ options: { eventBufferBytesLimit, eventBufferSlots: 4 } });
         parts.joined("bar");
         for (const [number, pauseMs] of items) {
-          const serial = hasSerials ? { run: 5, number } : undefined;
+          const serial = hasEventIds ? { run: 5, number } : undefined;
           parts.advance(pauseMs).receive({ ...event(BigInt(number), `e${number}`), serial });
           expect(parts.userEvents.log.bytes).toBeLessThanOrEqual(eventBufferBytesLimit);
         }

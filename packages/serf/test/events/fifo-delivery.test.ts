@@ -100,7 +100,7 @@ describe("events with IDs", () => {
     const parts = new Listener({ options: { eventBufferSlots: 1 } }).hear(...series(1, 300));
     const { log, runs } = parts.userEvents;
 
-    for (const run of runs.active(parts.nowMs)) runs.retire(run);
+    for (const session of runs.active(parts.nowMs)) runs.retire(session);
     for (let id = 100; id < 100 + SESSION_LIMIT; id += 1)
       runs.retire(new SenderSession(id, parts.nowMs));
 
@@ -247,10 +247,10 @@ describe("a session whose first event was not received", () => {
   it.each([
     { hasUncountedLoss: false, losses: "" },
     { hasUncountedLoss: true, losses: "missed 1+" },
-  ])("can report a loss of unknown size: %j", ({ losses, ...told }) => {
+  ])("can report a loss of unknown size: %j", ({ losses, ...fields }) => {
     expect(
       member()
-        .learn({ ...told, end: 2 })
+        .learn({ ...fields, end: 2 })
         .advance(0).losses,
     ).toBe(losses);
   });
@@ -266,18 +266,18 @@ describe("a session whose first event was not received", () => {
 });
 
 describe("a session report", () => {
-  const told = { originCluster: 5, end: 3, beganAgeMs: 900, lastAgeMs: 200, lastTime: 2n };
+  const report = { originCluster: 5, end: 3, beganAgeMs: 900, lastAgeMs: 200, lastTime: 2n };
   const later = { originCluster: 6, end: 4, beganAgeMs: 1, lastAgeMs: 7, lastTime: 3n };
 
   it("takes the origin and start time from the first report, and the end from the latest update", () => {
-    const parts = member(event(B, 1, 9n), event(A, 2)).learn({ ...told, end: 2 });
-    expect(parts.tell()).toMatchObject({ ...told, lastAgeMs: 0 });
+    const parts = member(event(B, 1, 9n), event(A, 2)).learn({ ...report, end: 2 });
+    expect(parts.tell()).toMatchObject({ ...report, lastAgeMs: 0 });
 
     parts
       .learn({ ...later, end: 3 })
       .advance(50)
       .hear(event(A, 1));
-    expect(parts.tell()).toMatchObject({ ...told, beganAgeMs: 950, lastAgeMs: 50 });
+    expect(parts.tell()).toMatchObject({ ...report, beganAgeMs: 950, lastAgeMs: 50 });
 
     expect(parts.learn(later).tell()).toMatchObject({
       ...later,
@@ -288,7 +288,7 @@ describe("a session report", () => {
 
   it("is replaced for a retired session only if the end has advanced", () => {
     const parts = member(event(B, 1, 9n))
-      .learn(told)
+      .learn(report)
       .hear(event(A, 1), event(A, 2));
     expect(parts.advance(SESSION_ACTIVE_MS + 1).userEvents.runs.active(parts.nowMs)).toEqual([]);
 
@@ -447,9 +447,9 @@ describe("a session without timestamps", () => {
       const parts = member();
       parts.userEvents.joinTimes.recordJoin(9n);
 
-      const run = parts.learn({ end: 3, ...told }).userEvents.runs.find(A);
+      const session = parts.learn({ end: 3, ...told }).userEvents.runs.find(A);
 
-      expect(run?.isReportable === true ? run.window.next : undefined).toBe(next);
+      expect(session?.isReportable === true ? session.window.next : undefined).toBe(next);
     },
   );
 });

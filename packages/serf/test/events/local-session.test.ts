@@ -39,8 +39,8 @@ describe("the local session", () => {
 
     sender.advance(30_000).userEvents.localSession.restampAll(sender.nowMs);
 
-    const [run] = sender.userEvents.runs.active(sender.nowMs);
-    expect(run?.report(sender.nowMs, sender.nowMs)).toMatchObject({ begin: 1, lastAgeMs: 0 });
+    const [session] = sender.userEvents.runs.active(sender.nowMs);
+    expect(session?.report(sender.nowMs, sender.nowMs)).toMatchObject({ begin: 1, lastAgeMs: 0 });
   });
 
   it.each([
@@ -63,12 +63,12 @@ describe("a local event", () => {
   it("is not forwarded again when it returns by gossip", () => {
     const sender = new Sender();
     sender.send();
-    const told = sender.packet();
+    const packet = sender.packet();
     sender.context.queues.clear();
 
-    for (const message of told) sender.receive(message);
+    for (const message of packet) sender.receive(message);
 
-    expect([told.length, sender.packet(), sender.delivered]).toEqual([1, [], "n"]);
+    expect([packet.length, sender.packet(), sender.delivered]).toEqual([1, [], "n"]);
   });
 
   it("is held back while unsent events fill half of the gossip queue, unless it goes over TCP", () => {
@@ -125,9 +125,9 @@ describe("an event ID", () => {
     const sender = new Sender();
     sender.context.lineage.isNew = false;
 
-    const serials = [0, 99, 1].map((ms) => sender.advance(ms).send());
+    const eventIds = [0, 99, 1].map((ms) => sender.advance(ms).send());
 
-    expect(serials.map((one) => Object.keys(one ?? {}).join())).toEqual([
+    expect(eventIds.map((one) => Object.keys(one ?? {}).join())).toEqual([
       "run,number,sender,originCluster",
       "run,number",
       "run,number,sender",

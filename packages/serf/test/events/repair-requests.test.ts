@@ -24,7 +24,7 @@ import { swimMember } from "../support/scripted-swim.ts";
 import { SerfParts, type SerfPartsSetup } from "../support/serf-parts.ts";
 
 const NOTHING = { arrivalAgeMs: 0, buckets: 0, known: [], wanted: [], unknown: [], stamp: 0 };
-const STRANGER = { name: "bar", sinceMs: Infinity, listsSessions: true };
+const PEER = { name: "bar", sinceMs: Infinity, listsSessions: true };
 
 /** A member that joined a minute ago and has the peer `bar` as its anti-entropy partner. */
 class Member extends Listener {
@@ -53,8 +53,8 @@ class Member extends Listener {
     return this.swim.sent.splice(0).map(({ payload }) => decodeRepairMessage(payload));
   }
 
-  ask(question: Partial<RepairRequest>): RepairResponse | undefined {
-    this.handle({ kind: "question", from: "bar", lineage: this.lineage, ...NOTHING, ...question });
+  ask(request: Partial<RepairRequest>): RepairResponse | undefined {
+    this.handle({ kind: "question", from: "bar", lineage: this.lineage, ...NOTHING, ...request });
     return this.said().find((message) => message?.kind === "answer");
   }
 
@@ -153,15 +153,15 @@ describe("a member with a gap", () => {
       for (let index = 0; index < 200; index += 1) member.hear(event(run, 2 * index + 1));
     }
 
-    const [, question] = member.advance(2 * ROUND_MS).said();
+    const [, request] = member.advance(2 * ROUND_MS).said();
 
-    expect(question?.kind === "question" && question.wanted.length).toBe(RANGE_LIMIT);
+    expect(request?.kind === "question" && request.wanted.length).toBe(RANGE_LIMIT);
   });
 
   it("stops requesting a session that has been evicted", () => {
     const member = new Member().hear(event(A, 1), event(A, 3));
     const { runs } = member.userEvents;
-    for (const run of runs.active(member.nowMs)) runs.retire(run);
+    for (const session of runs.active(member.nowMs)) runs.retire(session);
     for (let id = 100; id < 100 + SESSION_LIMIT; id += 1)
       runs.retire(new SenderSession(id, member.nowMs));
 
@@ -184,11 +184,11 @@ it("chooses a live partner, and the most recent partner more than half of the ti
 });
 
 describe("a digest", () => {
-  const summaryOf = (member: Member) => ({ ...member.repair.digest(member.nowMs), from: "bar" });
+  const digestOf = (member: Member) => ({ ...member.repair.digest(member.nowMs), from: "bar" });
 
   it("triggers a request if a bucket or the cluster ID differs", () => {
     const member = new Member().hear(event(A, 1));
-    const before = summaryOf(member);
+    const before = digestOf(member);
     expect(member.handle(before).said()).toEqual([]);
     expect(member.handle({ ...before, cluster: 9 }).said()).toMatchObject([{ buckets: 0 }]);
 
@@ -200,13 +200,13 @@ describe("a digest", () => {
   it("is ignored if it comes from an earlier release, as is a request without a cluster ID", () => {
     const member = new Member();
 
-    expect(member.handle({ ...summaryOf(member), cluster: 0 }).said()).toEqual([]);
+    expect(member.handle({ ...digestOf(member), cluster: 0 }).said()).toEqual([]);
     expect(member.ask({ lineage: { ...member.lineage, cluster: 0 } })).toBeUndefined();
   });
 
   it("uses a new salt every second", () => {
     const member = new Member();
-    const salts = [0, 999, 1].map((ms) => summaryOf(member.advance(ms)).salt);
+    const salts = [0, 999, 1].map((ms) => digestOf(member.advance(ms)).salt);
 
     expect([salts[0] === salts[1], salts[1] === salts[2]]).toEqual([true, false]);
   });
@@ -214,7 +214,7 @@ describe("a digest", () => {
   it("is rate-limited in both directions, without delaying responses", () => {
     const member = new Member().hear(event(A, 1));
     const written = Array.from({ length: 100 }, () => member.repair.digestForAck(member.nowMs));
-    for (const _ of written) member.handle({ ...summaryOf(member), cluster: 9 });
+    for (const _ of written) member.handle({ ...digestOf(member), cluster: 9 });
 
     member.answered([{ ...(member.tell() as SessionReport), end: 7 }]);
 
@@ -224,16 +224,12 @@ describe("a digest", () => {
 
   it("is piggybacked on acks for a minute after a change, such as a cluster merge", () => {
     const member = new Member();
-    const hasNews = () => member.repair.digestForAck(member.nowMs) !== undefined;
-    expect(hasNews()).toBe(false);
+    const hasDigest = () => member.repair.digestForAck(member.nowMs) !== undefined;
+    expect(hasDigest()).toBe(false);
 
-    member.repair.mergePeerLineage(
-      { cluster: 1, isNew: false, clusters: [] },
-      STRANGER,
-      member.nowMs,
-    );
+    member.repair.mergePeerLineage({ cluster: 1, isNew: false, clusters: [] }, PEER, member.nowMs);
 
-    expect([EVENT_RETENTION_MS, 1].map((ms) => member.advance(ms) && hasNews())).toEqual([
+    expect([EVENT_RETENTION_MS, 1].map((ms) => member.advance(ms) && hasDigest())).toEqual([
       true,
       false,
     ]);
@@ -247,7 +243,7 @@ it("a new member relabels its sessions with the cluster ID that it adopts, and s
   const meet = (cluster: number) =>
     member.userEvents.repair.mergePeerLineage(
       { cluster, isNew: false, clusters: [] },
-      STRANGER,
+      PEER,
       member.nowMs,
     );
 
@@ -262,10 +258,10 @@ it("a new member sets isNew in its requests, so that peers record no cluster mer
 
   userEvents.repair.offer(swimMember("bar"), 0);
 
-  const [, question] = swim.sent.map(({ payload }) => decodeRepairMessage(payload));
-  expect(question).toMatchObject({ lineage: { isNew: true } });
+  const [, request] = swim.sent.map(({ payload }) => decodeRepairMessage(payload));
+  expect(request).toMatchObject({ lineage: { isNew: true } });
   expect(
-    userEvents.repair.mergePeerLineage({ cluster: 9, isNew: false, clusters: [] }, STRANGER, 0),
+    userEvents.repair.mergePeerLineage({ cluster: 9, isNew: false, clusters: [] }, PEER, 0),
   ).toBe("adopted");
 });
 
@@ -287,8 +283,8 @@ describe("local events", () => {
 
   it("trigger requests until a peer confirms them", () => {
     const { member, run, told } = sender();
-    const summary = { ...member.repair.digest(member.nowMs), from: "bar" };
-    expect(member.handle(summary).said()).toMatchObject([{ wanted: [range(0, 0, run.id)] }]);
+    const digest = { ...member.repair.digest(member.nowMs), from: "bar" };
+    expect(member.handle(digest).said()).toMatchObject([{ wanted: [range(0, 0, run.id)] }]);
 
     member.answered([{ ...run.report(0, member.nowMs), id: B }]);
 
@@ -344,9 +340,9 @@ describe("a response", () => {
   it("contains the available events with their ages, and their session reports", () => {
     const member = new Member().fetched(70, 1, 2, 4, 5).hear(event(B, 2));
 
-    const answer = member.ask({ wanted: [range(2, 5), range(1, 9, 0xc), range(0, 0, B)] });
+    const response = member.ask({ wanted: [range(2, 5), range(1, 9, 0xc), range(0, 0, B)] });
 
-    expect(answer).toMatchObject({
+    expect(response).toMatchObject({
       runs: [{ id: A, begin: 6 }],
       events: [2, 4].map((number) => ({ message: event(A, number), ageMs: 70 })),
     });
@@ -379,9 +375,9 @@ describe("a response", () => {
       unionAgeMs === undefined ? [] : [{ cluster: member.lineage.cluster, ageMs: unionAgeMs }];
     const lineage = { cluster: 9, isNew, clusters: [{ cluster: 9, ageMs: Infinity }, ...ours] };
 
-    const runs = member.ask({ buckets: ALL, arrivalAgeMs, lineage })?.runs;
+    const reports = member.ask({ buckets: ALL, arrivalAgeMs, lineage })?.runs;
 
-    expect(runs?.map((run) => run.begin)).toEqual([begin]);
+    expect(reports?.map((session) => session.begin)).toEqual([begin]);
   });
 
   it("reports a retired session if its start offset is requested", () => {
@@ -434,33 +430,33 @@ describe("a response", () => {
   it("limits the number of sessions, and puts the requested sessions first", () => {
     const member = new Member().hear(event(A, 1));
     for (let id = 100; id < 100 + SESSION_LIMIT; id += 1) {
-      const run = SenderSession.fromSnapshot(
+      const session = SenderSession.fromSnapshot(
         { id, next: 2, lastTime: 1n },
         member.lineage.cluster,
         member.nowMs,
       );
-      member.userEvents.runs.activate(run, member.nowMs);
+      member.userEvents.runs.activate(session, member.nowMs);
     }
 
-    const runs = member
+    const reports = member
       .advance(EVENT_RETENTION_MS)
       .ask({ buckets: ALL, wanted: [range(0, 0)] })?.runs;
 
-    expect([runs?.length, runs?.[0]?.id]).toEqual([SESSION_LIMIT, A]);
+    expect([reports?.length, reports?.[0]?.id]).toEqual([SESSION_LIMIT, A]);
   });
 
   it("limits the number of events, and uses TCP if it is too large for a packet", () => {
     const numbers = Array.from({ length: REPAIR_EVENT_LIMIT / 16 + 1 }, (_, index) => index + 1);
     const member = new Member().fetched(0, ...numbers);
     const whole = range(1, numbers.length + 1);
-    const ask = (wanted: RepairRequest["wanted"]) => {
-      const question = { ...NOTHING, wanted };
-      member.handle({ kind: "question", from: "bar", lineage: member.lineage, ...question });
+    const request = (wanted: RepairRequest["wanted"]) => {
+      const request = { ...NOTHING, wanted };
+      member.handle({ kind: "question", from: "bar", lineage: member.lineage, ...request });
       return [member.swim.sent[0]?.isReliable, (member.said()[0] as RepairResponse).events.length];
     };
 
-    expect(ask([range(1, 2)])).toEqual([false, 1]);
-    expect(ask(Array.from({ length: 16 }, () => whole))).toEqual([true, REPAIR_EVENT_LIMIT]);
+    expect(request([range(1, 2)])).toEqual([false, 1]);
+    expect(request(Array.from({ length: 16 }, () => whole))).toEqual([true, REPAIR_EVENT_LIMIT]);
   });
 
   it("limits its lookups, without counting evicted sequence numbers", () => {
@@ -489,7 +485,7 @@ describe("a start offset that skips an event because of its age", () => {
    * Creates a member that met another cluster 10 s ago. A peer then reports a session from that
    * cluster, with a start offset that skips an event that is `skippedAgeMs` old.
    */
-  function told(skippedAgeMs: number): Member {
+  function withSkippedEvent(skippedAgeMs: number): Member {
     const member = new Member();
     meetAt(member, 10_000);
     const numbers = { begin: 3, first: 1, next: 3, end: 3, goneBelow: 1 };
@@ -502,16 +498,19 @@ describe("a start offset that skips an event because of its age", () => {
   function meetAt(member: Member, ageMs: number): Member {
     const own = { cluster: member.lineage.cluster, ageMs };
     const clusters = [{ cluster: 5, ageMs: Infinity }, own];
-    member.repair.mergePeerLineage({ cluster: 5, isNew: false, clusters }, STRANGER, member.nowMs);
+    member.repair.mergePeerLineage({ cluster: 5, isNew: false, clusters }, PEER, member.nowMs);
     return member.handle({ ...member.repair.digest(member.nowMs), from: "bar" }).advance(0);
   }
 
   it("is rejected if the member now knows that it joined before the event", () => {
-    expect([told(9_999).tell()?.next, told(10_000).tell()?.next]).toEqual([undefined, 3]);
+    expect([withSkippedEvent(9_999).tell()?.next, withSkippedEvent(10_000).tell()?.next]).toEqual([
+      undefined,
+      3,
+    ]);
   });
 
   it("is reported as one loss if the member learns of the earlier join afterwards", () => {
-    const member = told(20_000);
+    const member = withSkippedEvent(20_000);
     expect(meetAt(member, 20_000).losses).toBe("");
 
     meetAt(member, 20_001).advance(5_000);
@@ -531,9 +530,11 @@ describe("a member with many unknown start offsets", () => {
     // Discard the requests of the first anti-entropy round, which covers only the first session.
     member.advance(ROUND_MS).said();
 
-    const said = member.advance(ROUND_MS).said() as RepairRequest[];
+    const requests = member.advance(ROUND_MS).said() as RepairRequest[];
 
-    expect(said.map(({ unknown }) => unknown.join()).join(" ")).toBe("4 5 6 7 8 9 10 11 1,2,3,12");
+    expect(requests.map(({ unknown }) => unknown.join()).join(" ")).toBe(
+      "4 5 6 7 8 9 10 11 1,2,3,12",
+    );
   });
 
   it("stays within the request limit, including the local session", () => {
@@ -543,9 +544,9 @@ describe("a member with many unknown start offsets", () => {
       member.hear(event(A, 2 * index + 1), event(100 + index, 3, 1n));
     }
 
-    const question = member.advance(2 * ROUND_MS).said()[1] as RepairRequest;
+    const request = member.advance(2 * ROUND_MS).said()[1] as RepairRequest;
 
-    expect([question.wanted.length, question.unknown.length]).toEqual([RANGE_LIMIT, RANGE_LIMIT]);
+    expect([request.wanted.length, request.unknown.length]).toEqual([RANGE_LIMIT, RANGE_LIMIT]);
   });
 });
 
@@ -596,7 +597,7 @@ it("pre-join events are restamped when their sender meets another cluster", () =
 
   const agesMs = [member.lineage.cluster, 9].map((cluster) => {
     const lineage = { cluster, isNew: false, clusters: [{ cluster, ageMs: Infinity }] };
-    member.repair.mergePeerLineage(lineage, STRANGER, member.advance(10).nowMs);
+    member.repair.mergePeerLineage(lineage, PEER, member.advance(10).nowMs);
     return localSession.session?.report(0, member.nowMs).lastAgeMs;
   });
 

@@ -11,27 +11,27 @@ import { A, event } from "../support/sequenced-events.ts";
  * Creates a sender session that started at 100 ms and has received the events in `numbers`, event n
  * at n × 100 ms. The events before the first gap have been delivered.
  */
-function runWith(numbers: readonly number[], id = A): SenderSession {
-  const run = new SenderSession(id, 100);
-  run.setStartOffset({ state: "following", number: 1 });
+function sessionWith(numbers: readonly number[], id = A): SenderSession {
+  const session = new SenderSession(id, 100);
+  session.setStartOffset({ state: "following", number: 1 });
   for (const number of numbers) {
-    run.add(number, loggedEvent(event(A, number), 100 * number), 99n);
-    while (run.takeNext() !== undefined);
+    session.add(number, loggedEvent(event(A, number), 100 * number), 99n);
+    while (session.takeNext() !== undefined);
   }
-  return run;
+  return session;
 }
 
 function listing(...all: readonly SenderSession[]): SessionTable {
-  const runs = new SessionTable();
-  for (const run of all) runs.activate(run, 100);
-  return runs;
+  const table = new SessionTable();
+  for (const session of all) table.activate(session, 100);
+  return table;
 }
 
 describe("a session", () => {
   it("lists its buffered events", () => {
-    const run = runWith([10, 1, 4, 9]);
+    const session = sessionWith([10, 1, 4, 9]);
 
-    expect(run.bufferedEvents().map(({ receivedMs }) => receivedMs)).toEqual([400, 900, 1_000]);
+    expect(session.bufferedEvents().map(({ receivedMs }) => receivedMs)).toEqual([400, 900, 1_000]);
   });
 
   // Events 1 and 2 are evicted, 3 and 4 are delivered, 5 is missing, and 6 is buffered.
@@ -42,15 +42,22 @@ describe("a session", () => {
     { sinceMs: 300, begin: 4, hasUncountedLoss: false },
     { sinceMs: 600, begin: 5, hasUncountedLoss: false },
     { sinceMs: 601, begin: 7, hasUncountedLoss: false },
-  ])("proposes a start offset, and reports whether it is certain: %j", ({ sinceMs, ...told }) => {
-    const run = runWith([1, 2, 3, 4, 6]);
-    for (const number of [1, 2]) run.evict(number, { isGone: false });
+  ])(
+    "proposes a start offset, and reports whether it is certain: %j",
+    ({ sinceMs, ...expected }) => {
+      const session = sessionWith([1, 2, 3, 4, 6]);
+      for (const number of [1, 2]) session.evict(number, { isGone: false });
 
-    expect(run.report(sinceMs, 1_000)).toMatchObject({ ...told, beganAgeMs: 900, lastAgeMs: 400 });
-  });
+      expect(session.report(sinceMs, 1_000)).toMatchObject({
+        ...expected,
+        beganAgeMs: 900,
+        lastAgeMs: 400,
+      });
+    },
+  );
 
   it("has nothing to fetch 50 minutes after its last event", () => {
-    const gone = (ageMs: number): number => runWith([1]).report(0, 100 + ageMs).goneBelow;
+    const gone = (ageMs: number): number => sessionWith([1]).report(0, 100 + ageMs).goneBelow;
 
     expect([gone(FETCH_HORIZON_MS), gone(FETCH_HORIZON_MS + 1)]).toEqual([1, 2]);
   });
@@ -62,16 +69,16 @@ describe("the sessions in the table", () => {
   });
 
   it("are active for an hour after their last event, then reported as retired with nothing to fetch", () => {
-    const runs = listing(runWith([1]), new SenderSession(0xb, 100));
+    const table = listing(sessionWith([1]), new SenderSession(0xb, 100));
     const endMs = 100 + SESSION_ACTIVE_MS;
-    expect(runs.active(endMs).map(({ id }) => id)).toEqual([A]);
+    expect(table.active(endMs).map(({ id }) => id)).toEqual([A]);
 
-    expect(runs.active(endMs + 1)).toEqual([]);
-    expect(runs.retiredReports(endMs + 1)).toMatchObject([{ id: A, begin: 1, goneBelow: 2 }]);
+    expect(table.active(endMs + 1)).toEqual([]);
+    expect(table.retiredReports(endMs + 1)).toMatchObject([{ id: A, begin: 1, goneBelow: 2 }]);
   });
 
   it("are retired oldest first at the limit, and their events can still be fetched", () => {
-    const all = Array.from({ length: SESSION_LIMIT + 1 }, (_, id) => runWith([1], id + 1));
+    const all = Array.from({ length: SESSION_LIMIT + 1 }, (_, id) => sessionWith([1], id + 1));
 
     expect(listing(...all).retiredReports(100)).toMatchObject([{ id: 1, goneBelow: 1 }]);
   });
@@ -82,10 +89,10 @@ describe("the sessions in the table", () => {
   ])(
     "are reported up to the last 16 retired sessions, with a flag if there are more: %j",
     ({ count, first, vague }) => {
-      const runs = new SessionTable();
-      for (let id = 1; id <= count; id += 1) runs.retire(runWith([], id));
+      const table = new SessionTable();
+      for (let id = 1; id <= count; id += 1) table.retire(sessionWith([], id));
 
-      const reports = runs.retiredReports(100);
+      const reports = table.retiredReports(100);
 
       expect([reports.length, reports[0]?.id]).toEqual([16, first]);
       expect(
@@ -95,7 +102,7 @@ describe("the sessions in the table", () => {
   );
 
   it("have one checksum per bucket", () => {
-    const sums = listing(runWith([], BUCKET_COUNT + 5)).checksums(0, 100);
+    const sums = listing(sessionWith([], BUCKET_COUNT + 5)).checksums(0, 100);
 
     expect([...new Uint16Array(sums.buffer)].map(Boolean)).toEqual(
       Array.from({ length: BUCKET_COUNT }, (_, bucket) => bucket === 5),
@@ -104,7 +111,7 @@ describe("the sessions in the table", () => {
 
   it("have checksums that depend on the salt, each end and the full ID", () => {
     const sums = (salt: number, id: number, end: number): string =>
-      listing(runWith([end - 1], id))
+      listing(sessionWith([end - 1], id))
         .checksums(salt, 100)
         .join();
     const ids = [A, A + BUCKET_COUNT, A + 2 ** 40];
@@ -137,37 +144,37 @@ describe("the skipped history of a session", () => {
   ])(
     "has the age of the event before the start offset, if the offset is certain: %j",
     ({ skippedAgeMs, sinceMs }) => {
-      const run = runWith([1, 2, 3, 4, 6]);
-      for (const number of [1, 2]) run.evict(number, { isGone: false });
+      const session = sessionWith([1, 2, 3, 4, 6]);
+      for (const number of [1, 2]) session.evict(number, { isGone: false });
 
-      expect(run.report(sinceMs, 1_000).skippedAgeMs).toBe(skippedAgeMs);
+      expect(session.report(sinceMs, 1_000).skippedAgeMs).toBe(skippedAgeMs);
     },
   );
 
   it("is certain if its last event is retained, whatever else was evicted", () => {
-    const run = runWith([1, 2]);
-    run.evict(2, { isGone: false });
-    run.add(4, loggedEvent(event(A, 4), 50), 99n);
-    run.skipGap(4);
-    run.takeNext();
+    const session = sessionWith([1, 2]);
+    session.evict(2, { isGone: false });
+    session.add(4, loggedEvent(event(A, 4), 50), 99n);
+    session.skipGap(4);
+    session.takeNext();
 
-    expect(run.report(150, 1_000).hasUncountedLoss).toBe(false);
+    expect(session.report(150, 1_000).hasUncountedLoss).toBe(false);
   });
 
   it.each([true, false])(
     "is deferred to peers for a minute if an evicted event predates its sender's join: %s",
     (isBeforeJoin) => {
-      const run = runWith([]);
-      run.add(
+      const session = sessionWith([]);
+      session.add(
         1,
         loggedEvent({ ...event(A, 1), serial: { run: A, number: 1, isBeforeJoin } }, 70),
         99n,
       );
 
-      run.evict(1, { isGone: false });
+      session.evict(1, { isGone: false });
 
       const isLeftToOthers = (begin: number, nowMs: number): boolean =>
-        run.timestamps.shouldDeferToPeers(
+        session.timestamps.shouldDeferToPeers(
           { begin, isUnsure: false, skippedMs: 70 },
           Infinity,
           nowMs,
@@ -183,17 +190,17 @@ describe("the skipped history of a session", () => {
   ])(
     "is discarded when the start offset is set, however late it arrived: %j",
     ({ told, skippedAgeMs }) => {
-      const run = new SenderSession(A, 100);
+      const session = new SenderSession(A, 100);
       const events = [1, 2].map((number) => loggedEvent(event(A, number), 100 * number));
-      for (const [index, one] of events.entries()) run.add(index + 1, one, 99n);
+      for (const [index, one] of events.entries()) session.add(index + 1, one, 99n);
 
-      run.setStartOffset({ state: "resuming", number: 2, ...told });
+      session.setStartOffset({ state: "resuming", number: 2, ...told });
 
       expect(events.map(({ isSkipped }) => isSkipped)).toEqual([true, false]);
-      expect([run.event(1), run.isReportable]).toEqual([undefined, true]);
-      expect(run.report(200, 1_000).skippedAgeMs).toBe(skippedAgeMs);
-      run.markFollowing();
-      expect(run.state).toBe("following");
+      expect([session.event(1), session.isReportable]).toEqual([undefined, true]);
+      expect(session.report(200, 1_000).skippedAgeMs).toBe(skippedAgeMs);
+      session.markFollowing();
+      expect(session.state).toBe("following");
     },
   );
 
@@ -202,8 +209,8 @@ describe("the skipped history of a session", () => {
   });
 
   it("is certain for a session restored from a snapshot", () => {
-    const run = SenderSession.fromSnapshot({ id: A, next: 1, lastTime: 0n }, 5, 100);
+    const session = SenderSession.fromSnapshot({ id: A, next: 1, lastTime: 0n }, 5, 100);
 
-    expect(run.report(-Infinity, 100).hasUncountedLoss).toBe(false);
+    expect(session.report(-Infinity, 100).hasUncountedLoss).toBe(false);
   });
 });

@@ -6,8 +6,8 @@ import { UnreachableSeeds } from "../../src/joining/unreachable-seeds.ts";
 import { SnapshotRejoin } from "../../src/joining/snapshot-rejoin.ts";
 import { SerfParts } from "../support/serf-parts.ts";
 
-const ANSWERED = { joinedCount: 1, failures: [] };
-const UNANSWERED = { joinedCount: 0, failures: [] };
+const REACHED = { joinedCount: 1, failures: [] };
+const UNREACHED = { joinedCount: 0, failures: [] };
 
 function at(port: number, text = `seed:${port}`): JoinTarget {
   return { endpoint: { address: "10.0.0.9", port }, text };
@@ -43,12 +43,12 @@ describe("an unreachable seed", () => {
    * Creates a member with a running reconnect loop, and records the outcome of a join at 500 ms.
    * The join reached the given seeds, but not the seed `silent`.
    */
-  function afterJoin(answered: readonly JoinTarget[]): SerfParts {
+  function afterJoin(reached: readonly JoinTarget[]): SerfParts {
     const parts = new SerfParts({ options: { seedRetryMs: 1_000 } }).joined("bar");
     const seeds = new UnreachableSeeds(parts.context, parts.membership);
     startReconnectLoop(parts.context, seeds);
-    const outcome = { joinedCount: answered.length, failures: [{ target: silent, message: "" }] };
-    seeds.noteJoinOutcome([silent, ...answered], outcome, 500);
+    const outcome = { joinedCount: reached.length, failures: [{ target: silent, message: "" }] };
+    seeds.noteJoinOutcome([silent, ...reached], outcome, 500);
     return parts;
   }
 
@@ -59,14 +59,14 @@ describe("an unreachable seed", () => {
   it.each([
     ["the whole join failed, so the caller must retry", []],
     ["another address of its host name has answered", [at(2, silent.text)]],
-  ])("is not retried if %s", (_, answered) => {
-    expect(secondsOfJoins(afterJoin(answered), 10)).toEqual([]);
+  ])("is not retried if %s", (_, reached) => {
+    expect(secondsOfJoins(afterJoin(reached), 10)).toEqual([]);
   });
 
   it("is reported as rejoined and no longer retried once it responds", () => {
     const parts = afterJoin([at(2)]).advance(2_000);
 
-    parts.swim.joins.pop()?.settled(ANSWERED);
+    parts.swim.joins.pop()?.settled(REACHED);
 
     expect(secondsOfJoins(parts, 10)).toEqual([]);
     expect(parts.reports.slice(-2)).toEqual(
@@ -93,22 +93,22 @@ describe("rejoining from a snapshot", () => {
 
   it("broadcasts a join intent after each success, and stops when no member is missing", () => {
     const [parts] = rejoining("a", "b");
-    const isAnnouncedAfter = (outcome: typeof ANSWERED): boolean => {
+    const isAnnouncedAfter = (outcome: typeof REACHED): boolean => {
       parts.context.queues.clear();
       parts.swim.joins.shift()?.settled(outcome);
       return parts.packet().some(({ kind }) => kind === "join");
     };
     parts.joined("a");
 
-    expect(isAnnouncedAfter(ANSWERED)).toBe(true);
+    expect(isAnnouncedAfter(REACHED)).toBe(true);
     parts.advance(2_000);
-    expect([UNANSWERED, ANSWERED].map(isAnnouncedAfter)).toEqual([false, true]);
+    expect([UNREACHED, REACHED].map(isAnnouncedAfter)).toEqual([false, true]);
     expect(parts.joined("b").advance(60_000).context.timers.nextDueMs).toBe(Infinity);
   });
 
   it("is attempted by two members of the cluster at first, and later by up to 16", () => {
     const [parts, members] = rejoining("a", "b");
-    parts.joined("a").swim.joins.shift()?.settled(ANSWERED);
+    parts.joined("a").swim.joins.shift()?.settled(REACHED);
 
     expect(members.attemptsPerRound()).toBe(2);
     parts.advance(600_000);
@@ -117,7 +117,7 @@ describe("rejoining from a snapshot", () => {
 
   it("stops once the local member has left", () => {
     const [parts] = rejoining("a");
-    parts.swim.joins.shift()?.settled(UNANSWERED);
+    parts.swim.joins.shift()?.settled(UNREACHED);
 
     parts.context.state = "left";
 

@@ -2,7 +2,7 @@ import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { Base64Error, decodeBase64, encodeBase64 } from "../../src/keys/base64.ts";
 
-function refusedByte(text: string): number | undefined {
+function rejectedByte(text: string): number | undefined {
   try {
     decodeBase64(text);
     return undefined;
@@ -69,7 +69,7 @@ describe("decodeBase64", () => {
     const almostBase64 = fc.string({ unit: fc.constantFrom(..."AQgw=\n\r/+-é"), maxLength: 24 });
     fc.assert(
       fc.property(almostBase64, (text) => {
-        const inputByte = refusedByte(text) ?? 0;
+        const inputByte = rejectedByte(text) ?? 0;
 
         expect(inputByte).toBeGreaterThanOrEqual(0);
         expect(inputByte).toBeLessThanOrEqual(Buffer.byteLength(text));

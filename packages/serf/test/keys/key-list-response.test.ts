@@ -7,7 +7,7 @@ import type { KeyResponseMessage } from "../../src/wire/message.ts";
 const keysOf = (count: number, length: number): readonly Uint8Array[] =>
   Array.from({ length: count }, (_, index) => new Uint8Array(length).fill(index));
 
-function answer(
+function encodeResponse(
   count: number,
   keyBytes: number,
   options: { bytesLimit?: number; from?: string } = {},
@@ -32,7 +32,7 @@ function answer(
 
 describe("encodeKeyListResponse", () => {
   it("lists all keys, primary first, without a message, as long as they fit", () => {
-    const listed = answer(3, 32);
+    const listed = encodeResponse(3, 32);
 
     expect(listed).toEqual({
       kind: "key-response",
@@ -50,7 +50,7 @@ describe("encodeKeyListResponse", () => {
   ])(
     "truncates a list of %i-byte keys from %i to %i to fit 1024 bytes (§11.3)",
     (keyBytes, count, shown) => {
-      const listed = answer(count, keyBytes);
+      const listed = encodeResponse(count, keyBytes);
 
       expect(listed?.keys).toHaveLength(shown);
       expect(listed?.message).toBe(
@@ -61,20 +61,20 @@ describe("encodeKeyListResponse", () => {
   );
 
   it("fits 18 keys of 32 bytes when no truncation message is needed (§11.3)", () => {
-    expect(answer(18, 32)?.keys).toHaveLength(18);
-    expect(answer(18, 32)?.message).toBe("");
-    expect(answer(19, 32)?.keys).toHaveLength(17);
+    expect(encodeResponse(18, 32)?.keys).toHaveLength(18);
+    expect(encodeResponse(18, 32)?.message).toBe("");
+    expect(encodeResponse(19, 32)?.keys).toHaveLength(17);
   });
 
   it.each([0, 1, 18])("does not truncate %i keys", (count) => {
-    const listed = answer(count, 32);
+    const listed = encodeResponse(count, 32);
 
     expect(listed?.keys).toHaveLength(count);
     expect(listed?.message).toBe("");
   });
 
   it("returns undefined if even an empty list does not fit", () => {
-    expect(answer(3, 32, { bytesLimit: 100 })).toBeUndefined();
-    expect(answer(0, 32, { bytesLimit: 60 })).toBeUndefined();
+    expect(encodeResponse(3, 32, { bytesLimit: 100 })).toBeUndefined();
+    expect(encodeResponse(0, 32, { bytesLimit: 60 })).toBeUndefined();
   });
 });

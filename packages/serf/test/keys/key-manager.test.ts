@@ -10,7 +10,7 @@ const KEY = new Uint8Array(16).fill(1);
 const OTHER = new Uint8Array(16).fill(2);
 const TEXT = encodeBase64(OTHER);
 
-function keyAnswer(overrides: Partial<KeyResponseMessage> = {}): Uint8Array {
+function keyResponse(overrides: Partial<KeyResponseMessage> = {}): Uint8Array {
   return encodeSerfMessage({
     kind: "key-response",
     result: true,
@@ -54,11 +54,11 @@ class KeyHarness {
   }
 
   answer(from: string, payload: Uint8Array): this {
-    const { lamportTime, id } = this.#asked ?? (this.#asked = this.query());
+    const { lamportTime, id } = this.#sentQuery ?? (this.#sentQuery = this.query());
     this.parts.receive({ kind: "query-response", lamportTime, id, from, flags: 0, payload });
     return this;
   }
-  #asked: Extract<SerfMessage, { kind: "query" }> | undefined;
+  #sentQuery: Extract<SerfMessage, { kind: "query" }> | undefined;
 
   outcome(): KeyOutcome {
     const [outcome] = this.outcomes;
@@ -73,7 +73,7 @@ describe("KeyManager (Serf specification §12)", () => {
 
     harness.keys.install(TEXT, {}, 0, harness.settled);
     harness.parts.advance(0);
-    harness.answer("bar", keyAnswer()).answer("baz", keyAnswer());
+    harness.answer("bar", keyResponse()).answer("baz", keyResponse());
 
     expect(harness.outcome()).toMatchObject({ memberCount: 3, responseCount: 3, errorCount: 0 });
     expect(harness.outcome().error).toBeUndefined();
@@ -86,7 +86,7 @@ describe("KeyManager (Serf specification §12)", () => {
     harness.keys.use(TEXT, {}, 0, harness.settled);
     harness.parts.advance(0);
 
-    harness.answer("bar", keyAnswer()).answer("baz", new Uint8Array([99]));
+    harness.answer("bar", keyResponse()).answer("baz", new Uint8Array([99]));
 
     expect(harness.outcome().error).toBe("2/3 nodes reported failure");
     expect(harness.outcome().messages.get("self")).toBe("Requested key is not in the keyring");
@@ -98,7 +98,7 @@ describe("KeyManager (Serf specification §12)", () => {
     const harness = new KeyHarness();
     harness.keys.install(TEXT, {}, 0, harness.settled);
     harness.parts.advance(0);
-    harness.answer("bar", keyAnswer());
+    harness.answer("bar", keyResponse());
 
     harness.parts.advance(3_200);
 
@@ -113,8 +113,8 @@ describe("KeyManager (Serf specification §12)", () => {
     const primaryKey = encodeBase64(KEY);
 
     harness
-      .answer("bar", keyAnswer({ keys: [primaryKey, TEXT], primaryKey }))
-      .answer("baz", keyAnswer({ keys: [primaryKey], primaryKey, message: "truncated" }));
+      .answer("bar", keyResponse({ keys: [primaryKey, TEXT], primaryKey }))
+      .answer("baz", keyResponse({ keys: [primaryKey], primaryKey, message: "truncated" }));
 
     expect(harness.outcome().keys).toEqual(
       new Map([
@@ -227,7 +227,7 @@ describe("KeyResponder (Serf specification §11.2)", () => {
   it("serialises operations while a save is pending", () => {
     const saved: { keys: readonly Uint8Array[]; settled: (failure?: string) => void }[] = [];
     const harness = new KeyHarness((keys, settled) => saved.push({ keys, settled }));
-    const ask = (id: number, operation: string, key: Uint8Array): void => {
+    const request = (id: number, operation: string, key: Uint8Array): void => {
       harness.parts.receive({
         kind: "query",
         lamportTime: 9n,
@@ -243,8 +243,8 @@ describe("KeyResponder (Serf specification §11.2)", () => {
         payload: encodeSerfMessage({ kind: "key-request", key }),
       });
     };
-    ask(1, "install", OTHER);
-    ask(2, "use", OTHER);
+    request(1, "install", OTHER);
+    request(2, "use", OTHER);
     expect(saved).toHaveLength(1);
 
     saved[0]?.settled();
@@ -273,17 +273,23 @@ describe("KeyResponder (Serf specification §11.2)", () => {
       });
     }
 
-    const refused = harness.parts.takeSent();
+    const rejected = harness.parts.takeSent();
 
     // Of the 100 requests, one is being saved and 64 are queued. The other 35 are rejected.
-    expect(refused).toHaveLength(35);
+    expect(rejected).toHaveLength(35);
     const message = "too many key operations are pending";
-    expect(refused[0]?.message).toMatchObject({ payload: keyAnswer({ result: false, message }) });
+    expect(rejected[0]?.message).toMatchObject({
+      payload: keyResponse({ result: false, message }),
+    });
   });
 
   it("responds with an error if encryption is disabled or the request is malformed", () => {
     const parts = new SerfParts().joined("bar");
-    const ask = (id: number, name: string, payload: Uint8Array): SerfMessage | undefined => {
+    const sendRequest = (
+      id: number,
+      name: string,
+      payload: Uint8Array,
+    ): SerfMessage | undefined => {
       parts.receive({
         kind: "query",
         lamportTime: 9n,
@@ -302,18 +308,18 @@ describe("KeyResponder (Serf specification §11.2)", () => {
     };
     const request = encodeSerfMessage({ kind: "key-request", key: OTHER });
 
-    expect(ask(1, "_serf_install-key", request)).toMatchObject({
-      payload: keyAnswer({
+    expect(sendRequest(1, "_serf_install-key", request)).toMatchObject({
+      payload: keyResponse({
         result: false,
         message: "No keyring to modify (encryption not enabled)",
       }),
     });
-    expect(ask(2, "_serf_list-keys", request)).toMatchObject({
-      payload: keyAnswer({ result: false, message: "Keyring is empty (encryption not enabled)" }),
+    expect(sendRequest(2, "_serf_list-keys", request)).toMatchObject({
+      payload: keyResponse({ result: false, message: "Keyring is empty (encryption not enabled)" }),
     });
-    const failed = { payload: keyAnswer({ result: false }) };
-    expect(ask(3, "_serf_use-key", new Uint8Array(0))).toMatchObject(failed);
-    expect(ask(4, "_serf_use-key", new Uint8Array([3, 0x80]))).toMatchObject(failed);
+    const failed = { payload: keyResponse({ result: false }) };
+    expect(sendRequest(3, "_serf_use-key", new Uint8Array(0))).toMatchObject(failed);
+    expect(sendRequest(4, "_serf_use-key", new Uint8Array([3, 0x80]))).toMatchObject(failed);
     expect(
       parts
         .reported("key-query-received")

@@ -80,12 +80,12 @@ describe("IntentBuffer, for any sequence of intents", () => {
     fc.assert(
       fc.property(fc.array(intent), (intents) => {
         const buffer = new IntentBuffer(2);
-        const told = new Set<string>();
+        const accepted = new Set<string>();
         for (const [index, each] of intents.entries()) {
           if (buffer.upsert(each.name, each.lamportTime, index) !== "stored") continue;
           const key = `${each.name} ${each.lamportTime}`;
-          expect(told.has(key)).toBe(false);
-          told.add(key);
+          expect(accepted.has(key)).toBe(false);
+          accepted.add(key);
           expect(buffer.size).toBeLessThanOrEqual(2);
         }
       }),

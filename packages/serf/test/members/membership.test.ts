@@ -283,34 +283,34 @@ describe("Membership, its own announcements", () => {
   it("keeps isReconnecting true until every reconnect has finished", () => {
     const { membership, swim } = new SerfParts();
     const target = { endpoint: { address: "10.0.0.2", port: 7_946 }, text: "10.0.0.2" };
-    const answers = [membership.isReconnecting];
+    const observed = [membership.isReconnecting];
     for (let count = 0; count < 2; count += 1) membership.reconnect(target, 0, () => {});
 
     for (const { settled } of swim.joins) {
       settled({ joinedCount: 0, failures: [] });
-      answers.push(membership.isReconnecting);
+      observed.push(membership.isReconnecting);
     }
 
-    expect(answers).toEqual([false, true, false]);
+    expect(observed).toEqual([false, true, false]);
   });
 
   it("refutes being listed as left at most once per broadcast timeout, and only while alive", () => {
     const parts = new SerfParts().joined("bar").advance(10_000);
     parts.membership.announce(7n, parts.nowMs);
-    const answers = (): number => {
+    const refutationCount = (): number => {
       parts.context.queues.clear();
       const listed = { kind: "leave", node: "self", lamportTime: 2n, prune: false } as const;
       parts.membership.handlePushPullLeave(listed, parts.nowMs);
       return parts.packet().length;
     };
-    const counts = [answers(), answers()];
+    const counts = [refutationCount(), refutationCount()];
     parts.advance(4_999);
-    counts.push(answers());
+    counts.push(refutationCount());
     parts.advance(1);
-    counts.push(answers());
+    counts.push(refutationCount());
     parts.context.state = "leaving";
     parts.advance(5_000);
-    counts.push(answers());
+    counts.push(refutationCount());
 
     expect(counts).toEqual([1, 0, 0, 1, 0]);
   });
@@ -416,8 +416,8 @@ describe("Membership, suspicions", () => {
     membership.handleSwimEvent({ kind: "member-suspected", member, accuser: "baz" }, nowMs);
     membership.handleSwimEvent({ kind: "suspicion-refuted", member }, nowMs);
 
-    const told = parts.settle().reports.filter(({ kind }) => /suspicion|suspected/.test(kind));
-    expect(told).toMatchObject([
+    const reports = parts.settle().reports.filter(({ kind }) => /suspicion|suspected/.test(kind));
+    expect(reports).toMatchObject([
       { kind: "member-suspected", member: { name: "bar", status: "alive" } },
       { kind: "suspicion-refuted", member: { name: "bar", status: "alive" } },
     ]);
@@ -427,15 +427,17 @@ describe("Membership, suspicions", () => {
 describe("Membership, suspects", () => {
   it("are reported to watchers until they refute, unless they are unknown", () => {
     const parts = new SerfParts().joined("bar");
-    const told: unknown[] = [];
-    parts.context.registry.watch((name, _member, isSuspected) => told.push([name, isSuspected]));
+    const notifications: unknown[] = [];
+    parts.context.registry.watch((name, _member, isSuspected) =>
+      notifications.push([name, isSuspected]),
+    );
 
     for (const member of [swimMember("bar"), swimMember("stranger")]) {
       parts.membership.handleSwimEvent({ kind: "member-suspected", member, accuser: "baz" }, 0);
       parts.membership.handleSwimEvent({ kind: "suspicion-refuted", member }, 0);
     }
 
-    expect(told).toEqual([
+    expect(notifications).toEqual([
       ["bar", true],
       ["bar", false],
     ]);

@@ -44,7 +44,7 @@ describe("announceService", () => {
     const serf = await startSerf({ name: "web-1", bind: "127.0.0.1:0", leavePropagateDelayMs: 0 });
     const server = createServer().listen(0, "127.0.0.1");
     const stop = await announceService(serf, { name: "web", server, drainMs: 0 });
-    const answer = fetch(`http://127.0.0.1:${instancesOf(serf.localMember)[0]?.port}/`);
+    const pendingResponse = fetch(`http://127.0.0.1:${instancesOf(serf.localMember)[0]?.port}/`);
     const [, response] = (await once(server, "request")) as [unknown, ServerResponse];
 
     const stopped = stop();
@@ -53,18 +53,18 @@ describe("announceService", () => {
     response.end("done");
     await stopped;
 
-    expect([await (await answer).text(), serf.state]).toEqual(["done", "shutdown"]);
+    expect([await (await pendingResponse).text(), serf.state]).toEqual(["done", "shutdown"]);
   });
 
   it("aborts a request that outlasts `finishMs`, even after the member was closed", async () => {
     const serf = await startSerf({ name: "web-1", bind: "127.0.0.1:0" });
     const server = createServer().listen(0, "127.0.0.1");
     const stop = await announceService(serf, { name: "web", server, finishMs: 1 });
-    const answer = fetch(`http://127.0.0.1:${instancesOf(serf.localMember)[0]?.port}/`);
+    const pendingResponse = fetch(`http://127.0.0.1:${instancesOf(serf.localMember)[0]?.port}/`);
     await once(server, "request");
     await serf.close();
 
-    await Promise.all([stop(), expect(answer).rejects.toThrow("fetch failed")]);
+    await Promise.all([stop(), expect(pendingResponse).rejects.toThrow("fetch failed")]);
   });
 
   it("closes a WebSocket after `finishMs`, and not before", async () => {
@@ -101,7 +101,7 @@ describe("announceService", () => {
       await announceService(serf, { name: "admin", server: idle, drainMs: 0 }),
       await announceService(serf, { name: "web", server: busy, drainMs: 0 }),
     ];
-    const answer = fetch(`http://127.0.0.1:${instancesOf(serf.localMember)[1]?.port}/`);
+    const pendingResponse = fetch(`http://127.0.0.1:${instancesOf(serf.localMember)[1]?.port}/`);
     const [, response] = (await once(busy, "request")) as [unknown, ServerResponse];
 
     const stopped = Promise.all(stops.map((stop) => stop()));
@@ -110,7 +110,7 @@ describe("announceService", () => {
     response.end("done");
     await stopped;
 
-    expect([await (await answer).text(), serf.state]).toEqual(["done", "shutdown"]);
+    expect([await (await pendingResponse).text(), serf.state]).toEqual(["done", "shutdown"]);
   });
 
   it.for<[string, string, object, boolean]>([

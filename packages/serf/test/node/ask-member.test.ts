@@ -9,12 +9,12 @@ const HOST = "ip-10-0-1-185.eu-west-1.compute.internal";
 const echo = defineQuery<unknown, unknown>("echo");
 const quiet = { onProblem() {} };
 
-async function pair(respond: (question: unknown) => unknown = (question) => question) {
+async function pair(respond: (request: unknown) => unknown = (request) => request) {
   const network = createTestNetwork({ latencyMs: 1 });
   const [asker, asked] = await network.startCluster(["asker", HOST, "bystander"]);
   void echo.answer(asked, respond, quiet);
-  const ask = (question: unknown, options = {}, member = HOST) =>
-    network.until(echo.askMember(asker, member, question, options));
+  const ask = (request: unknown, options = {}, member = HOST) =>
+    network.until(echo.askMember(asker, member, request, options));
   return { network, asker, asked, ask };
 }
 
@@ -48,10 +48,10 @@ describe("askMember", () => {
 
   it("reports validation errors from either side", async () => {
     const { network, asker, asked } = await pair();
-    const refuse = (): never => {
+    const reject = (): never => {
       throw new TypeError("no number");
     };
-    void defineQuery("strict", { parseQuestion: refuse }).answer(asked, () => 1, quiet);
+    void defineQuery("strict", { parseQuestion: reject }).answer(asked, () => 1, quiet);
 
     await expect(
       network.until(defineQuery("strict").askMember(asker, HOST, "")),
@@ -60,7 +60,7 @@ describe("askMember", () => {
       cause: { message: "no number" },
     });
     await expect(
-      network.until(defineQuery("echo", { parseAnswer: refuse }).askMember(asker, HOST, "")),
+      network.until(defineQuery("echo", { parseAnswer: reject }).askMember(asker, HOST, "")),
     ).rejects.toMatchObject({ code: "answer-undecodable" });
   });
 
@@ -87,28 +87,28 @@ describe("askMember", () => {
     const { asker } = await pair();
     const stop = new AbortController();
 
-    const asked = echo.askMember(asker, HOST, null, { signal: stop.signal });
+    const pending = echo.askMember(asker, HOST, null, { signal: stop.signal });
     stop.abort(new Error("enough"));
 
-    await expect(asked).rejects.toThrow("enough");
+    await expect(pending).rejects.toThrow("enough");
   });
 });
 
 it("`ask` reports a handler error from a member listed in filterNodes", async () => {
   const { network, asker } = await pair(() => Promise.reject(new Error("disk full")));
   const problems: PayloadProblem[] = [];
-  const answers = echo.ask(asker, null, {
+  const responses = echo.ask(asker, null, {
     filterNodes: [HOST],
     onProblem: (each) => problems.push(each),
   });
 
-  expect((await network.until(answers[Symbol.asyncIterator]().next())).done).toBe(true);
+  expect((await network.until(responses[Symbol.asyncIterator]().next())).done).toBe(true);
   expect(problems).toMatchObject([{ kind: "unanswered", from: HOST, message: "disk full" }]);
-  expect(answers.missing()).toEqual([HOST]);
+  expect(responses.missing()).toEqual([HOST]);
 });
 
 describe("an untyped direct query", () => {
-  async function plainQuery(network: SerfTestNetwork, asker: LocalSerf, name: string) {
+  async function untypedQuery(network: SerfTestNetwork, asker: LocalSerf, name: string) {
     const query = asker.query(name, Uint8Array.of(0xc0), { filterNodes: [HOST] });
     const { value } = await network.until(query[Symbol.asyncIterator]().next());
     return { response: value?.payload as Uint8Array | undefined, missing: query.missing() };
@@ -119,7 +119,7 @@ describe("an untyped direct query", () => {
     async (message) => {
       const { network, asker } = await pair(() => Promise.reject(new Error(message)));
 
-      expect(await plainQuery(network, asker, "echo")).toEqual({ missing: [HOST] });
+      expect(await untypedQuery(network, asker, "echo")).toEqual({ missing: [HOST] });
     },
   );
 
@@ -146,14 +146,14 @@ describe("an untyped direct query", () => {
       Uint8Array.of(0xc7, 1, 0x45, 0),
       true,
     ],
-  ])("%s", async (_, bytes, isAnswer) => {
+  ])("%s", async (_, bytes, isResponse) => {
     const { network, asker, asked } = await pair();
     void (async () => {
       for await (const event of asked.events()) if (event.kind === "query") event.respond(bytes);
     })();
 
-    expect(await plainQuery(network, asker, "raw")).toEqual(
-      isAnswer ? { response: bytes, missing: [] } : { missing: [HOST] },
+    expect(await untypedQuery(network, asker, "raw")).toEqual(
+      isResponse ? { response: bytes, missing: [] } : { missing: [HOST] },
     );
   });
 });

@@ -91,13 +91,13 @@ class UnclosableTransport implements Transport {
   }
 }
 
-async function inTemporaryFolder(test: (path: string) => Promise<void>): Promise<void> {
-  const folder = await mkdtemp(joinPath(tmpdir(), "serf-loopback-"));
+async function inTemporaryDirectory(test: (path: string) => Promise<void>): Promise<void> {
+  const directory = await mkdtemp(joinPath(tmpdir(), "serf-loopback-"));
   try {
-    await test(folder);
+    await test(directory);
   } finally {
     await Promise.all(running.splice(0).map((serf) => serf.close()));
-    await rm(folder, { recursive: true });
+    await rm(directory, { recursive: true });
   }
 }
 
@@ -108,10 +108,10 @@ afterEach(async () => {
 describe("startSerf on loopback", () => {
   it("shares events, queries, tags and coordinates among three members", async () => {
     const [a, b, c] = (await cluster(3)) as [RunningSerf, RunningSerf, RunningSerf];
-    const heard = [a, b, c].map(listen);
+    const received = [a, b, c].map(listen);
 
     a.userEvent("deploy", new Uint8Array([1, 2]));
-    await until(() => heard.every((events) => events.some(({ kind }) => kind === "user")));
+    await until(() => received.every((events) => events.some(({ kind }) => kind === "user")));
     const query = b.query("whoami", undefined, { ack: true });
     const answers = await answersOf(query);
     await c.setTags({ role: "web" });
@@ -126,18 +126,18 @@ describe("startSerf on loopback", () => {
         .map(({ from }) => from)
         .toSorted(),
     ).toEqual(["n0", "n1", "n2"]);
-    const texts = answers.flatMap((answer) =>
+    const payloads = answers.flatMap((answer) =>
       answer.kind === "response" ? [new TextDecoder().decode(answer.payload)] : [],
     );
-    expect(texts.toSorted()).toEqual(["n0", "n1", "n2"]);
+    expect(payloads.toSorted()).toEqual(["n0", "n1", "n2"]);
     expect(a.coordinate("n1")?.vector).toHaveLength(8);
     expect(a.rtt("n1")).toBeLessThan(1_000);
     expect(a.stats()["members"]).toBe("3");
   });
 
   it("rotates keys in memory and on disk", async () => {
-    await inTemporaryFolder(async (folder) => {
-      const path = joinPath(folder, "keyring.json");
+    await inTemporaryDirectory(async (directory) => {
+      const path = joinPath(directory, "keyring.json");
       await writeKeyringFile(path, [KEY]);
       const a = await start("a", { keyringPath: path });
       const b = await start("b", { encryptKey: encodeBase64(KEY), join: [addressOf(a)] });
@@ -177,8 +177,8 @@ describe("startSerf on loopback", () => {
   });
 
   it("flushes its snapshot even if the transport fails to close", async () => {
-    await inTemporaryFolder(async (folder) => {
-      const snapshotPath = joinPath(folder, "snapshot");
+    await inTemporaryDirectory(async (directory) => {
+      const snapshotPath = joinPath(directory, "snapshot");
       const serf = await startSerf({
         name: "a",
         snapshotPath,
@@ -196,8 +196,8 @@ describe("startSerf on loopback", () => {
   });
 
   it("broadcasts its leave only after writing it to the snapshot", async () => {
-    await inTemporaryFolder(async (folder) => {
-      const snapshotPath = joinPath(folder, "snapshot");
+    await inTemporaryDirectory(async (directory) => {
+      const snapshotPath = joinPath(directory, "snapshot");
       const written: string[] = [];
       const onReport = (report: SerfReport | SwimReport): void => {
         if (report.kind !== "message-received" || report.messageKind !== "leave") return;
@@ -224,31 +224,31 @@ describe("startSerf on loopback", () => {
   });
 
   it("rejoins its cluster from a snapshot", async () => {
-    await inTemporaryFolder(async (folder) => {
-      const snapshotPath = joinPath(folder, "snapshot");
+    await inTemporaryDirectory(async (directory) => {
+      const snapshotPath = joinPath(directory, "snapshot");
       const [a, b] = (await cluster(2)) as [RunningSerf, RunningSerf];
       const first = await start("late", { snapshotPath, join: [addressOf(a)] });
       await until(() => aliveCount(first) === 3 && aliveCount(b) === 3);
       const bind = addressOf(first);
       a.userEvent("old");
-      const heardFirst = listen(first);
-      await until(() => heardFirst.some(({ kind }) => kind === "user"));
+      const receivedFirst = listen(first);
+      await until(() => receivedFirst.some(({ kind }) => kind === "user"));
       await first.close();
 
       const reports: SerfReport["kind"][] = [];
-      const heard: SerfEvent[] = [];
+      const received: SerfEvent[] = [];
       const second = await start("late", {
         snapshotPath,
         bind,
         onReport: ({ kind }) => reports.push(kind as SerfReport["kind"]),
-        onEvent: (event) => heard.push(event),
+        onEvent: (event) => received.push(event),
       });
       // Wait for the `rejoined` report as well as the member count, because gossip may fill the
       // member list before the join completes.
       await until(() => reports.includes("rejoined") && aliveCount(second) === 3, 40_000);
 
       expect(second.members.map(({ name }) => name).toSorted()).toEqual(["late", "n0", "n1"]);
-      expect(heard.filter(({ kind }) => kind === "user")).toEqual([]);
+      expect(received.filter(({ kind }) => kind === "user")).toEqual([]);
     });
   });
 

@@ -6,7 +6,7 @@ import {
   type StartSerfOptions,
 } from "@x/serf/node";
 
-const ASKER = "ip-10-0-1-185.eu-west-1.compute.internal";
+const REQUESTER = "ip-10-0-1-185.eu-west-1.compute.internal";
 const OTHER = "ip-10-0-2-7.eu-west-1.compute.internal";
 const running: RunningSerf[] = [];
 afterEach(() => Promise.all(running.splice(0).map((serf) => serf.close())));
@@ -27,7 +27,7 @@ async function start(name: string, options: StartSerfOptions) {
 }
 
 async function pair(options: StartSerfOptions = {}) {
-  const [asker, other] = [await start(ASKER, options), await start(OTHER, options)];
+  const [asker, other] = [await start(REQUESTER, options), await start(OTHER, options)];
   await asker.serf.join(`127.0.0.1:${other.serf.localMember.endpoint.port}`);
   const probe = async (what: Omit<NonNullable<QueryOptions["probe"]>, "names">) => {
     const options = { ack: true, timeoutMs: 20_000, probe: { ...what, names: [OTHER] } };

@@ -4,11 +4,11 @@ import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
 import { readTextFile } from "../../src/node/read-text-file.ts";
 
-const folder = mkdtempSync(join(tmpdir(), "read-text-file-"));
-afterAll(() => rmSync(folder, { recursive: true }));
+const directory = mkdtempSync(join(tmpdir(), "read-text-file-"));
+afterAll(() => rmSync(directory, { recursive: true }));
 
 describe("readTextFile", () => {
-  const path = join(folder, "file");
+  const path = join(directory, "file");
 
   it("reads a multi-chunk file in UTF-8 or UTF-16", () => {
     const text = "tägs\n".repeat(30_000);

@@ -11,9 +11,9 @@ function onEvent(event: SerfEvent): void {
   if (event.kind === "query") event.respond("0.5");
 }
 
-async function answerers(answers: AsyncIterable<{ from: string }>): Promise<string[]> {
+async function responders(responses: AsyncIterable<{ from: string }>): Promise<string[]> {
   const names: string[] = [];
-  for await (const { from } of answers) names.push(from);
+  for await (const { from } of responses) names.push(from);
   return names.sort();
 }
 
@@ -37,9 +37,9 @@ describe("a member's readiness", () => {
   });
 
   it("is reached on rejoining a member from the snapshot", async () => {
-    const folder = mkdtempSync(join(tmpdir(), "serf-ready-"));
-    onTestFinished(() => rmSync(folder, { recursive: true }));
-    const options = { name: "web-2", snapshotPath: join(folder, "snapshot") };
+    const directory = mkdtempSync(join(tmpdir(), "serf-ready-"));
+    onTestFinished(() => rmSync(directory, { recursive: true }));
+    const options = { name: "web-2", snapshotPath: join(directory, "snapshot") };
     await using network = createTestNetwork({ latencyMs: 20 });
     await network.start({ name: "web-1" });
     await (await network.start({ ...options, join: "web-1" })).close();
@@ -92,9 +92,9 @@ describe("a member's readiness", () => {
   });
 
   it("waits for peers from the snapshot even if the member is its own only seed", async () => {
-    const folder = mkdtempSync(join(tmpdir(), "serf-ready-"));
-    onTestFinished(() => rmSync(folder, { recursive: true }));
-    const options = { name: "web-2", snapshotPath: join(folder, "snapshot") };
+    const directory = mkdtempSync(join(tmpdir(), "serf-ready-"));
+    onTestFinished(() => rmSync(directory, { recursive: true }));
+    const options = { name: "web-2", snapshotPath: join(directory, "snapshot") };
     await using network = createTestNetwork();
     await network.start({ name: "web-1" });
     await (await network.start({ ...options, join: "web-1" })).close();
@@ -125,7 +125,7 @@ describe("a query before the first join", () => {
 
     const query = serf.query("load");
 
-    expect(await network.until(answerers(query))).toEqual(["web-1", "web-2", "web-3"]);
+    expect(await network.until(responders(query))).toEqual(["web-1", "web-2", "web-3"]);
     expect([query.expected.length, query.missing()]).toEqual([3, []]);
   });
 
@@ -133,7 +133,7 @@ describe("a query before the first join", () => {
     await using network = createTestNetwork();
     const serf = await network.start({ name: "web-1", retryJoin: "web-2", onEvent });
 
-    const names = network.until(answerers(serf.query("load", "", { timeoutMs: 1_000 })), {
+    const names = network.until(responders(serf.query("load", "", { timeoutMs: 1_000 })), {
       withinMs: 1_000,
     });
 

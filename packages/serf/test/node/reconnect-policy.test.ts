@@ -16,14 +16,14 @@ const reconnectTimeoutMs = 5 * MINUTE_MS;
 const options = { reconnectTimeoutMs, swim: { probeIntervalMs: 2_000, gossipIntervalMs: 1_000 } };
 
 let network: SerfTestNetwork;
-let folder: string;
+let directory: string;
 
 beforeEach(() => {
   network = createTestNetwork({ latencyMs: 1 });
-  folder = mkdtempSync(join(tmpdir(), "reconnect-"));
+  directory = mkdtempSync(join(tmpdir(), "reconnect-"));
   return async () => {
     await network.close();
-    rmSync(folder, { recursive: true, force: true });
+    rmSync(directory, { recursive: true, force: true });
   };
 });
 
@@ -37,7 +37,7 @@ function start(name: string, more: StartSerfOptions = {}): Promise<LocalSerf> {
 }
 
 function startWithSnapshot(name: string, more: StartSerfOptions = {}): Promise<LocalSerf> {
-  return start(name, { ...more, snapshotPath: join(folder, name) });
+  return start(name, { ...more, snapshotPath: join(directory, name) });
 }
 
 /**
@@ -46,9 +46,9 @@ function startWithSnapshot(name: string, more: StartSerfOptions = {}): Promise<L
  */
 async function isContacted(host: string): Promise<boolean> {
   const transport = network.transport(host);
-  await using stranger = await startSerf({ ...options, name: "stranger", transport });
+  await using unrelated = await startSerf({ ...options, name: "stranger", transport });
   await network.advance(4 * MINUTE_MS);
-  return stranger.members.length > 1;
+  return unrelated.members.length > 1;
 }
 
 /** Encodes an alive message on behalf of a process that is not running. */
@@ -120,12 +120,12 @@ it.each([false, true])(
     await network.until(() => a.member("gone")?.status === "failed");
     await network.until(a.forceLeave("gone", { prune }));
     const transport = network.transport("gone");
-    await using stranger = await startSerf({ ...options, name: "stranger", transport });
+    await using unrelated = await startSerf({ ...options, name: "stranger", transport });
 
     await start("new", { join: "a" });
     await network.advance(MINUTE_MS);
 
-    expect(alive(stranger)).toBe("stranger");
+    expect(alive(unrelated)).toBe("stranger");
   },
 );
 
@@ -185,14 +185,14 @@ describe("a restart", () => {
   );
 
   it("adds a timestamp once to failed members in a snapshot from an earlier release", async () => {
-    writeFileSync(join(folder, "a"), "# failed: web 1 198.18.0.9:7946\n");
+    writeFileSync(join(directory, "a"), "# failed: web 1 198.18.0.9:7946\n");
 
     for (let count = 0; count < 2; count += 1) {
       await network.advance(1_000);
       await (await startWithSnapshot("a")).close();
     }
 
-    expect(readFileSync(join(folder, "a"), "utf8").match(/^# absent.*/gm)).toEqual([
+    expect(readFileSync(join(directory, "a"), "utf8").match(/^# absent.*/gm)).toEqual([
       "# absent: 1000 web 1",
     ]);
   });

@@ -10,17 +10,17 @@ import { openSnapshot } from "../../src/node/open-snapshot.ts";
 import { replaceFile, syncDirectory } from "../../src/node/replace-file.ts";
 import { snapshotFilesystemOn } from "../../src/node/snapshot-filesystem.ts";
 
-let folder = "";
+let directory = "";
 let path = "";
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), "special-file-"));
-  path = join(folder, "file");
+  directory = mkdtempSync(join(tmpdir(), "special-file-"));
+  path = join(directory, "file");
 });
-afterEach(() => rmSync(folder, { recursive: true }));
+afterEach(() => rmSync(directory, { recursive: true }));
 
-async function expectRefused(kind: string): Promise<void> {
+async function expectRejected(kind: string): Promise<void> {
   const { ino } = lstatSync(path);
-  const link = join(folder, "link");
+  const link = join(directory, "link");
   symlinkSync(path, link);
 
   for (const each of [path, link]) {
@@ -31,14 +31,14 @@ async function expectRefused(kind: string): Promise<void> {
   }
 
   expect(lstatSync(path).ino).toBe(ino);
-  expect(readdirSync(folder).toSorted()).toEqual(["file", "link"]);
+  expect(readdirSync(directory).toSorted()).toEqual(["file", "link"]);
 }
 
 describe("a path that is not a regular file", () => {
   it("is rejected if it is a pipe, without waiting for a writer", async () => {
     execFileSync("mkfifo", [path]);
 
-    await expectRefused("pipe");
+    await expectRejected("pipe");
   });
 
   it("is rejected if it is a socket", async () => {
@@ -46,7 +46,7 @@ describe("a path that is not a regular file", () => {
     onTestFinished(() => void server.close());
     await once(server, "listening");
 
-    await expectRefused("socket");
+    await expectRejected("socket");
   });
 
   // These tests create their own device nodes with the device numbers of /dev/zero and /dev/null,
@@ -55,7 +55,7 @@ describe("a path that is not a regular file", () => {
     it("is rejected", async () => {
       execFileSync("mknod", [path, "c", "1", "5"]);
 
-      await expectRefused("device");
+      await expectRejected("device");
     });
 
     it("discards writes and is not replaced if it is the null device", async () => {
@@ -67,7 +67,7 @@ describe("a path that is not a regular file", () => {
       await snapshot.close(7n);
 
       expect(lstatSync(path).isCharacterDevice()).toBe(true);
-      expect(readdirSync(folder)).toEqual(["file"]);
+      expect(readdirSync(directory)).toEqual(["file"]);
     });
   });
 });
@@ -80,8 +80,8 @@ describe("files on Windows", () => {
     });
 
   it("tolerate EPERM from a directory sync, but not an I/O error", async () => {
-    await expect(syncDirectory(folder, failingSync("EPERM"))).resolves.toBeUndefined();
-    await expect(syncDirectory(folder, failingSync("EIO"))).rejects.toThrow("EIO");
+    await expect(syncDirectory(directory, failingSync("EPERM"))).resolves.toBeUndefined();
+    await expect(syncDirectory(directory, failingSync("EIO"))).rejects.toThrow("EIO");
   });
 
   it("support snapshot appends without append mode", async () => {

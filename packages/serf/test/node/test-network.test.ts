@@ -29,15 +29,15 @@ it("carries encrypted queries, and times them out in virtual time", async () => 
   network.partition(["web-3"]);
   const query = first.query("load", "", { timeoutMs: 3_000 });
   const startMs = network.clock.nowMs();
-  const answered: string[] = [];
+  const responders: string[] = [];
 
   await network.until(
     (async () => {
-      for await (const { from } of query) answered.push(from);
+      for await (const { from } of query) responders.push(from);
     })(),
   );
 
-  expect([answered.sort(), query.missing()]).toEqual([["web-1", "web-2"], ["web-3"]]);
+  expect([responders.sort(), query.missing()]).toEqual([["web-1", "web-2"], ["web-3"]]);
   expect(network.clock.nowMs() - startMs).toBe(3_000);
 });
 
@@ -77,9 +77,9 @@ it("heals after a partition without a new join", async () => {
 });
 
 it("lets a crashed member find its cluster again through a real snapshot file", async () => {
-  const folder = mkdtempSync(join(tmpdir(), "test-network-"));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
-  const options = { name: "web-2", snapshotPath: join(folder, "snapshot") };
+  const directory = mkdtempSync(join(tmpdir(), "test-network-"));
+  onTestFinished(() => rmSync(directory, { recursive: true }));
+  const options = { name: "web-2", snapshotPath: join(directory, "snapshot") };
   await using network = createTestNetwork();
   await network.start({ name: "web-1" });
   await network.start({ ...options, join: "web-1" });

@@ -11,15 +11,15 @@ const bind = "127.0.0.1:0";
 
 it("a member in a worker thread waits until it is ready, and sends and receives direct queries", async () => {
   const echo = defineQuery<string, string>("echo");
-  await using plain = await startSerf({ name: "plain", bind });
-  let tell = (_addresses: string[]): void => {};
-  const addresses = new Promise<string[]>((resolve) => (tell = resolve));
+  await using mainThread = await startSerf({ name: "plain", bind });
+  let resolveSeeds = (_addresses: string[]): void => {};
+  const addresses = new Promise<string[]>((resolve) => (resolveSeeds = resolve));
   await using serf = await startSerfThread({ name: "thread", bind, retryJoin: () => addresses });
-  for (const each of [plain, serf]) void echo.answer(each, (text) => text);
+  for (const each of [mainThread, serf]) void echo.answer(each, (text) => text);
   const early = echo.ask(serf, "early", { timeoutMs: 30_000 });
   expect([serf.isReady, serf.member("plain"), early.expected]).toEqual([false, undefined, []]);
 
-  tell([`127.0.0.1:${plain.localMember.endpoint.port}`]);
+  resolveSeeds([`127.0.0.1:${mainThread.localMember.endpoint.port}`]);
   await serf.ready;
 
   expect([serf.isReady, serf.member("plain")?.status]).toEqual([true, "alive"]);
@@ -27,7 +27,7 @@ it("a member in a worker thread waits until it is ready, and sends and receives 
     .poll(() => [early.expected.length, early.missing()], { timeout: 30_000 })
     .toEqual([2, []]);
   expect(await echo.askMember(serf, "plain", "x".repeat(65_536))).toHaveLength(65_536);
-  expect(await echo.askMember(plain, "thread", "x".repeat(65_536))).toHaveLength(65_536);
+  expect(await echo.askMember(mainThread, "thread", "x".repeat(65_536))).toHaveLength(65_536);
 });
 
 it("a blocked parent thread does not receive queries that expired in the meantime", async () => {

@@ -14,47 +14,50 @@ async function all<Item>(items: AsyncIterable<Item>): Promise<Item[]> {
   return found;
 }
 
-const answering = (text: string): Pick<StartSerfOptions, "onEvent"> => ({
+const responding = (text: string): Pick<StartSerfOptions, "onEvent"> => ({
   onEvent: (event) => event.kind === "query" && event.respond(`${text} ${payloadText(event)}`),
 });
 
 describe("a member in a worker thread", () => {
   it("supports the same API as a member in the main thread", async () => {
     const keyring = (): Keyring => Keyring.create([], new Uint8Array(32).fill(1));
-    await using plain = await startSerf({
+    await using mainThread = await startSerf({
       name: "plain",
       bind,
       keyring: keyring(),
-      ...answering("p"),
+      ...responding("p"),
     });
     const serf = await startSerfThread({
       name: "thread",
       bind,
       keyring: keyring(),
-      ...answering("t"),
+      ...responding("t"),
     });
     const events = all(serf.events());
     const outcomes = vi.fn<(outcomes: unknown) => void>();
 
-    await serf.join(`127.0.0.1:${plain.localMember.endpoint.port}`, { onOutcomes: outcomes });
+    await serf.join(`127.0.0.1:${mainThread.localMember.endpoint.port}`, { onOutcomes: outcomes });
     await serf.setTags(new Map([["role", "web"]]));
     await expect
-      .poll(() => plain.members, POLL_OPTIONS)
+      .poll(() => mainThread.members, POLL_OPTIONS)
       .toEqual(expect.arrayContaining([...serf.members]));
     await serf.roomForEvent();
     expect(serf.hasRoomForEvent).toBe(true);
     serf.userEvent("deploy", "v2");
-    const texts = async (answers: AsyncIterable<QueryAnswer>): Promise<string[]> =>
+    const payloadsOf = async (answers: AsyncIterable<QueryAnswer>): Promise<string[]> =>
       (await all(answers)).map((each) => (each.kind === "ack" ? "" : payloadText(each))).sort();
     const query = serf.query("load", "1", { timeoutMs: 30_000 });
 
     expect(outcomes.mock.calls).toMatchObject([[[{ kind: "joined" }]]]);
     expect(query.expected.toSorted()).toEqual(["plain", "thread"]);
     expect(query.deadlineMs - serf.clock.nowMs()).toBeGreaterThan(10_000);
-    expect(await texts(query)).toEqual(["p 1", "t 1"]);
+    expect(await payloadsOf(query)).toEqual(["p 1", "t 1"]);
     expect(query.missing()).toEqual([]);
-    expect(await texts(plain.query("load", "2", { timeoutMs: 30_000 }))).toEqual(["p 2", "t 2"]);
-    expect(await serf.keys.list()).toEqual(await plain.keys.list());
+    expect(await payloadsOf(mainThread.query("load", "2", { timeoutMs: 30_000 }))).toEqual([
+      "p 2",
+      "t 2",
+    ]);
+    expect(await serf.keys.list()).toEqual(await mainThread.keys.list());
     expect(serf.members).toBe(serf.members);
     expect(serf.rtt("thread")).toBeTypeOf("number");
     expect(serf.coordinate()).toHaveProperty("error");

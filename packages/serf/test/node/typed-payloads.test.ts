@@ -147,10 +147,10 @@ describe("a typed query", () => {
     void double.answer(second, () => Promise.reject(new Error("disk full")), { onProblem });
     void defineQuery("double").answer(third, () => "many");
 
-    const answers = double.ask(first, 21, { onProblem });
+    const responses = double.ask(first, 21, { onProblem });
 
-    expect(await network.until(all(answers))).toEqual([{ from: "web-1", value: 42 }]);
-    expect(answers.missing()).toEqual(["web-2"]);
+    expect(await network.until(all(responses))).toEqual([{ from: "web-1", value: 42 }]);
+    expect(responses.missing()).toEqual(["web-2"]);
     expect(problems.toSorted((a, b) => a.kind.localeCompare(b.kind))).toMatchObject([
       { kind: "unanswered", from: "web-1", message: "disk full" },
       { kind: "undecodable", from: "web-3", message: "no number" },

@@ -40,10 +40,10 @@ describe("a query filtered to a few member names", () => {
     const before = parts.context.clocks.query.time;
 
     for (let call = 0; call < 600; call += 1) {
-      const asked = parts.queries.ask("load", undefined, { filterNodes: ["bar"] }, {}, parts.nowMs);
-      const { lamportTime, id } = asked;
-      const answer = { lamportTime, id, from: "bar", flags: 0, payload: undefined };
-      parts.receive({ kind: "query-response", ...answer }).advance(100);
+      const query = parts.queries.ask("load", undefined, { filterNodes: ["bar"] }, {}, parts.nowMs);
+      const { lamportTime, id } = query;
+      const response = { lamportTime, id, from: "bar", flags: 0, payload: undefined };
+      parts.receive({ kind: "query-response", ...response }).advance(100);
     }
 
     expect(parts.context.clocks.query.time - before).toBeGreaterThan(0n);

@@ -27,7 +27,7 @@ function query(id: number, expression: string, flags = 0): QueryMessage {
 
 const expensive = (id: number): string => `a{1000}b{1000}${id}|`;
 
-function answeredIds(member: SerfParts): readonly number[] {
+function deliveredIds(member: SerfParts): readonly number[] {
   return member.events.flatMap((event) => (event.kind === "query" ? [event.id] : []));
 }
 
@@ -41,22 +41,22 @@ describe("the CPU budget for incoming query filters", () => {
   it("allows only a few expensive filters in a burst, and reports the ignored queries", () => {
     const member = flooded();
 
-    expect(answeredIds(member).length).toBeGreaterThan(0);
-    expect(answeredIds(member).length).toBeLessThan(6);
+    expect(deliveredIds(member).length).toBeGreaterThan(0);
+    expect(deliveredIds(member).length).toBeLessThan(6);
     expect(JSON.stringify(member.reported("query-filter-unreadable"))).toContain("query ignored");
   });
 
   it("leaves enough for ordinary queries", () => {
     const member = flooded().receive(query(1_000, "^(web-[0-9]+)?$")).receive(query(1_001, "^$"));
 
-    expect(answeredIds(member).slice(-2)).toEqual([1_000, 1_001]);
+    expect(deliveredIds(member).slice(-2)).toEqual([1_000, 1_001]);
   });
 
   it("does not limit repeats of the same filter", () => {
     const member = new SerfParts().joined("bar");
     for (let id = 0; id < 300; id += 1) member.receive(query(id, expensive(0)));
 
-    expect(answeredIds(member)).toHaveLength(300);
+    expect(deliveredIds(member)).toHaveLength(300);
   });
 
   it("lets an ignored query run once when it is retransmitted later", () => {
@@ -66,7 +66,7 @@ describe("the CPU budget for incoming query filters", () => {
     member.advance(1_000);
     member.receive(again).receive(again);
 
-    expect(answeredIds(member).filter((id) => id === 99)).toEqual([99]);
+    expect(deliveredIds(member).filter((id) => id === 99)).toEqual([99]);
   });
 });
 

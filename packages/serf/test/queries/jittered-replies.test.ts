@@ -7,8 +7,8 @@ import { decodeSerfMessage } from "../../src/wire/message-codec.ts";
 import { swimMember } from "../support/scripted-swim.ts";
 import { SerfParts } from "../support/serf-parts.ts";
 
-const ASKER = swimMember("asker");
-const AGAIN = QueryFlag.ack | QueryFlag.noBroadcast;
+const REQUESTER = swimMember("asker");
+const RETRANSMISSION_FLAGS = QueryFlag.ack | QueryFlag.noBroadcast;
 
 /**
  * Creates a member in a cluster of `count` members. Its random source is fixed, so that it always
@@ -25,8 +25,8 @@ function query(overrides: Partial<QueryMessage> = {}): QueryMessage {
     kind: "query",
     lamportTime: 7n,
     id: 42,
-    address: ASKER.addressBytes,
-    port: ASKER.endpoint.port,
+    address: REQUESTER.addressBytes,
+    port: REQUESTER.endpoint.port,
     sourceNode: "asker",
     filters: undefined,
     flags: QueryFlag.ack,
@@ -119,7 +119,7 @@ describe("replies are not jittered", () => {
 
   it.each([
     ["a direct query", { flags: QueryFlag.ack | DIRECT_FLAGS }],
-    ["a probe of the doctor", { flags: AGAIN, name: "_serf_ping" }],
+    ["a probe of the doctor", { flags: RETRANSMISSION_FLAGS, name: "_serf_ping" }],
     ["a gossiped query that names its members", { filters: encodeFilters({ nodes: ["self"] }) }],
   ])("for %s", (_, overrides) => {
     expect(sentBy(memberAmong(1_000).receive(query(overrides)))).toEqual(["ack"]);
@@ -135,27 +135,33 @@ describe("a query retransmission", () => {
   }
 
   it("to a few members gets an immediate reply over UDP and TCP", () => {
-    expect(repeatAfter(AGAIN)).toEqual([["ack", "ack by TCP"], []]);
+    expect(repeatAfter(RETRANSMISSION_FLAGS)).toEqual([["ack", "ack by TCP"], []]);
   });
 
   it("to many members gets a jittered reply, with a TCP copy only in the last round", () => {
-    expect(repeatAfter(AGAIN | QueryFlag.askedMany | QueryFlag.notLast)).toEqual([[], ["ack"]]);
-    expect(repeatAfter(AGAIN | QueryFlag.askedMany)).toEqual([[], ["ack", "ack by TCP"]]);
+    expect(repeatAfter(RETRANSMISSION_FLAGS | QueryFlag.askedMany | QueryFlag.notLast)).toEqual([
+      [],
+      ["ack"],
+    ]);
+    expect(repeatAfter(RETRANSMISSION_FLAGS | QueryFlag.askedMany)).toEqual([
+      [],
+      ["ack", "ack by TCP"],
+    ]);
   });
 
   it("targets a quarter of a large cluster per round, and flags the last round", () => {
-    const asker = memberAmong(1_024);
-    asker.queries.ask("load", undefined, { ack: true, timeoutMs: 10_000 }, {}, asker.nowMs);
+    const requester = memberAmong(1_024);
+    requester.queries.ask("load", undefined, { ack: true, timeoutMs: 10_000 }, {}, requester.nowMs);
 
     const rounds = [4_000, 2_000, 2_000].map((passedMs) => {
-      const copies = asker.advance(passedMs).takeSent();
+      const copies = requester.advance(passedMs).takeSent();
       const flags = copies.map(({ message }) => (message.kind === "query" ? message.flags : 0));
       return [copies.length, ...new Set(flags)];
     });
 
     const [last, earlier] = [
-      AGAIN | QueryFlag.askedMany,
-      AGAIN | QueryFlag.askedMany | QueryFlag.notLast,
+      RETRANSMISSION_FLAGS | QueryFlag.askedMany,
+      RETRANSMISSION_FLAGS | QueryFlag.askedMany | QueryFlag.notLast,
     ];
     expect(rounds).toEqual([
       [256, earlier],

@@ -12,13 +12,13 @@ import {
 import { swimMember } from "../support/scripted-swim.ts";
 import { SerfParts } from "../support/serf-parts.ts";
 
-const ANSWER = new Uint8Array(60_000);
+const RESPONSE = new Uint8Array(60_000);
 
-class Answerer extends SerfParts {
+class Responder extends SerfParts {
   /** Receives a query, and sends a large response unless the query is a duplicate. */
   ask(sourceNode: string, id: number, { name = "serf.document", seconds = 30n } = {}): this {
     const { addressBytes: address, endpoint } = swimMember(sourceNode);
-    const asker = { sourceNode, address, port: endpoint.port };
+    const requester = { sourceNode, address, port: endpoint.port };
     const how = {
       filters: undefined,
       flags: DIRECT_FLAGS,
@@ -32,10 +32,10 @@ class Answerer extends SerfParts {
       id,
       name,
       payload: undefined,
-      ...asker,
+      ...requester,
       ...how,
     });
-    for (const event of this.events) if (event.kind === "query") event.respond(ANSWER);
+    for (const event of this.events) if (event.kind === "query") event.respond(RESPONSE);
     return this.settle();
   }
 
@@ -45,8 +45,8 @@ class Answerer extends SerfParts {
   }
 }
 
-function readers(count: number): { member: Answerer; names: readonly string[] } {
-  const member = new Answerer();
+function readers(count: number): { member: Responder; names: readonly string[] } {
+  const member = new Responder();
   const names = Array.from({ length: count }, (_, index) => `web-${index}`);
   for (const name of names) member.joined(name);
   return { member, names };
@@ -54,7 +54,7 @@ function readers(count: number): { member: Answerer; names: readonly string[] } 
 
 describe("a large response", () => {
   it("is withheld from unknown and failed members, but sent on a retry once the member is alive", () => {
-    const member = new Answerer().joined("failed").departed("failed");
+    const member = new Responder().joined("failed").departed("failed");
     for (let copy = 0; copy < 9; copy += 1) member.ask("stranger", 1).ask("failed", 1);
     expect(member.advance(1_000).takeServed()).toEqual([]);
 
@@ -64,12 +64,12 @@ describe("a large response", () => {
   });
 
   it("is rate-limited per requester, so a flood does not delay other members", () => {
-    const member = new Answerer().joined("flood").joined("honest");
+    const member = new Responder().joined("flood").joined("honest");
     for (let id = 0; id < 2_000; id += 1) member.advance(5).ask("flood", id);
 
     const served = member.ask("honest", 1).advance(50).takeServed();
 
-    expect((served.length * ANSWER.length) / MEMBER_BYTES_PER_SECOND).toBeCloseTo(10.3, 0);
+    expect((served.length * RESPONSE.length) / MEMBER_BYTES_PER_SECOND).toBeCloseTo(10.3, 0);
     expect(served).toContain("honest");
     expect(member.advance(30_000).takeServed().length).toBeLessThanOrEqual(WAITING_RESPONSE_LIMIT);
   });
@@ -81,7 +81,7 @@ describe("a large response", () => {
 
     member.ask("web-499", 1).ask("web-499", 1).advance(4_000);
 
-    expect((first.length * ANSWER.length) / BYTES_PER_SECOND).toBeCloseTo(1.2, 1);
+    expect((first.length * RESPONSE.length) / BYTES_PER_SECOND).toBeCloseTo(1.2, 1);
     expect([...first, ...member.takeServed()]).toEqual(names);
   });
 
@@ -89,9 +89,9 @@ describe("a large response", () => {
     const { member, names } = readers(700);
     for (const name of names) member.ask(name, 1, { seconds: 1n });
 
-    const bytes = member.advance(30_000).takeServed().length * ANSWER.length;
+    const bytes = member.advance(30_000).takeServed().length * RESPONSE.length;
 
-    expect(names.length * ANSWER.length).toBeGreaterThan(WAITING_BYTES_LIMIT);
+    expect(names.length * RESPONSE.length).toBeGreaterThan(WAITING_BYTES_LIMIT);
     expect(member.reported("answer-failed")[0]).toMatchObject({
       message: "too many large responses are queued",
     });
@@ -99,7 +99,7 @@ describe("a large response", () => {
   });
 
   it("from an application's handler is not throttled", () => {
-    const member = new Answerer().joined("cache");
+    const member = new Responder().joined("cache");
 
     for (let id = 0; id < 200; id += 1) member.ask("cache", id, { name: "get" });
 

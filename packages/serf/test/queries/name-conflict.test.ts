@@ -205,8 +205,7 @@ describe("NameConflicts (Serf specification §11.1)", () => {
 
     vote.notice().notice();
     if (row.isShutDown) vote.parts.context.state = "shutdown";
-    for (const isAnswered of row.answers)
-      pings.shift()?.(isAnswered ? { rttMs: 1 } : { timedOut: true });
+    for (const isAcked of row.answers) pings.shift()?.(isAcked ? { rttMs: 1 } : { timedOut: true });
 
     expect(pings).toEqual([]);
     expect(vote.parts.settle().reported("name-conflict")).toHaveLength(row.conflictCount);
@@ -271,7 +270,7 @@ describe("NameConflicts (Serf specification §11.1)", () => {
 
   it("responds to conflict queries about other names, but not about its own name", () => {
     const parts = new SerfParts().joined("bar");
-    const ask = (id: number, disputed: string): void => {
+    const sendQuery = (id: number, disputed: string): void => {
       parts.receive({
         kind: "query",
         lamportTime: 9n,
@@ -287,15 +286,15 @@ describe("NameConflicts (Serf specification §11.1)", () => {
         payload: new Uint8Array([...disputed].map((letter) => letter.charCodeAt(0))),
       });
     };
-    ask(1, "self");
+    sendQuery(1, "self");
     expect(parts.takeSent()).toEqual([]);
-    ask(2, "unknown");
+    sendQuery(2, "unknown");
     expect(parts.takeSent()).toMatchObject([{ message: { payload: new Uint8Array([6, 0xc0]) } }]);
 
-    ask(3, "bar");
+    sendQuery(3, "bar");
 
-    const [answer] = parts.takeSent();
-    expect(answer?.message).toMatchObject({ kind: "query-response", from: "self" });
+    const [response] = parts.takeSent();
+    expect(response?.message).toMatchObject({ kind: "query-response", from: "self" });
     expect(parts.events.filter(({ kind }) => kind === "query")).toEqual([]);
   });
 });

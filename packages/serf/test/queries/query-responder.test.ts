@@ -227,12 +227,13 @@ describe("QueryResponder, responding (Serf specification §10.3)", () => {
 
   it("limits the number of cached replies", () => {
     const member = parts({ options: { recentAnswerLimit: 2 } });
-    const ask = (id: number, flags: number): SerfParts => member.receive(query({ id, flags }));
-    for (const id of [1, 2, 3]) ask(id, QueryFlag.ack);
+    const receiveQuery = (id: number, flags: number): SerfParts =>
+      member.receive(query({ id, flags }));
+    for (const id of [1, 2, 3]) receiveQuery(id, QueryFlag.ack);
     member.takeSent();
 
     const repeats = [1, 2, 3].map(
-      (id) => ask(id, QueryFlag.ack | QueryFlag.noBroadcast).takeSent().length,
+      (id) => receiveQuery(id, QueryFlag.ack | QueryFlag.noBroadcast).takeSent().length,
     );
 
     expect(repeats).toEqual([0, 2, 2]);

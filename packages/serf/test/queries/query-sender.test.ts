@@ -48,9 +48,9 @@ class SentQuery {
   }
 }
 
-function fits(ask: () => unknown): boolean {
+function fits(send: () => unknown): boolean {
   try {
-    ask();
+    send();
     return true;
   } catch (error) {
     if (error instanceof SerfError && error.code === "query-too-large") return false;
@@ -101,12 +101,12 @@ describe("Queries, sending (Serf specification §10.1)", () => {
   });
 
   it("rejects an oversized query, and accepts it with a higher limit", () => {
-    const ask = (parts: SerfParts, bytes: number): void => {
+    const send = (parts: SerfParts, bytes: number): void => {
       parts.queries.ask("n", new Uint8Array(bytes), {}, {}, 0);
     };
-    expect(() => ask(withTwoPeers(), 1_024)).toThrow("query exceeds limit of 1024 bytes");
-    expect(() => ask(withTwoPeers({ options: { querySizeLimit: 4_096 } }), 1_100)).not.toThrow();
-    expect(() => ask(withTwoPeers({ options: { querySizeLimit: 4_096 } }), 1_400)).toThrow(
+    expect(() => send(withTwoPeers(), 1_024)).toThrow("query exceeds limit of 1024 bytes");
+    expect(() => send(withTwoPeers({ options: { querySizeLimit: 4_096 } }), 1_100)).not.toThrow();
+    expect(() => send(withTwoPeers({ options: { querySizeLimit: 4_096 } }), 1_400)).toThrow(
       "does not fit into a packet",
     );
   });
@@ -138,10 +138,10 @@ describe("Queries, sending (Serf specification §10.1)", () => {
     [{ relayFactor: -1 }, "relayFactor must be an integer from 0 to 255, got -1"],
     [{ relayFactor: 1.5 }, "relayFactor must be an integer from 0 to 255, got 1.5"],
   ])("rejects %o", (parameters, message) => {
-    const ask = (): unknown => new SentQuery(withTwoPeers(), parameters);
+    const send = (): unknown => new SentQuery(withTwoPeers(), parameters);
 
-    expect(ask).toThrow(RangeError);
-    expect(ask).toThrow(message);
+    expect(send).toThrow(RangeError);
+    expect(send).toThrow(message);
   });
 
   it("encodes the filters, flags and reply address, and copies the payload", () => {
@@ -179,7 +179,7 @@ describe("Queries, sending (Serf specification §10.1)", () => {
       return parts.context.queues.take(0, 65_535)[0]?.length ?? 0;
     };
     const limit = lengthOf(500);
-    const ask = (querySizeLimit: number): unknown =>
+    const send = (querySizeLimit: number): unknown =>
       withTwoPeers({ options: { querySizeLimit } }).queries.ask(
         "n",
         new Uint8Array(500),
@@ -188,13 +188,13 @@ describe("Queries, sending (Serf specification §10.1)", () => {
         0,
       );
 
-    expect(() => ask(limit)).not.toThrow();
-    expect(() => ask(limit - 1)).toThrow(SerfError);
-    expect(() => ask(limit - 1)).toThrow(`query exceeds limit of ${limit - 1} bytes`);
+    expect(() => send(limit)).not.toThrow();
+    expect(() => send(limit - 1)).toThrow(SerfError);
+    expect(() => send(limit - 1)).toThrow(`query exceeds limit of ${limit - 1} bytes`);
   });
 
   it("enforces the packet size limit exactly", () => {
-    const ask = (bytes: number): unknown =>
+    const send = (bytes: number): unknown =>
       withTwoPeers({ options: { querySizeLimit: 4_096 } }).queries.ask(
         "n",
         new Uint8Array(bytes),
@@ -203,7 +203,7 @@ describe("Queries, sending (Serf specification §10.1)", () => {
         0,
       );
     let most = 1_000;
-    while (fits(() => ask(most + 1))) most += 1;
+    while (fits(() => send(most + 1))) most += 1;
     const parts = withTwoPeers({ options: { querySizeLimit: 4_096 } });
 
     parts.queries.ask("n", new Uint8Array(most), {}, {}, 0);
@@ -259,14 +259,14 @@ describe("Queries, collecting (Serf specification §10.5)", () => {
   it("accepts a response at the deadline, but not after it even if the timer is late", () => {
     const query = new SentQuery(withTwoPeers(), { timeoutMs: 1_000 });
     const { id, lamportTime } = query.handle;
-    const answer = (from: string, nowMs: number): void =>
+    const respond = (from: string, nowMs: number): void =>
       query.parts.queries.handleResponse(
         { kind: "query-response", lamportTime, id, from, flags: 0, payload: undefined },
         nowMs,
       );
 
-    answer("bar", query.handle.deadlineMs);
-    answer("baz", query.handle.deadlineMs + 1);
+    respond("bar", query.handle.deadlineMs);
+    respond("baz", query.handle.deadlineMs + 1);
 
     expect(query.answers).toEqual(["bar"]);
     expect(query.ends).toEqual(["deadline"]);
@@ -521,8 +521,8 @@ describe("Queries, expected responders", () => {
   });
 
   it("does not retransmit if all members have acked and responded", () => {
-    const asked = { ack: true, timeoutMs: 1_000, filterNodes: ["bar"], endEarly: false };
-    const query = new SentQuery(withTwoPeers(), asked);
+    const parameters = { ack: true, timeoutMs: 1_000, filterNodes: ["bar"], endEarly: false };
+    const query = new SentQuery(withTwoPeers(), parameters);
     query.respond("bar", "ack");
     query.respond("bar", "answer");
 
@@ -532,7 +532,7 @@ describe("Queries, expected responders", () => {
   });
 
   it("retransmits to all silent members if at most eight are expected or half have responded", () => {
-    const asked = (memberCount: number, answers: number): number => {
+    const retransmissionCount = (memberCount: number, responseCount: number): number => {
       const names = Array.from({ length: memberCount }, (_, index) => `m${index}`);
       const parts = new SerfParts();
       for (const name of names) parts.joined(name);
@@ -543,24 +543,33 @@ describe("Queries, expected responders", () => {
         filterNodes: names,
         relayFactor: 1,
       });
-      for (const name of names.slice(0, answers)) query.respond(name, "answer");
+      for (const name of names.slice(0, responseCount)) query.respond(name, "answer");
       return parts.advance(400).takeSent().length;
     };
 
-    expect([asked(8, 0), asked(9, 0), asked(10, 4), asked(10, 5)]).toEqual([8, 4, 4, 5]);
+    expect([
+      retransmissionCount(8, 0),
+      retransmissionCount(9, 0),
+      retransmissionCount(10, 4),
+      retransmissionCount(10, 5),
+    ]).toEqual([8, 4, 4, 5]);
   });
 
   it("retransmits only to a sample if most members may have no handler, unless acks were requested", () => {
-    const asked = (parameters: QueryParameters, answers: number): number => {
+    const retransmissionCount = (parameters: QueryParameters, responseCount: number): number => {
       const parts = new SerfParts();
       for (let index = 0; index < 20; index += 1) parts.joined(`m${index}`);
       const query = new SentQuery(parts, { timeoutMs: 1_000, ...parameters });
-      for (let index = 0; index < answers; index += 1) query.respond(`m${index}`, "answer");
+      for (let index = 0; index < responseCount; index += 1) query.respond(`m${index}`, "answer");
       parts.takeSent();
       return parts.advance(400).takeSent().length;
     };
 
-    expect([asked({}, 5), asked({}, 15), asked({ ack: true }, 0)]).toEqual([4, 5, 20]);
+    expect([
+      retransmissionCount({}, 5),
+      retransmissionCount({}, 15),
+      retransmissionCount({ ack: true }, 0),
+    ]).toEqual([4, 5, 20]);
   });
 
   it("retransmits to all silent members once a sampled member responds", () => {
@@ -586,14 +595,16 @@ describe("Queries, expected responders", () => {
   });
 
   it("retransmits to at most reaskMemberLimit members, and to none if it is 0", () => {
-    const asked = (reaskMemberLimit: number): number => {
+    const retransmissionCount = (reaskMemberLimit: number): number => {
       const parts = withTwoPeers({ options: { reaskMemberLimit } }).joined("x").joined("y");
       new SentQuery(parts, { timeoutMs: 1_000 });
       parts.takeSent();
       return parts.advance(500).takeSent().length;
     };
 
-    expect([asked(2), asked(0), asked(64)]).toEqual([2, 0, 4]);
+    expect([retransmissionCount(2), retransmissionCount(0), retransmissionCount(64)]).toEqual([
+      2, 0, 4,
+    ]);
   });
 });
 
@@ -621,7 +632,7 @@ describe("a query before the first sync", () => {
     return parts.settle();
   }
 
-  const isAsked = (parts: SerfParts): boolean => parts.settle().story().includes("query load");
+  const isDelivered = (parts: SerfParts): boolean => parts.settle().story().includes("query load");
 
   it("is sent after the sync, with the cluster's Lamport time and the remaining timeout", () => {
     const { handle, parts } = new SentQuery(newcomer(), { timeoutMs: 1_000, ack: true });
@@ -638,14 +649,14 @@ describe("a query before the first sync", () => {
   ])("waits for half of its timeout, and 5 s at most: %j", ({ heldMs, timeoutMs }) => {
     const { parts } = new SentQuery(newcomer(), { timeoutMs });
 
-    expect([heldMs - 1, 1].map((ms) => isAsked(parts.advance(ms)))).toEqual([false, true]);
+    expect([heldMs - 1, 1].map((ms) => isDelivered(parts.advance(ms)))).toEqual([false, true]);
   });
 
   it("is not held if it is internal or the initial 5 s have passed", () => {
     const late = new SentQuery(newcomer().advance(MAX_HOLD_MS));
     const internal = new SentQuery(newcomer(), {}, "_serf_ping");
 
-    expect([isAsked(late.parts), internal.handle.expected]).toEqual([true, ["self"]]);
+    expect([isDelivered(late.parts), internal.handle.expected]).toEqual([true, ["self"]]);
   });
 
   it("is not sent if it was closed or its deadline has passed", () => {
@@ -654,7 +665,7 @@ describe("a query before the first sync", () => {
     closed.handle.close();
     late.parts.context.nowMs = late.handle.deadlineMs;
 
-    expect([closed, late].map(({ parts }) => isAsked(completeFirstSync(parts)))).toEqual([
+    expect([closed, late].map(({ parts }) => isDelivered(completeFirstSync(parts)))).toEqual([
       false,
       false,
     ]);
@@ -708,14 +719,14 @@ it("measures acks and responses, delivers a missing payload as empty, and leaks 
   const payloads: Uint8Array[] = [];
   const listener = { handleResponse: (_: string, payload: Uint8Array) => payloads.push(payload) };
   const timerCount = parts.context.timers.size;
-  const asked = parts.queries.ask(
+  const query = parts.queries.ask(
     "load",
     undefined,
     { ack: true, filterNodes: ["bar", "baz"] },
     listener,
     0,
   );
-  const { id, lamportTime } = asked;
+  const { id, lamportTime } = query;
   const message = { kind: "query-response", id, lamportTime, payload: undefined } as const;
   const { ack, direct } = QueryResponseFlag;
   measured.length = 0;
@@ -726,7 +737,7 @@ it("measures acks and responses, delivers a missing payload as empty, and leaks 
     { ...message, from: "baz", flags: direct, payload: Uint8Array.of(7) },
     0,
   );
-  asked.close();
+  query.close();
 
   expect(measured).toEqual(["query-ack", "query-response", "query-response"]);
   expect(payloads).toEqual([new Uint8Array(0), Uint8Array.of(7)]);
@@ -743,14 +754,14 @@ it("assigns consecutive query IDs, and sequence numbers only to direct queries",
 });
 
 it("a direct query may exceed a packet, and runs locally only if it names the sender", () => {
-  const stories = [["bar"], ["bar", "self"]].map((filterNodes) => {
+  const deliveries = [["bar"], ["bar", "self"]].map((filterNodes) => {
     const parts = withTwoPeers();
     parts.events.length = 0;
     parts.queries.ask("load", new Uint8Array(5_000), { filterNodes }, {}, 0);
     return parts.settle().story();
   });
 
-  expect(stories).toEqual([[], ["query load"]]);
+  expect(deliveries).toEqual([[], ["query load"]]);
 });
 
 it("a direct query completes when its targets have failed", () => {

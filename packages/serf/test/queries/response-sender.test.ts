@@ -5,7 +5,7 @@ import type { Requester } from "../../src/queries/response-sender.ts";
 import { SerfParts } from "../support/serf-parts.ts";
 import { swimMember } from "../support/scripted-swim.ts";
 
-const ANSWER: SerfMessage = {
+const RESPONSE: SerfMessage = {
   kind: "query-response",
   lamportTime: 1n,
   id: 7,
@@ -22,7 +22,7 @@ function relay(overrides: Partial<RelayMessage> = {}): RelayMessage {
     port: endpoint.port,
     zone: "",
     node: "bar",
-    inner: encodeSerfMessage(ANSWER),
+    inner: encodeSerfMessage(RESPONSE),
     ...overrides,
   };
 }
@@ -30,7 +30,7 @@ function relay(overrides: Partial<RelayMessage> = {}): RelayMessage {
 describe("ResponseSender, relaying for other members", () => {
   it("forwards a response unchanged to a known member", () => {
     const parts = new SerfParts().joined("bar").receive(relay());
-    expect(parts.takeSent()).toEqual([{ to: "bar", message: ANSWER }]);
+    expect(parts.takeSent()).toEqual([{ to: "bar", message: RESPONSE }]);
   });
 
   it("looks up the member by address if an older sender omits the name", () => {
@@ -71,14 +71,14 @@ describe("ResponseSender, relaying for other members", () => {
 });
 
 describe("ResponseSender, responding", () => {
-  const encoded = encodeSerfMessage(ANSWER);
+  const encoded = encodeSerfMessage(RESPONSE);
   const bar = swimMember("bar");
   const member = { name: "bar", address: bar.addressBytes, endpoint: bar.endpoint };
   const forged = { ...member, endpoint: { ...bar.endpoint, port: 53 } };
 
-  function answer(parts: SerfParts, asker: Requester, relayFactor = 0): readonly string[] {
+  function respond(parts: SerfParts, requester: Requester, relayFactor = 0): readonly string[] {
     for (let index = 0; index < 10; index += 1) {
-      parts.responseSender.send(asker, encoded, relayFactor, parts.nowMs);
+      parts.responseSender.send(requester, encoded, relayFactor, parts.nowMs);
     }
     return parts.takeSent().map(({ message }) => message.kind);
   }
@@ -86,23 +86,23 @@ describe("ResponseSender, responding", () => {
   it("does not rate-limit responses to members", () => {
     const parts = new SerfParts({ options: { relaysPerSecond: 3 } }).joined("bar");
 
-    expect(answer(parts, member)).toHaveLength(10);
+    expect(respond(parts, member)).toHaveLength(10);
   });
 
   it("rate-limits responses to non-member addresses", () => {
     const parts = new SerfParts({ options: { relaysPerSecond: 3 } }).joined("bar");
 
-    expect(answer(parts, forged)).toHaveLength(3);
-    expect(answer(parts, { ...member, name: "stranger" })).toHaveLength(0);
+    expect(respond(parts, forged)).toHaveLength(3);
+    expect(respond(parts, { ...member, name: "stranger" })).toHaveLength(0);
     expect(parts.settle().reported("relay-refused")[0]).toMatchObject({ reason: "rate-limited" });
-    expect(answer(parts.advance(1_000), forged)).toHaveLength(3);
+    expect(respond(parts.advance(1_000), forged)).toHaveLength(3);
   });
 
   it("applies the relay rate limit to relayed copies of its own responses", () => {
     const parts = new SerfParts({ options: { relaysPerSecond: 5 } }).joined("bar");
     for (const name of ["n1", "n2", "n3"]) parts.joined(name);
 
-    const kinds = answer(parts, member, 2);
+    const kinds = respond(parts, member, 2);
 
     expect(kinds.filter((kind) => kind === "query-response")).toHaveLength(10);
     expect(kinds.filter((kind) => kind === "relay")).toHaveLength(5);

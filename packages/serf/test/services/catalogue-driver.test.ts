@@ -6,13 +6,13 @@ import { createTestNetwork } from "@x/serf/testing";
 import { describe, expect, it } from "vitest";
 import { type Offering, offering } from "../support/service-fixtures.ts";
 
-type Answerer = (question: Uint8Array, member: string) => Uint8Array | undefined;
+type Responder = (request: Uint8Array, member: string) => Uint8Array | undefined;
 
 /**
  * Starts a `CatalogueDriver` in virtual time. `respond` supplies the response to each document
  * request, which arrives after 10 ms. `isUp` supplies the result of each connection test.
  */
-function start(answer: Answerer, { isDirect = true, isUp = (): boolean => true } = {}) {
+function start(respond: Responder, { isDirect = true, isUp = (): boolean => true } = {}) {
   const network = createTestNetwork();
   const { clock } = network;
   const [askedMs, triedMs, warnings] = [[] as number[], [] as number[], [] as string[]];
@@ -26,7 +26,7 @@ function start(answer: Answerer, { isDirect = true, isUp = (): boolean => true }
     },
     async ask({ payload, filterNodes: [from = ""], timeoutMs }) {
       askedMs.push(clock.nowMs());
-      const response = answer(payload, from);
+      const response = respond(payload, from);
       return {
         close() {},
         async *[Symbol.asyncIterator]() {
@@ -42,9 +42,9 @@ function start(answer: Answerer, { isDirect = true, isUp = (): boolean => true }
   return { network, driver, askedMs, triedMs, warnings, ids, enter };
 }
 
-function answerer(documents: readonly HashedDocument[], byteLimit = 96_000): Answerer {
-  return (question) =>
-    documents.map((each) => documentAnswer(question, each, byteLimit)).find(Boolean);
+function responder(documents: readonly HashedDocument[], byteLimit = 96_000): Responder {
+  return (request) =>
+    documents.map((each) => documentAnswer(request, each, byteLimit)).find(Boolean);
 }
 
 const blue = offering([{ service: "web", id: "blue", port: 80 }]);
@@ -58,7 +58,7 @@ describe("40 consumers that receive the same update in a cluster of 1,000", () =
   it("spread their document requests over 0.2 s", async () => {
     const firstMs: number[] = [];
     for (const _ of readers) {
-      const reader = start(answerer([blue.document]));
+      const reader = start(responder([blue.document]));
       reader.enter([blue, ...others]);
       await reader.network.advance(220);
       expect(reader.ids("m0")).toEqual(["blue"]);
@@ -73,7 +73,7 @@ describe("40 consumers that receive the same update in a cluster of 1,000", () =
     const failed = { name: "m0", status: "failed", address: "10.0.1.185", ...web };
     const firstMs: number[] = [];
     for (const _ of readers) {
-      const reader = start(answerer([]));
+      const reader = start(responder([]));
       reader.enter([web, ...others]);
       reader.driver.update({ members: [{ ...failed, status: "alive" }] });
       reader.driver.update({ members: [failed] });
@@ -91,7 +91,7 @@ describe("service documents", () => {
     const kinds = Array.from({ length: 50 }, (_, id) =>
       offering([{ service: "web", id: `${id}` }]),
     );
-    const reader = start(answerer(kinds.map(({ document }) => document)), { isDirect: false });
+    const reader = start(responder(kinds.map(({ document }) => document)), { isDirect: false });
 
     reader.enter(Array.from({ length: 100 }, () => kinds).flat());
     await reader.network.until(() => reader.driver.isComplete, { withinMs: 5_000 });
@@ -101,9 +101,11 @@ describe("service documents", () => {
 
   it("of the maximum size are fetched in rate-limited pages despite loss", async () => {
     const large = offering([{ service: "web", id: "large", serviceTags: ["é".repeat(32_000)] }]);
-    const answer = answerer([large.document], 900);
+    const respond = responder([large.document], 900);
     let count = 0;
-    const reader = start((...asked) => ((count += 1) % 40 === 0 ? undefined : answer(...asked)));
+    const reader = start((...request) =>
+      (count += 1) % 40 === 0 ? undefined : respond(...request),
+    );
 
     reader.enter([large]);
     await reader.network.until(() => reader.driver.isComplete, { withinMs: 10_000 });
@@ -114,7 +116,7 @@ describe("service documents", () => {
 
   it("are not fetched a few bytes at a time", async () => {
     const large = offering([{ service: "web", id: "large", serviceTags: ["x".repeat(60_000)] }]);
-    const reader = start(answerer([large.document], 40));
+    const reader = start(responder([large.document], 40));
 
     reader.enter([large]);
     await reader.network.advance(60_000);
@@ -125,7 +127,7 @@ describe("service documents", () => {
 
   it("are retried until a member responds, with a single warning", async () => {
     const documents: HashedDocument[] = [];
-    const reader = start(answerer(documents));
+    const reader = start(responder(documents));
     reader.enter([blue]);
 
     await reader.network.advance(600_000);
@@ -144,9 +146,12 @@ describe("service documents", () => {
   ])(
     "are rejected if a member sends %s, and later fetched from another member",
     async (_, bytes, why) => {
-      const [wrong, right] = [answerer([{ ...blue.document, bytes }]), answerer([blue.document])];
-      const reader = start((question, member) =>
-        (member === "m0" ? wrong : right)(question, member),
+      const [corrupt, intact] = [
+        responder([{ ...blue.document, bytes }]),
+        responder([blue.document]),
+      ];
+      const reader = start((request, member) =>
+        (member === "m0" ? corrupt : intact)(request, member),
       );
 
       reader.enter([blue]);
@@ -161,7 +166,7 @@ describe("service documents", () => {
   );
 
   it("fall back to port tags when the initial wait times out", async () => {
-    const reader = start(answerer([]));
+    const reader = start(responder([]));
     reader.enter([blue]);
     expect(reader.ids("m0")).toEqual([]);
 
@@ -177,9 +182,9 @@ describe("service documents", () => {
     "of failed members are requested once from the local agent (available: %s)",
     async (has, ids) => {
       const job = offering([{ service: "job" }]);
-      const answer = answerer(has ? [job.document] : []);
-      const reader = start((question, member) =>
-        member === "own" ? answer(question, member) : undefined,
+      const respond = responder(has ? [job.document] : []);
+      const reader = start((request, member) =>
+        member === "own" ? respond(request, member) : undefined,
       );
 
       reader.driver.update({ self: "own" });
@@ -197,7 +202,7 @@ describe("an instance of a failed member", () => {
   const plain = offering([{ service: "web", port: 80 }]);
 
   it("gets a connection test immediately, every 10 s for a minute, and then every minute", async () => {
-    const reader = start(answerer([]));
+    const reader = start(responder([]));
 
     reader.enter([plain], "failed");
     await reader.network.advance(7_200_000);
@@ -213,7 +218,7 @@ describe("an instance of a failed member", () => {
 
   it("is no longer tested or served after a failed connection test", async () => {
     let count = 0;
-    const reader = start(answerer([]), { isUp: () => (count += 1) !== 2 });
+    const reader = start(responder([]), { isUp: () => (count += 1) !== 2 });
 
     reader.enter([plain], "failed");
     await reader.network.advance(600_000);

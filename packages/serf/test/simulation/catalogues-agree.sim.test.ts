@@ -139,8 +139,8 @@ class History {
       tags: machine.offering.tags,
       onEvent(event) {
         if (event.kind !== "query" || event.name !== DOCUMENT_QUERY) return;
-        const answer = documentAnswer(event.payload, machine.offering.document, byteLimit);
-        if (answer !== undefined) event.respond(answer);
+        const response = documentAnswer(event.payload, machine.offering.document, byteLimit);
+        if (response !== undefined) event.respond(response);
       },
     });
     const services = await this.network.until(followServices(serf));

@@ -24,7 +24,7 @@ function sendTime(cluster: Cluster, way: string, lamportTime: bigint): void {
   const clocks = { lamportTime, eventLamportTime: lamportTime, queryLamportTime: lamportTime };
   const lists = { statusTimes: undefined, leftMembers: undefined, events: undefined };
   const plain = { lamportTime, name: "faulty", payload: undefined };
-  const asker = { id: 1, address: undefined, port: 1, sourceNode: "m0", filters: undefined };
+  const requester = { id: 1, address: undefined, port: 1, sourceNode: "m0", filters: undefined };
   cluster.call("m0", ({ swim }, nowMs) => {
     if (way === "states") {
       const state = encodeSerfMessage({ kind: "push-pull", ...clocks, ...lists });
@@ -35,7 +35,7 @@ function sendTime(cluster: Cluster, way: string, lamportTime: bigint): void {
       encodeSerfMessage({
         kind: "query",
         ...plain,
-        ...asker,
+        ...requester,
         flags: 0,
         relayFactor: 0,
         timeoutNs: 1n,
@@ -59,7 +59,7 @@ function exchangeMessages(cluster: Cluster, names: readonly string[]): readonly 
     cluster.simulation.runFor(500);
   }
   const hellos = cluster.told.filter(({ event }) => "name" in event && event.name === "hello");
-  return names.map((name) => hellos.filter((told) => told.name === name).length);
+  return names.map((name) => hellos.filter((observed) => observed.name === name).length);
 }
 
 const cases = Object.entries(TIMES).flatMap(([title, times]) =>
@@ -110,10 +110,10 @@ it.each([MAX_UNCHECKED_TIME + 1n, MAX_UNCHECKED_TIME + STEP_LIMIT])(
   "a no-broadcast query with Lamport time %i does not isolate its receiver",
   (lamportTime) => {
     const cluster = new Cluster({ seed: 1, memberCount: 3 }).form();
-    const asker = { id: 1, address: undefined, port: 1, sourceNode: "m0", filters: undefined };
+    const requester = { id: 1, address: undefined, port: 1, sourceNode: "m0", filters: undefined };
     const how = { flags: QueryFlag.noBroadcast, relayFactor: 0, timeoutNs: 1n };
     const what = { lamportTime, name: "faulty", payload: undefined };
-    const query = encodeSerfMessage({ kind: "query", ...what, ...asker, ...how });
+    const query = encodeSerfMessage({ kind: "query", ...what, ...requester, ...how });
 
     cluster.call("m0", ({ swim }, nowMs) =>
       swim.sendBestEffort(cluster.core("m1").localMember, query, nowMs),

@@ -36,11 +36,11 @@ function merge(cluster: Cluster, contact: string = "east-2", contacted: string =
 }
 
 /** Returns the sorted names of the events that each member received after `islands()` returned. */
-function heard(cluster: Cluster): Record<string, readonly string[]> {
+function received(cluster: Cluster): Record<string, readonly string[]> {
   return Object.fromEntries(ALL.map((name) => [name, cluster.userEvents(name).toSorted()]));
 }
 
-function everybody(events: readonly string[]): Record<string, readonly string[]> {
+function onEveryMember(events: readonly string[]): Record<string, readonly string[]> {
   return Object.fromEntries(ALL.map((name) => [name, events]));
 }
 
@@ -49,15 +49,15 @@ describe("when two clusters merge", () => {
     { ageMs: 5_000, contact: "east-2", contacted: "west-2" },
     { ageMs: 5_000, contact: "west-2", contacted: "east-2" },
     { ageMs: 70_000, contact: "east-2", contacted: "west-2" },
-  ])("every member gets the new events, but not the other side's old events: %j", (story) => {
-    const cluster = islands(story.ageMs, { network: { lossRatio: 0.05 } });
+  ])("every member gets the new events, but not the other side's old events: %j", (row) => {
+    const cluster = islands(row.ageMs, { network: { lossRatio: 0.05 } });
 
-    merge(cluster, story.contact, story.contacted);
+    merge(cluster, row.contact, row.contacted);
     send(cluster, "east-3", "new east");
     send(cluster, "west-3", "new west");
     cluster.simulation.runFor(EXCHANGES_MS);
 
-    expect(heard(cluster)).toEqual(everybody(["new east", "new west"]));
+    expect(received(cluster)).toEqual(onEveryMember(["new east", "new west"]));
   });
 
   it("no member reports the other side's old events as lost", () => {
@@ -71,7 +71,7 @@ describe("when two clusters merge", () => {
 
     cluster.simulation.runFor(40_000);
 
-    expect(heard(cluster)).toEqual(everybody(["new west"]));
+    expect(received(cluster)).toEqual(onEveryMember(["new west"]));
     expect(cluster.reports.filter(({ report }) => report.kind === "events-lost")).toEqual([]);
   });
 
@@ -93,14 +93,14 @@ describe("when two clusters merge", () => {
     merge(cluster);
     cluster.simulation.runFor(5_000);
 
-    // The partition outlasts gossip. Only a reconnect can heal it, and only a push/pull can deliver
-    // the events sent during it.
+    // The partition lasts so long that only a reconnect can heal it, and only a push/pull can
+    // deliver the events sent during it.
     cluster.simulation.partition([EAST, WEST]).forMs(150_000);
     send(cluster, "east-3", "apart east");
     send(cluster, "west-3", "apart west");
     cluster.simulation.runFor(150_000 + 2 * EXCHANGES_MS);
 
-    expect(heard(cluster)).toEqual(everybody(["apart east", "apart west"]));
+    expect(received(cluster)).toEqual(onEveryMember(["apart east", "apart west"]));
   });
 
   it("a member that later joins with replay gets old events, but does not spread them", () => {
@@ -112,7 +112,7 @@ describe("when two clusters merge", () => {
     cluster.simulation.runFor(EXCHANGES_MS);
 
     expect(cluster.userEvents("late")).toContain("old west");
-    expect(heard(cluster)).toEqual(everybody([]));
+    expect(received(cluster)).toEqual(onEveryMember([]));
   });
 });
 

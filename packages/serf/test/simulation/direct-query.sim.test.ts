@@ -16,13 +16,13 @@ function echoingCluster(setup: Partial<ClusterSetup> = {}) {
   cluster.form();
   cluster.simulation.runFor(5_000);
   const answers: { from: string; payload: Uint8Array }[] = [];
-  const ask = (asker: string, parameters: QueryParameters, payload = new Uint8Array(1)) =>
-    cluster.call(asker, (core, nowMs) =>
+  const ask = (requester: string, parameters: QueryParameters, payload = new Uint8Array(1)) =>
+    cluster.call(requester, (core, nowMs) =>
       core.query(
         "echo",
         payload,
         parameters,
-        { handleResponse: (from, answer) => answers.push({ from, payload: answer }) },
+        { handleResponse: (from, response) => answers.push({ from, payload: response }) },
         nowMs,
       ),
     );
@@ -55,7 +55,7 @@ describe("a direct query", () => {
     ask("m0", { filterNodes: ["m0", "m1"] }, payload);
     cluster.simulation.runFor(1_000);
 
-    expect(answers.map((answer) => Buffer.compare(answer.payload, payload))).toEqual([0, 0]);
+    expect(answers.map((response) => Buffer.compare(response.payload, payload))).toEqual([0, 0]);
     expect(() => ask("m0", { filterNodes: ["m1"] }, new Uint8Array(100_000))).toThrow(
       "query exceeds limit of 98304 bytes",
     );

@@ -7,13 +7,13 @@ import { StreamDeliveryChecker } from "./checkers/stream-delivery.ts";
 export class StreamingCluster extends Cluster {
   readonly promise: StreamDeliveryChecker;
 
-  constructor(setup: ClusterSetup, promise: StreamDeliveryChecker = new StreamDeliveryChecker()) {
+  constructor(setup: ClusterSetup, checker: StreamDeliveryChecker = new StreamDeliveryChecker()) {
     super({
       network: { latency: { kind: "uniform", minMs: 0.3, maxMs: 1.5 } },
       ...setup,
-      onEvent: (name, event) => promise.hear(name, event),
+      onEvent: (name, event) => checker.hear(name, event),
     });
-    this.promise = promise;
+    this.promise = checker;
     this.form().simulation.runFor(3_000);
   }
 

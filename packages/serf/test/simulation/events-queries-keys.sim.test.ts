@@ -6,7 +6,7 @@ import { Cluster, type ClusterSetup } from "../support/cluster.ts";
 const FIRST_KEY = new Uint8Array(16).fill(1);
 const SECOND_KEY = new Uint8Array(32).fill(2);
 
-interface Heard {
+interface QueryResult {
   readonly acks: string[];
   readonly answers: string[];
   readonly ends: QueryEnd[];
@@ -14,13 +14,13 @@ interface Heard {
 }
 
 /** Sends a query, makes every recipient respond, and waits until the query ends. */
-function ask(
+function runQuery(
   cluster: Cluster,
   by: string,
   parameters: { readonly [key: string]: unknown } = {},
-  answerBytes: number = 1,
-): Heard {
-  const heard: Heard = { acks: [], answers: [], ends: [], endedAfterMs: NaN };
+  responseBytes: number = 1,
+): QueryResult {
+  const result: QueryResult = { acks: [], answers: [], ends: [], endedAfterMs: NaN };
   const startMs = cluster.simulation.nowMs;
   cluster.told.length = 0;
   cluster.call(by, (core, nowMs) =>
@@ -29,25 +29,25 @@ function ask(
       undefined,
       { timeoutMs: 3_000, ...parameters },
       {
-        handleAck: (from) => heard.acks.push(from),
-        handleResponse: (from) => heard.answers.push(from),
+        handleAck: (from) => result.acks.push(from),
+        handleResponse: (from) => result.answers.push(from),
         handleEnd: (reason) => {
-          heard.ends.push(reason);
-          heard.endedAfterMs = cluster.simulation.nowMs - startMs;
+          result.ends.push(reason);
+          result.endedAfterMs = cluster.simulation.nowMs - startMs;
         },
       },
       nowMs,
     ),
   );
-  while (heard.ends.length === 0) {
+  while (result.ends.length === 0) {
     cluster.simulation.runFor(20);
     for (const { event } of cluster.told.splice(0)) {
-      if (event.kind === "query") event.respond(new Uint8Array(answerBytes));
+      if (event.kind === "query") event.respond(new Uint8Array(responseBytes));
     }
   }
-  heard.acks.sort();
-  heard.answers.sort();
-  return heard;
+  result.acks.sort();
+  result.answers.sort();
+  return result;
 }
 
 function formed(setup: Partial<ClusterSetup> = {}): Cluster {
@@ -104,40 +104,40 @@ describe("user events in a simulated cluster", () => {
 
 describe("queries in a simulated cluster", () => {
   it("end as soon as every member, including the sender, has acked and responded", () => {
-    const heard = ask(formed(), "m0", { ack: true });
+    const result = runQuery(formed(), "m0", { ack: true });
 
-    expect(heard.acks).toEqual(["m0", "m1", "m2"]);
-    expect(heard.answers).toEqual(["m0", "m1", "m2"]);
-    expect(heard.ends).toEqual(["all-answered"]);
-    expect(heard.endedAfterMs).toBeLessThan(1_000);
+    expect(result.acks).toEqual(["m0", "m1", "m2"]);
+    expect(result.answers).toEqual(["m0", "m1", "m2"]);
+    expect(result.ends).toEqual(["all-answered"]);
+    expect(result.endedAfterMs).toBeLessThan(1_000);
   });
 
   it("reach only the filtered member, and deduplicate relayed acks and responses", () => {
-    const heard = ask(formed(), "m0", {
+    const result = runQuery(formed(), "m0", {
       ack: true,
       filterNodes: ["m2"],
       relayFactor: 1,
       endEarly: false,
     });
 
-    expect(heard.acks).toEqual(["m2"]);
-    expect(heard.answers).toEqual(["m2"]);
-    expect(heard.ends).toEqual(["deadline"]);
+    expect(result.acks).toEqual(["m2"]);
+    expect(result.answers).toEqual(["m2"]);
+    expect(result.ends).toEqual(["deadline"]);
   });
 
   it("reach members by tag", () => {
     const cluster = formed({
       optionsOf: (name) => ({ tags: { role: name === "m1" ? "web" : "db" } }),
     });
-    expect(ask(cluster, "m0", { filterTags: { role: "^we" } }).answers).toEqual(["m1"]);
+    expect(runQuery(cluster, "m0", { filterTags: { role: "^we" } }).answers).toEqual(["m1"]);
   });
 
   it("get a relayed response when the direct path is blocked", () => {
     const cluster = formed({ memberCount: 5, options: { reaskMemberLimit: 0 } });
     cluster.simulation.impair({ from: ["m1"], to: ["m0"], datagramLossRatio: 1 });
 
-    const direct = ask(cluster, "m0", { ack: true, filterNodes: ["m1"] });
-    const relayed = ask(cluster, "m0", { ack: true, filterNodes: ["m1"], relayFactor: 3 });
+    const direct = runQuery(cluster, "m0", { ack: true, filterNodes: ["m1"] });
+    const relayed = runQuery(cluster, "m0", { ack: true, filterNodes: ["m1"], relayFactor: 3 });
 
     expect(direct.answers).toEqual([]);
     expect(relayed.acks).toEqual(["m1"]);
@@ -148,16 +148,16 @@ describe("queries in a simulated cluster", () => {
     const cluster = formed();
     cluster.simulation.impair({ from: ["m1"], to: ["m0"], datagramLossRatio: 1 });
 
-    const heard = ask(cluster, "m0", { ack: true, filterNodes: ["m1"] });
+    const result = runQuery(cluster, "m0", { ack: true, filterNodes: ["m1"] });
 
-    expect(heard.ends).toEqual(["all-answered"]);
-    expect(heard.acks).toEqual(["m1"]);
-    expect(heard.answers).toEqual(["m1"]);
+    expect(result.ends).toEqual(["all-answered"]);
+    expect(result.acks).toEqual(["m1"]);
+    expect(result.answers).toEqual(["m1"]);
   });
 
   it("carry responses larger than a datagram", () => {
     const cluster = formed({ options: { queryResponseSizeLimit: 65_536 } });
-    expect(ask(cluster, "m0", {}, 50_000).answers).toEqual(["m0", "m1", "m2"]);
+    expect(runQuery(cluster, "m0", {}, 50_000).answers).toEqual(["m0", "m1", "m2"]);
   });
 
   it("list the members that have not replied", () => {
@@ -207,7 +207,7 @@ describe("keys in a simulated cluster (Serf specification §12)", () => {
     );
     expect(outcomes[2]?.primaryKeys).toEqual(new Map([[second, 3]]));
     for (const ring of rings.values()) expect(ring.keys).toEqual([SECOND_KEY]);
-    expect(ask(cluster, "m1").answers).toEqual(["m0", "m1", "m2"]);
+    expect(runQuery(cluster, "m1").answers).toEqual(["m0", "m1", "m2"]);
     expect(cluster.core("m0").statistics()["encrypted"]).toBe("true");
   });
 });

@@ -26,13 +26,13 @@ interface Storm {
 }
 
 function storm(swim: NonNullable<ClusterSetup["swim"]>): Storm {
-  const heardAtMs = new Map<string, number>();
+  const receivedAtMs = new Map<string, number>();
   const cluster = new Cluster({
     seed: 31,
     memberCount: 16,
     network: { latency: { kind: "uniform", minMs: 0.2, maxMs: 20 } },
     swim,
-    onEvent: (name, event, nowMs) => void (event.kind === "user" && heardAtMs.set(name, nowMs)),
+    onEvent: (name, event, nowMs) => void (event.kind === "user" && receivedAtMs.set(name, nowMs)),
   }).form();
   const { simulation } = cluster;
   const originalMembers = cluster.names.filter((name) => name !== "m4");
@@ -60,7 +60,8 @@ function storm(swim: NonNullable<ClusterSetup["swim"]>): Storm {
   return {
     queuedIntents,
     memberCount: members.length,
-    membersHeardMs: Math.max(...members.map((name) => heardAtMs.get(name) ?? Infinity)) - sentAtMs,
+    membersHeardMs:
+      Math.max(...members.map((name) => receivedAtMs.get(name) ?? Infinity)) - sentAtMs,
     leaveHeardMs,
   };
 }
@@ -90,12 +91,13 @@ describe("a join storm", () => {
   it.each([31, 32, 33])(
     "delivers old events within two seconds to every member that joins with replay (seed %i)",
     (seed) => {
-      const heardAtMs = new Map<string, number>();
+      const receivedAtMs = new Map<string, number>();
       const cluster = new Cluster({
         seed,
         memberCount: 16,
         network: { latency: { kind: "uniform", minMs: 0.2, maxMs: 20 } },
-        onEvent: (name, event, nowMs) => void (event.kind === "user" && heardAtMs.set(name, nowMs)),
+        onEvent: (name, event, nowMs) =>
+          void (event.kind === "user" && receivedAtMs.set(name, nowMs)),
       }).form();
       const { simulation } = cluster;
       const joinedAtMs = new Map<string, number>();
@@ -119,7 +121,8 @@ describe("a join storm", () => {
       simulation.runFor(3 * STORM_MS);
 
       const lateMs = cluster.names.map(
-        (name) => (heardAtMs.get(name) ?? Infinity) - Math.max(sentAtMs, joinedAtMs.get(name) ?? 0),
+        (name) =>
+          (receivedAtMs.get(name) ?? Infinity) - Math.max(sentAtMs, joinedAtMs.get(name) ?? 0),
       );
       expect(joinedAtMs.size).toBe(newcomers);
       expect(Math.max(...lateMs)).toBeLessThanOrEqual(2_000);

@@ -21,16 +21,16 @@ function changeKey(
   key: Uint8Array,
 ): void {
   let outcome: KeyOutcome | undefined;
-  const ask = (): void =>
+  const attempt = (): void =>
     cluster.call("m0", ({ keys }, nowMs) =>
-      keys[operation](encodeBase64(key), {}, nowMs, (answer) => {
-        outcome = answer;
-        if (answer.error === undefined && answer.responseCount >= NAMES.length) return;
+      keys[operation](encodeBase64(key), {}, nowMs, (result) => {
+        outcome = result;
+        if (result.error === undefined && result.responseCount >= NAMES.length) return;
         campaign.count("asked again");
-        cluster.after(1_000, ask);
+        cluster.after(1_000, attempt);
       }),
     );
-  ask();
+  attempt();
   const isDone = (): boolean =>
     outcome?.error === undefined && (outcome?.responseCount ?? 0) >= NAMES.length;
   cluster.runUntil(isDone, { withinMs: 300_000 });

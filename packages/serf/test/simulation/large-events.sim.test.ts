@@ -9,7 +9,7 @@ it("an event too large for a packet reaches every member as fast as a small even
   }).form();
   const { simulation } = cluster;
   simulation.runFor(5_000);
-  const hearsWithin = (name: string, bytes: number): number => {
+  const deliveryMs = (name: string, bytes: number): number => {
     const startMs = simulation.nowMs;
     cluster.call("m3", (core, nowMs) =>
       core.userEvent(name, new Uint8Array(bytes), { coalesce: false }, nowMs),
@@ -20,8 +20,8 @@ it("an event too large for a packet reaches every member as fast as a small even
     return simulation.nowMs - startMs;
   };
 
-  const smallMs = hearsWithin("small", 100);
-  const largeMs = hearsWithin("large", 9_000);
+  const smallMs = deliveryMs("small", 100);
+  const largeMs = deliveryMs("large", 9_000);
 
   expect(largeMs).toBeLessThanOrEqual(smallMs + 50);
   simulation.runFor(60_000);

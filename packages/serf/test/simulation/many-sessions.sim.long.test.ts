@@ -7,13 +7,13 @@ const HOUR_MS = 3_600_000;
 
 /**
  * Runs a short-lived member that joins, sends one event and leaves. It cannot reach the members in
- * `cutOff`.
+ * `unreachable`.
  */
-function runJob(cluster: StreamingCluster, name: string, cutOff: readonly string[]): void {
+function runJob(cluster: StreamingCluster, name: string, unreachable: readonly string[]): void {
   const { simulation } = cluster;
   cluster.add(name);
-  simulation.impair({ from: [name], to: cutOff, lossRatio: 1 });
-  simulation.impair({ from: cutOff, to: [name], lossRatio: 1 });
+  simulation.impair({ from: [name], to: unreachable, lossRatio: 1 });
+  simulation.impair({ from: unreachable, to: [name], lossRatio: 1 });
   cluster.join(name, "m0");
   cluster.send(name, 1);
   const stop = (): void => simulation.after(0, () => simulation.crash(name));

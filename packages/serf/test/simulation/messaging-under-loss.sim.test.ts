@@ -21,10 +21,10 @@ function sendEvents(cluster: WatchedCluster, seed: number): void {
       core.userEvent(`event-${index}`, new Uint8Array([index]), { coalesce: false }, nowMs),
     );
   }
-  const everybodyHasAll = (): boolean =>
+  const allDelivered = (): boolean =>
     cluster.names.every((name) => cluster.userEvents(name).length === 5);
   // Allow time for a push/pull, which recovers any event that gossip lost.
-  cluster.runUntil(everybodyHasAll, { withinMs: 90_000 });
+  cluster.runUntil(allDelivered, { withinMs: 90_000 });
 }
 
 describe("with 10% packet loss", () => {
@@ -34,14 +34,17 @@ describe("with 10% packet loss", () => {
       campaign.run(batch, (seed) => {
         const cluster = formed(seed);
         sendEvents(cluster, seed);
-        const answers: string[] = [];
+        const responders: string[] = [];
         const acks: string[] = [];
         const handle = cluster.call(cluster.names[seed % 6] ?? "m0", (core, nowMs) =>
           core.query(
             "load",
             undefined,
             { ack: true, timeoutMs: 6_000 },
-            { handleAck: (from) => acks.push(from), handleResponse: (from) => answers.push(from) },
+            {
+              handleAck: (from) => acks.push(from),
+              handleResponse: (from) => responders.push(from),
+            },
             nowMs,
           ),
         );
@@ -55,7 +58,7 @@ describe("with 10% packet loss", () => {
         expect(handle.expected).toHaveLength(6);
         expect(handle.missing()).toEqual([]);
         expect(acks.toSorted()).toEqual(["m0", "m1", "m2", "m3", "m4", "m5"]);
-        expect(answers.toSorted()).toEqual(["m0", "m1", "m2", "m3", "m4", "m5"]);
+        expect(responders.toSorted()).toEqual(["m0", "m1", "m2", "m3", "m4", "m5"]);
         expect(cluster.quietProblems()).toEqual([]);
         campaign.count("deliveries", cluster.sightings.deliveries);
         campaign.count("lost packets", cluster.simulation.traffic().dropped.lost);

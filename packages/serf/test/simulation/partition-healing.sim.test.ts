@@ -52,11 +52,11 @@ describe("the two sides of a healed partition", () => {
         converged(cluster) &&
         cluster.running().every((name) => {
           const core = cluster.core(name);
-          const heard = cluster.userEvents(name).toSorted().join();
+          const received = cluster.userEvents(name).toSorted().join();
           return (
             cluster.listed(name, "left").join() === leavers.join() &&
             speakers.every((speaker) => core.member(speaker)?.tags["half"] === speaker) &&
-            heard ===
+            received ===
               speakers
                 .map((speaker) => `from ${speaker}`)
                 .toSorted()

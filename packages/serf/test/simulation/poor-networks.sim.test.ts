@@ -154,10 +154,10 @@ describe("a direct query runs once and gets a response", () => {
   ])("when %s", (_, rules) => {
     const cluster = formed();
     for (const rule of rules) cluster.simulation.impair(rule);
-    const heard: string[] = [];
+    const received: string[] = [];
     const listener = {
-      handleAck: (from: string) => heard.push(`ack ${from}`),
-      handleResponse: (from: string) => heard.push(`answer ${from}`),
+      handleAck: (from: string) => received.push(`ack ${from}`),
+      handleResponse: (from: string) => received.push(`answer ${from}`),
     };
 
     cluster.call("m0", (core, nowMs) =>
@@ -165,7 +165,7 @@ describe("a direct query runs once and gets a response", () => {
     );
     cluster.simulation.runFor(5_000);
 
-    expect(heard.toSorted()).toEqual(["ack m1", "answer m1"]);
+    expect(received.toSorted()).toEqual(["ack m1", "answer m1"]);
     expect(cluster.told.filter(({ event }) => event.kind === "query")).toMatchObject([
       { name: "m1" },
     ]);

@@ -9,14 +9,16 @@ import { Cluster } from "../support/cluster.ts";
 function runCountAfterRestart(name: string, parameters: QueryParameters): number {
   const cluster = new Cluster({ seed: 1, memberCount: 4 }).form();
   const { simulation } = cluster;
-  const asking = { ...parameters, timeoutMs: 30_000 };
-  cluster.call("m0", (core, nowMs) => core.query(name, "v2", asking, {}, nowMs));
+  const options = { ...parameters, timeoutMs: 30_000 };
+  cluster.call("m0", (core, nowMs) => core.query(name, "v2", options, {}, nowMs));
   simulation.runFor(4_000);
   simulation.crash("m1");
   cluster.restart("m1");
   cluster.join("m1", "m0");
   simulation.runFor(30_000);
-  return cluster.told.filter((told) => told.name === "m1" && told.event.kind === "query").length;
+  return cluster.told.filter(
+    (observed) => observed.name === "m1" && observed.event.kind === "query",
+  ).length;
 }
 
 describe.each([

@@ -21,7 +21,7 @@ import { MemberListFromEvents } from "./checkers/member-list-from-events.ts";
 import { POOR_NETWORKS, type PoorNetwork } from "./poor-networks.ts";
 import { DatagramReplayer } from "./datagram-replayer.ts";
 
-const PLAIN = "plain";
+const STANDARD_PEER = "plain";
 /**
  * The members that a `PoorNetwork` fault affects. `OTHER` matters only for a fault between two
  * members.
@@ -101,7 +101,7 @@ class History {
     const random = this.#random;
     const { simulation } = this.#cluster;
     for (let count = 2 + random.below(3); count > 0; count -= 1) this.#startNew();
-    if (this.checker.hasPlainMember) this.#startPlain();
+    if (this.checker.hasPlainMember) this.#startStandardPeer();
     this.#generateTraffic(random.pick([200, 1_000, 10_000]));
     this.#watch();
     for (let count = 0; count < ACTION_COUNT; count += 1) {
@@ -191,12 +191,14 @@ class History {
    * Starts a peer that uses standard gossip and acts as the seed for some joins. It never sends
    * events and never stops.
    */
-  #startPlain(): void {
+  #startStandardPeer(): void {
     const cluster = this.#cluster;
     const swim = { eagerGossip: false, advertiseEndpoint: { address: "10.0.0.1", port: 7_946 } };
-    cluster.add(PLAIN, { options: { swim } });
-    cluster.join(PLAIN, cluster.names[0] ?? "", { attempts: 9 });
-    cluster.simulation.runUntil(() => cluster.core(PLAIN).memberCount > 1, { withinMs: 100_000 });
+    cluster.add(STANDARD_PEER, { options: { swim } });
+    cluster.join(STANDARD_PEER, cluster.names[0] ?? "", { attempts: 9 });
+    cluster.simulation.runUntil(() => cluster.core(STANDARD_PEER).memberCount > 1, {
+      withinMs: 100_000,
+    });
     this.checker.count("plain members");
   }
 
@@ -275,7 +277,8 @@ class History {
     const setup = { recovered: snapshot.recover(), environment: { snapshot: snapshot.open() } };
     if (isRestart) cluster.restart(name, setup);
     else cluster.add(name, setup);
-    if (!isRestart && this.#partition?.outage.isOver === false) this.#cutOff(this.#partition.side);
+    if (!isRestart && this.#partition?.outage.isOver === false)
+      this.#applyPartition(this.#partition.side);
     return life;
   }
 
@@ -286,8 +289,8 @@ class History {
     const again = (): void => cluster.simulation.after(2_000, () => this.#join(life, joined));
     const seeds = this.#living().filter((other) => other !== life && other.joinedMs < Infinity);
     if (seeds.length === 0) return again();
-    const isThroughPlain = cluster.names.includes(PLAIN) && this.#random.chance(0.5);
-    const seed = isThroughPlain ? PLAIN : this.#random.pick(seeds).name;
+    const isThroughStandardPeer = cluster.names.includes(STANDARD_PEER) && this.#random.chance(0.5);
+    const seed = isThroughStandardPeer ? STANDARD_PEER : this.#random.pick(seeds).name;
     const target = { endpoint: cluster.core(seed).localMember.endpoint, text: seed };
     cluster.call(life.name, (core, nowMs) =>
       core.join([target], { ignoreOldEvents: true }, nowMs, ({ joinedCount }) => {
@@ -321,7 +324,7 @@ class History {
     const forMs = random.between(5_000, random.pick([20_000, 90_000, 300_000]));
     this.#note(`cut of ${Math.round(forMs)} ms: ${side.join(" ")}`);
     this.checker.disturb(this.#nowMs, this.#nowMs + forMs);
-    this.#cutOff(side);
+    this.#applyPartition(side);
     this.#cluster.simulation.after(forMs, () => this.#partition?.outage.heal());
     // Send events just before and just after the partition heals, which is the hardest case for
     // event delivery.
@@ -331,7 +334,7 @@ class History {
     }
   }
 
-  #cutOff(side: readonly string[]): void {
+  #applyPartition(side: readonly string[]): void {
     this.#partition?.outage.heal();
     const others = this.#cluster.names.filter((name) => !side.includes(name));
     this.#partition = { side, outage: this.#cluster.simulation.partition([side, others]) };
@@ -348,7 +351,8 @@ class History {
     const living = this.#living();
     if (living.length > 0 && this.#nowMs >= this.#quietUntilMs) {
       this.#send(this.#random.pick(living));
-      if (this.#random.chance(0.2)) this.#ask(this.#random.pick(living), this.#random.pick(living));
+      if (this.#random.chance(0.2))
+        this.#sendQuery(this.#random.pick(living), this.#random.pick(living));
     }
     const pauseMs = this.#random.between(0, 2 * meanPauseMs);
     this.#cluster.simulation.after(pauseMs, () => this.#generateTraffic(meanPauseMs));
@@ -358,10 +362,10 @@ class History {
    * Sends a direct query. The target never responds, so the query is retransmitted until it
    * expires.
    */
-  #ask(asker: Life, { name }: Life): void {
-    if (this.#cluster.status(asker.name, name) !== "alive") return;
-    const query = this.checker.ask(asker);
-    this.#cluster.call(asker.name, (core, nowMs) =>
+  #sendQuery(requester: Life, { name }: Life): void {
+    if (this.#cluster.status(requester.name, name) !== "alive") return;
+    const query = this.checker.ask(requester);
+    this.#cluster.call(requester.name, (core, nowMs) =>
       core.query(query, undefined, { filterNodes: [name] }, {}, nowMs),
     );
   }
@@ -381,11 +385,11 @@ class History {
     const cluster = this.#cluster;
     const side = this.#partition?.outage.isOver === false ? this.#partition.side : [];
     const sees = (a: Life, b: Life): boolean => cluster.status(a.name, b.name) === "alive";
-    const isCut = ({ name: a }: Life, { name: b }: Life): boolean =>
+    const isPartitioned = ({ name: a }: Life, { name: b }: Life): boolean =>
       side.includes(a) !== side.includes(b) ||
       (this.#poorNetwork?.cutsPair === true &&
         [a, b].every((name) => name === ODD || name === OTHER));
-    this.checker.tick(this.#nowMs, (a, b) => !isCut(a, b) && sees(a, b) && sees(b, a));
+    this.checker.tick(this.#nowMs, (a, b) => !isPartitioned(a, b) && sees(a, b) && sees(b, a));
     cluster.simulation.after(1_000, () => this.#watch());
   }
 

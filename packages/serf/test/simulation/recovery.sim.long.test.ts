@@ -89,8 +89,8 @@ describe("recovery from a snapshot (Serf specification §19)", () => {
     cluster.runFor(1_000);
     for (const name of cluster.names) cluster.crash(name);
 
-    // A restarted member stops rejoining as soon as it reaches one peer, so several separate
-    // clusters form at first.
+    // Each member's first rejoin ends as soon as it reaches one peer, so several separate clusters
+    // form at first.
     for (const name of cluster.names) cluster.restart(name);
 
     cluster.runUntil(converged, { withinMs: 20_000 });

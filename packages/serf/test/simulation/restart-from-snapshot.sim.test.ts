@@ -23,8 +23,8 @@ describe("a restart from a snapshot", () => {
           );
         send("m0", "before");
         cluster.call("m1", (core, nowMs) => core.query("before", undefined, {}, {}, nowMs));
-        const hasHeard = (): boolean => cluster.userEvents("m3").length === 1;
-        cluster.runUntil(hasHeard);
+        const hasReceived = (): boolean => cluster.userEvents("m3").length === 1;
+        cluster.runUntil(hasReceived);
         cluster.runFor(600);
 
         cluster.crash("m3", random.pick(["process", "machine"]));

@@ -6,11 +6,11 @@ import { regressionSeeds } from "./regression-seeds.ts";
  * Creates a `Campaign` that runs the scenario in `<file>.sim.test.ts` with 100 seeds and its
  * regression seeds.
  */
-export function campaignOf(story: keyof typeof regressionSeeds, file: string): Campaign {
+export function campaignOf(scenario: keyof typeof regressionSeeds, file: string): Campaign {
   return new Campaign({
     file: `packages/serf/test/simulation/${file}.sim.test.ts`,
     seedCount: 100,
-    keptSeeds: regressionSeeds[story],
+    keptSeeds: regressionSeeds[scenario],
     environment: process.env,
   });
 }

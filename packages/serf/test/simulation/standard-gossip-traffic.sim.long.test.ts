@@ -7,7 +7,10 @@ import { StreamingCluster } from "./event-stream-scenario.ts";
 
 const FLOOD_SECONDS = 4;
 /** SWIM options of a standard-gossip peer. `Cluster` replaces the placeholder address. */
-const PLAIN = { eagerGossip: false, advertiseEndpoint: { address: "10.0.0.1", port: 7_946 } };
+const STANDARD_GOSSIP = {
+  eagerGossip: false,
+  advertiseEndpoint: { address: "10.0.0.1", port: 7_946 },
+};
 
 // `limitPerSecond` is the number of datagrams per second that a standard-gossip peer received in
 // this scenario with release c1e7e54, plus 3% for random variation.
@@ -19,16 +22,17 @@ it.each([
   "traffic to standard-gossip peers stays within the baseline, and eager peers get all events: %j",
   (row) => {
     const { limitPerSecond, memberCount, perSecond, plainCount } = row;
-    const isPlain = (name: string): boolean => Number(name.slice(1)) >= memberCount - plainCount;
+    const usesStandardGossip = (name: string): boolean =>
+      Number(name.slice(1)) >= memberCount - plainCount;
     const cluster = new StreamingCluster({
       seed: 1,
       memberCount,
-      optionsOf: (name) => (isPlain(name) ? { swim: PLAIN } : {}),
+      optionsOf: (name) => (usesStandardGossip(name) ? { swim: STANDARD_GOSSIP } : {}),
     });
     const { names, simulation } = cluster;
     const receivedCount = (): number =>
       names
-        .filter(isPlain)
+        .filter(usesStandardGossip)
         .reduce((sum, name) => sum + simulation.traffic(name).datagramsReceived, 0);
     // Wait until all members have pinged each other, because pings are how a member learns which
     // peers use standard gossip.
@@ -39,7 +43,7 @@ it.each([
 
     const receivedPerSecond = (receivedCount() - before) / plainCount / FLOOD_SECONDS;
     expect(receivedPerSecond).toBeLessThanOrEqual(limitPerSecond);
-    const ours = names.filter((name) => !isPlain(name));
+    const ours = names.filter((name) => !usesStandardGossip(name));
     expect(cluster.settle(ours, 10_000)).toEqual([]);
   },
 );

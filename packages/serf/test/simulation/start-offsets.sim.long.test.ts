@@ -12,7 +12,9 @@ import { DatagramReplayer } from "./datagram-replayer.ts";
 
 const MINUTE_MS = 60_000;
 /** Options of a standard-gossip peer. `Cluster` replaces the placeholder address. */
-const PLAIN = { swim: { eagerGossip: false, advertiseEndpoint: { address: "10.0.0.1", port: 1 } } };
+const STANDARD_GOSSIP = {
+  swim: { eagerGossip: false, advertiseEndpoint: { address: "10.0.0.1", port: 1 } },
+};
 
 /** A cluster with chainable scenario steps, in which every member has a snapshot. */
 class Scenario extends Cluster {
@@ -296,7 +298,7 @@ describe("a member that restarts from a snapshot", () => {
 });
 
 describe("a new member that joins through a standard-gossip peer", () => {
-  const optionsOf = (name: string) => (name === "m0" || name === "new" ? {} : PLAIN);
+  const optionsOf = (name: string) => (name === "m0" || name === "new" ? {} : STANDARD_GOSSIP);
 
   it.each([1, 2])(
     "catches up after a partition during which it synced with another new member (%i)",
@@ -307,7 +309,7 @@ describe("a new member that joins through a standard-gossip peer", () => {
       const scenario = new Scenario(3, {
         seed,
         options,
-        optionsOf: (name) => (name === "m1" ? PLAIN : {}),
+        optionsOf: (name) => (name === "m1" ? STANDARD_GOSSIP : {}),
       });
       for (const name of ["new1", "new2"]) scenario.add(name);
       const partition = scenario.simulation.partition([["m0", "m2"]]);
@@ -326,7 +328,7 @@ describe("a new member that joins through a standard-gossip peer", () => {
   it("catches up after a partition if it previously formed a separate cluster", () => {
     const scenario = new Scenario(3, {
       options: { eventBufferSlots: 1 },
-      optionsOf: (name) => (name === "m1" ? PLAIN : {}),
+      optionsOf: (name) => (name === "m1" ? STANDARD_GOSSIP : {}),
     });
     scenario.add("new1");
     scenario.arrive("new2", "new1");
@@ -352,7 +354,7 @@ describe("a new member that joins through a standard-gossip peer", () => {
         // Reconnect often. Attempts pick their target at random, and one must succeed before the
         // events expire from the event log.
         options: { eventBufferSlots: 1, reconnectIntervalMs: 5_000 },
-        optionsOf: (name) => (name === "m1" ? PLAIN : {}),
+        optionsOf: (name) => (name === "m1" ? STANDARD_GOSSIP : {}),
       });
       for (const name of ["new", "x", "y"]) scenario.add(name);
       const partition = scenario.simulation.partition([["m1", "new"]]);
@@ -390,7 +392,7 @@ describe("a new member that joins through a standard-gossip peer", () => {
 });
 
 it("an event received through standard gossip is not redelivered after a restart", () => {
-  const scenario = new Scenario(3, { optionsOf: (name) => (name === "m1" ? PLAIN : {}) });
+  const scenario = new Scenario(3, { optionsOf: (name) => (name === "m1" ? STANDARD_GOSSIP : {}) });
   scenario.kill("m2").send("m0", "deploy").wait(10_000);
   const partition = scenario.simulation.partition([["m0"]]);
   scenario.revive("m2", "m1").wait(5_000);

@@ -55,7 +55,7 @@ export class Listener extends SerfParts {
    * Applies a session report about session A as if a peer had sent it. The argument overrides
    * fields of a default report.
    */
-  learn(told: Partial<SessionReport>): this {
+  learn(overrides: Partial<SessionReport>): this {
     const numbers = { begin: 1, first: 1, next: 1, end: 1, goneBelow: 1 };
     const times = { beganAgeMs: 0, lastAgeMs: 0, lastTime: 0n, skippedAgeMs: Infinity };
     const report = {
@@ -64,7 +64,7 @@ export class Listener extends SerfParts {
       hasUncountedLoss: false,
       ...numbers,
       ...times,
-      ...told,
+      ...overrides,
     };
     this.userEvents.delivery.applySessionReport(report, this.nowMs);
     return this.settle();

@@ -26,8 +26,8 @@ const message = fc.oneof({ weight: 5, arbitrary: simpleMessage }, relay);
 /** Generates a valid message, then truncates it and overwrites one byte. */
 const damagedMessage = fc
   .tuple(message.map(encodeSerfMessage), fc.nat(), fc.nat(255), fc.nat())
-  .map(([encoded, index, byte, cut]) => {
-    const damaged = encoded.slice(0, 1 + (cut % encoded.length));
+  .map(([encoded, index, byte, length]) => {
+    const damaged = encoded.slice(0, 1 + (length % encoded.length));
     damaged[index % damaged.length] = byte;
     return damaged;
   });
@@ -134,9 +134,9 @@ describe("the tag codec", () => {
 
   it("decodes only intact tags from truncated metadata", () => {
     fc.assert(
-      fc.property(tags, fc.nat(), (value, cut) => {
+      fc.property(tags, fc.nat(), (value, length) => {
         const encoded = encodeTags(value, 5);
-        const read = decodeTags(encoded.subarray(0, 1 + (cut % encoded.length)));
+        const read = decodeTags(encoded.subarray(0, 1 + (length % encoded.length)));
 
         for (const [tag, text] of Object.entries(read)) expect(value[tag]).toBe(text);
       }),

@@ -81,10 +81,10 @@ describe("messages encoded by HashiCorp Serf", () => {
     (_name, { input, bytes }) => {
       const tags = (input["tags"] ?? {}) as Readonly<Record<string, string>>;
       const protocolVersion = Number(input["protocolVersion"]);
-      const tagsTold = protocolVersion < 3 ? { role: tags["role"] ?? "" } : tags;
+      const encodedTags = protocolVersion < 3 ? { role: tags["role"] ?? "" } : tags;
 
       expect(toHex(encodeTags(tags, protocolVersion))).toBe(bytes);
-      expect({ ...decodeTags(fromHex(bytes)) }).toEqual(tagsTold);
+      expect({ ...decodeTags(fromHex(bytes)) }).toEqual(encodedTags);
     },
   );
 

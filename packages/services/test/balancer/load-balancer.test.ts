@@ -47,7 +47,7 @@ const countOf = (port: number, ports: number[]) => ports.filter((each) => each =
 
 describe("power of two choices", () => {
   it.each(["series", "burst"] as const)(
-    "gives a canary with 5% of the weight its share of a %s of calls",
+    "gives a canary with 5 percent of the weight its share of a %s of calls",
     (mode) => {
       const ports = setUp([{ weight: 95 }, { weight: 5 }])
         [mode](10_000)

@@ -174,7 +174,7 @@ describe("readDefinitions", () => {
   it("reports every validation error exactly once", () => {
     const check = { http: "localhost", intervall: "1s", timeout: 5, rise: 0, tls_skip_verify: 1 };
     const entries = [{ name: "web 1", port: "80", colour: "red", check }, "db:x", "DB:5432"];
-    const faults = [
+    const errors = [
       'an unknown key "colour"',
       `'port' must be .*, got "80"`,
       "invalid instance name",
@@ -188,7 +188,7 @@ describe("readDefinitions", () => {
     ];
 
     expect(() => readDefinitions(entries)).toThrow(
-      new RegExp(`^${faults.map((fault) => `Invalid service .*${fault}.*`).join("\n")}$`),
+      new RegExp(`^${errors.map((error) => `Invalid service .*${error}.*`).join("\n")}$`),
     );
   });
 });

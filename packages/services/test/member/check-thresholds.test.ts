@@ -35,11 +35,11 @@ describe("the state of a check", () => {
   it("flags only the first failure of a streak for an early recheck", () => {
     let judged: Judgement = { state: "critical", results: [] };
 
-    const asked = (["passing", "critical", "critical", "passing"] as const).map((result) => {
+    const rechecks = (["passing", "critical", "critical", "passing"] as const).map((result) => {
       judged = judge(judged, result, { rise: 2, fall: 4 });
       return hasFirstFailure(judged);
     });
 
-    expect(asked).toEqual([false, true, false, false]);
+    expect(rechecks).toEqual([false, true, false, false]);
   });
 });

@@ -332,13 +332,13 @@ describe("a registration with isLimited", () => {
     [{ http: "http://ops:secret@:80/up" }, true],
     [{ ...secret, http: "http://127.0.0.1/up" }, false],
     [{ http: "/up" }, false],
-  ])("that changes the address for the check %j is rejected: %s", (given, isRefused) => {
+  ])("that changes the address for the check %j is rejected: %s", (given, isRejected) => {
     const member = new TestMember({ services: [service({ Check: given })] });
     member.apply(limited(service({ Tags: ["v2"] })));
 
-    const fault = member.attempt(limited(service({ Address: "10.0.0.9" })));
+    const error = member.attempt(limited(service({ Address: "10.0.0.9" })));
 
-    expect(fault.includes("?replace-existing-checks")).toBe(isRefused);
+    expect(error.includes("?replace-existing-checks")).toBe(isRejected);
     expect(member.attempt(register(service({ Address: "10.0.0.9" })))).toBe("");
   });
 

@@ -340,7 +340,7 @@ describe("a member whose document has not arrived", () => {
 
   const addresses = () => catalogue.service("web")?.serving.map(instanceAddress).join();
   const wait = (ms: number) => catalogue.handleTimeout((nowMs += ms));
-  const ask = ({ document }: Offering) => catalogue.noteQuestion(document.hash, nowMs);
+  const request = ({ document }: Offering) => catalogue.noteQuestion(document.hash, nowMs);
 
   it("keeps its whole previous announcement despite new state letters and port tags", () => {
     addMember("a", [blue, { ...green, state: "critical" }, { service: "db", port: 5432 }]);
@@ -408,7 +408,7 @@ describe("a member whose document has not arrived", () => {
     addMember("a", [blue]);
     const [first] = [1, 2, 3].map((port) => {
       const given = announce("a", [{ ...blue, port }]);
-      if (port === 1) ask(given);
+      if (port === 1) request(given);
       return given;
     });
     expect([...catalogue.missingDocuments()]).toHaveLength(2);
@@ -424,7 +424,7 @@ describe("a member whose document has not arrived", () => {
     const next = announce("a", [{ ...far, id: "green" }]);
     addMember("b", [web]);
     wait(600_000);
-    ask(next);
+    request(next);
     wait(1_999);
     expect([traffic(), catalogue.isWaiting]).toEqual(["usable: a,b", true]);
 

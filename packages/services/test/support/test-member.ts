@@ -50,8 +50,8 @@ export class TestMember {
   }
 
   apply(change: MemberChange): void {
-    const faults = this.attempt(change);
-    if (faults !== "") throw new Error(faults);
+    const errors = this.attempt(change);
+    if (errors !== "") throw new Error(errors);
   }
 
   /**

@@ -1,4 +1,8 @@
-/** A child process that stops or blocks on request, and reports `isMine` as soon as it resumes. */
+/**
+ * A child process that runs a member and pauses on request. The message 0 stops the process with
+ * SIGSTOP, and any other number blocks its main thread for that many milliseconds. As soon as the
+ * process resumes, it reports whether it still owns the key.
+ */
 import { startSerf } from "@x/serf/node";
 import { startSerfThread } from "@x/serf/thread";
 import { followShards } from "@x/shards";

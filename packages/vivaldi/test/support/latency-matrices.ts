@@ -21,7 +21,7 @@ function matrixOf(size: number, rtt: (i: number, j: number) => number): LatencyM
   return { size, rttSeconds };
 }
 
-/** Places members on a line, `spacing` seconds apart. */
+/** Places members on a line, with an RTT of `spacing` seconds between neighbours. */
 export function lineMatrix(size = 10, spacing = 0.01): LatencyMatrix {
   return matrixOf(size, (i, j) => Math.abs(i - j) * spacing);
 }
@@ -37,7 +37,10 @@ export function gridMatrix(size = 25, spacing = 0.01): LatencyMatrix {
   );
 }
 
-/** Splits the members into two sites. The RTT is `near` within a site and `near + far` across. */
+/**
+ * Splits the members into two sites. The RTT is `near` seconds within a site, and `near + far`
+ * seconds between sites.
+ */
 export function splitMatrix(size = 25, near = 0.001, far = 0.01): LatencyMatrix {
   const half = Math.floor(size / 2);
   return matrixOf(size, (i, j) => (i <= half === j <= half ? near : near + far));
@@ -70,7 +73,10 @@ export function delayedSlices(
   }));
 }
 
-/** See `test/data/README.md` for the source and format of the data. */
+/**
+ * The number of hosts in the PlanetLab data set. `test/data/README.md` describes its source and
+ * format.
+ */
 const PLANETLAB_SIZE = 490;
 const PLANETLAB_PAIRS = (PLANETLAB_SIZE * (PLANETLAB_SIZE - 1)) / 2;
 
@@ -86,7 +92,10 @@ export function planetLabMatrix(): LatencyMatrix {
   return matrixOf(PLANETLAB_SIZE, () => (upper[pair++] as number) / 1000);
 }
 
-/** Loads four time slices of the PlanetLab data, which serve as noisy samples. */
+/**
+ * Loads the RTTs measured between the PlanetLab hosts at four different times. Tests use them as
+ * noisy samples.
+ */
 export function planetLabSlices(): readonly LatencyMatrix[] {
   const slices = new Uint16Array(readData("planetlab-490-slices.upper.u16le.gz"));
   return [0, 1, 2, 3].map((slice) => {
@@ -116,7 +125,10 @@ export function homeMatrix(size = 99, seed = 1): LatencyMatrix {
   });
 }
 
-/** Creates very noisy copies of a matrix, in which one RTT in ten also spikes 2–10 times. */
+/**
+ * Creates very noisy copies of a matrix. On top of the noise, one RTT in ten is multiplied by a
+ * factor between 2 and 10.
+ */
 export function erraticSlices(
   truth: LatencyMatrix,
   count = 40,

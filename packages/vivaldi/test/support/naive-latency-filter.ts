@@ -1,4 +1,7 @@
-/** A simple moving median: a list per member, which is sorted each time. */
+/**
+ * A slow but simple model of `LatencyFilter` for property tests. It keeps a list of samples per
+ * member, and sorts that list to find each median.
+ */
 export class NaiveLatencyFilter {
   readonly #samples = new Map<string, number[]>();
   readonly #size: number;

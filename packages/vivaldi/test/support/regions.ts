@@ -9,8 +9,8 @@ export interface Shape {
   /** The number of servers in each region. Every server measures every other server. */
   readonly serversPerRegion: number;
   /**
-   * The number of clients, which measure only servers. Each has its own access latency. If there
-   * are clients, only their estimates are scored.
+   * The number of clients, which measure only servers. Each client adds its own last-mile latency
+   * to every RTT. If there are clients, accuracy is computed from their estimates alone.
    */
   readonly clientCount?: number;
   /** Whether clients relocate after a warm-up, and then measure only two servers. */
@@ -34,15 +34,18 @@ export const shapes: readonly Shape[] = [
 ];
 
 export interface Result {
-  /** The median of the relative error. */
+  /** The median relative error of the estimated RTTs. */
   readonly error: number;
-  /** The mean extra latency from choosing the nearest server by estimate instead of true RTT. */
+  /**
+   * The mean latency that a host loses by choosing the server with the lowest estimated RTT,
+   * compared with the server that really is nearest.
+   */
   readonly lostMs: number;
 }
 
 export interface Trial {
   readonly options: VivaldiOptions;
-  /** Samples per member. */
+  /** The number of RTT samples that each host takes. */
   readonly samples: number;
   readonly prefersMeasured?: boolean;
 }
@@ -63,10 +66,13 @@ interface Host {
 
 const SEED_COUNT = 20;
 const ROUNDS_BEFORE_MOVES = 200;
-/** The side length of the square that contains the regions, expressed as an RTT. */
+/** Regions are placed at random in a square. This is the RTT along one side of that square. */
 const WORLD_MS = 200;
 
-/** Averages the results of twenty seeded networks. The seeds are the same for every trial. */
+/**
+ * Runs the trial on twenty random networks of the given shape, and averages the results. Every
+ * trial uses the same seeds, so that trials are comparable.
+ */
 export function resultOf(shape: Shape, trial: Trial): Result {
   const results = Array.from({ length: SEED_COUNT }, (_, seed) => runOnce(shape, trial, seed + 1));
   return {

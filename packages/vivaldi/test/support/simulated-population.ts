@@ -8,7 +8,10 @@ export interface PopulationPlan {
   readonly seed: number;
   /** The true RTTs, which also determine the number of members. */
   readonly truth: LatencyMatrix;
-  /** Noisy matrices from which samples are drawn at random. If omitted, samples are exact. */
+  /**
+   * Noisy copies of `truth`. Each RTT sample comes from a randomly chosen copy. If omitted, samples
+   * are the true RTTs.
+   */
   readonly slices?: readonly LatencyMatrix[];
   readonly optionsOf: (member: number) => VivaldiOptions;
 }
@@ -43,7 +46,10 @@ export class Population {
     return this.#client(member).coordinate;
   }
 
-  /** Replaces a member's client with a new client, and returns the previous coordinate. */
+  /**
+   * Simulates a restart by giving the member a new `CoordinateClient`. Returns the coordinate that
+   * the member had before.
+   */
   restart(member: number): Coordinate {
     const last = this.#client(member).coordinate;
     this.clients[member] = this.#start(member);
@@ -55,7 +61,10 @@ export class Population {
     this.#truth = truth;
   }
 
-  /** In each cycle, every member measures one random peer (coordinates specification §7). */
+  /**
+   * Runs `cycles` cycles, in each of which every member measures one random peer (coordinates
+   * specification §7).
+   */
   run(cycles: number, claimOf = (member: number): Coordinate => this.claimOf(member)): void {
     for (let cycle = 0; cycle < cycles; cycle++) {
       for (let member = 0; member < this.clients.length; member++) this.#probe(member, claimOf);
@@ -71,7 +80,10 @@ export class Population {
     this.#client(member).observe(this.#names[other] as string, claimOf(other), rttSeconds);
   }
 
-  /** Relative error of the estimates over all pairs of the given members. */
+  /**
+   * Returns statistics of the relative error of the estimated RTTs, over the pairs of members that
+   * `isCounted` accepts.
+   */
   accuracy(isCounted: (member: number, other: number) => boolean = () => true): Accuracy {
     const { size, rttSeconds } = this.#truth;
     const coordinates = this.clients.map((client) => client.coordinate);

@@ -1,9 +1,13 @@
-/** Coordinates and updates recorded from HashiCorp Serf: `test/vectors/vivaldi.json`. */
+/**
+ * Loads the coordinates and updates recorded from HashiCorp Serf in `test/vectors/vivaldi.json`.
+ */
 import { readFileSync } from "node:fs";
 import type { Coordinate, VivaldiOptions } from "@x/vivaldi";
 import { referenceVivaldiOptions } from "@x/vivaldi";
 
-/** NaN and the infinities are written as strings. */
+/**
+ * A number in the vector file. JSON cannot represent NaN or infinity, so these appear as strings.
+ */
 type WireNumber = number | string;
 
 export interface WireCoordinate {

@@ -271,10 +271,10 @@ it("a snapshot without sessions restores none", () => {
 
 it("a pre-join event without an ID is logged only if a join response lists it", () => {
   const { nowMs, userEvents } = new Member({});
-  const plain = { ...event(A, 1), serial: undefined };
+  const withoutId = { ...event(A, 1), serial: undefined };
 
   const ways = (["gossip", "old"] as const).map((way) =>
-    userEvents.admit(plain, { way, ageMs: 0 }, nowMs),
+    userEvents.admit(withoutId, { way, ageMs: 0 }, nowMs),
   );
 
   expect(ways.map((one) => one?.plainCopy)).toEqual([undefined, "old"]);

@@ -222,12 +222,12 @@ export class DeliveryGuaranteeChecker {
    */
   #checkDelivery({ receiver, title }: Life, all: readonly Sent[]): void {
     for (const sent of all.filter(({ name }) => name !== EQUAL)) {
-      const isGot = receiver.got.has(sent);
-      if (isGot && this.#isOldFor(receiver, sent))
+      const isReceived = receiver.got.has(sent);
+      if (isReceived && this.#isOldFor(receiver, sent))
         this.#problems.push(`${title} gets old ${sent.name}`);
       if (!isMeantFor(receiver, sent) || !isWithinReach(receiver, sent, this.exchangeMs)) continue;
       this.count("deliveries that were due");
-      if (!isGot && !this.#isAllowedLoss(receiver, sent))
+      if (!isReceived && !this.#isAllowedLoss(receiver, sent))
         this.#problems.push(`${title} lacks ${sent.name} of ${Math.round(sentMs(sent))} ms`);
     }
   }
@@ -235,7 +235,7 @@ export class DeliveryGuaranteeChecker {
   /** Checks that a leaving member either handed off its events or reported them as unsent. */
   #checkHandoff(life: Life): void {
     const { leaveMs, sent, title, unsentCount } = life;
-    const stayers = this.#lives.filter(
+    const remaining = this.#lives.filter(
       (other) =>
         other !== life &&
         other.joinedMs < leaveMs &&
@@ -243,15 +243,15 @@ export class DeliveryGuaranteeChecker {
         other.endMs > life.endMs + EXCHANGE_MS,
     );
     const isCalm = this.isCalm(leaveMs, life.endMs + EXCHANGE_MS);
-    if (isCalm && stayers.length > 0 && unsentCount > 0) {
+    if (isCalm && remaining.length > 0 && unsentCount > 0) {
       this.#problems.push(`${title} hands ${unsentCount} events not over, for no reason`);
     }
     this.count(unsentCount > 0 ? "leaves that failed to hand over" : "leaves");
     // An event counts as dropped only if some remaining peer should have delivered it. A peer that
     // acknowledged the handoff does not always qualify: it may have stopped before delivering the
     // event, or may have joined after the event was sent.
-    const witnesses = stayers.filter((other) => other.links.has(life) || isCalm);
-    const nowhere = sent.filter(
+    const witnesses = remaining.filter((other) => other.links.has(life) || isCalm);
+    const dropped = sent.filter(
       (one) =>
         one.name !== EQUAL &&
         !this.atPlainMember.has(one.name) &&
@@ -261,9 +261,9 @@ export class DeliveryGuaranteeChecker {
         witnesses.some(({ joinedMs }) => joinedMs <= sentMs(one) && isSentToAll(one)) &&
         [...one.holders.keys()].every((holder) => holder === life),
     );
-    if (nowhere.length > unsentCount) {
+    if (dropped.length > unsentCount) {
       this.#problems.push(
-        `${title} leaves with ${nowhere.length} events, and tells of ${unsentCount}`,
+        `${title} leaves with ${dropped.length} events, and tells of ${unsentCount}`,
       );
     }
   }
@@ -317,25 +317,25 @@ export class DeliveryGuaranteeChecker {
    *   no event ID by which to request it, and is forwarded for only 512 Lamport times.
    */
   #isAllowedLoss(receiver: Receiver, sent: Sent): boolean {
-    const hasWrongDate =
-      this.#hasMissedMerger(receiver, sent) || this.#hasMergedAgain(receiver, sent);
-    if (receiver.mayHaveLostMore && hasWrongDate) return true;
+    const hasWrongMergeTime =
+      this.#hasMissedMerge(receiver, sent) || this.#hasMergedAgain(receiver, sent);
+    if (receiver.mayHaveLostMore && hasWrongMergeTime) return true;
     const holders = new Map([...sent.holders].filter(([holder]) => holder === sent.sender));
-    const mayBePlain =
+    const mayLackEventId =
       this.hasPlainMember && !isWithinReach(receiver, { ...sent, holders }, this.exchangeMs);
-    return mayBePlain && receiver.lostCount > 0;
+    return mayLackEventId && receiver.lostCount > 0;
   }
 
   /**
    * Returns whether the receiver was down both during a cluster merge and when the event was sent.
    * The receiver may then be unable to count the loss.
    */
-  #hasMissedMerger(receiver: Receiver, sent: Sent): boolean {
-    const mergersMs = this.#lives.flatMap(({ island }) => island?.mergedMs ?? []);
+  #hasMissedMerge(receiver: Receiver, sent: Sent): boolean {
+    const mergesMs = this.#lives.flatMap(({ island }) => island?.mergedMs ?? []);
     return receiver.lives.some(({ joinedMs }, index) => {
       const downMs = receiver.lives[index - 1]?.endMs ?? Infinity;
       const isInAbsence = (ms: number): boolean => downMs < ms && ms < joinedMs;
-      return isInAbsence(sentMs(sent)) && mergersMs.some(isInAbsence);
+      return isInAbsence(sentMs(sent)) && mergesMs.some(isInAbsence);
     });
   }
 
@@ -352,12 +352,12 @@ export class DeliveryGuaranteeChecker {
       ),
     );
     const metMs = Math.min(...meetingsMs);
-    const mergersMs = [island, lives[0]?.island].flatMap((one) => one?.mergedMs ?? []);
+    const mergesMs = [island, lives[0]?.island].flatMap((one) => one?.mergedMs ?? []);
     return (
       sentMs(sent) < metMs &&
       this.#disturbances.some(
         ({ fromMs, untilMs }) =>
-          metMs < untilMs && mergersMs.some((ms) => fromMs < ms && ms <= sentMs(sent)),
+          metMs < untilMs && mergesMs.some((ms) => fromMs < ms && ms <= sentMs(sent)),
       )
     );
   }
@@ -419,11 +419,11 @@ export class DeliveryGuaranteeChecker {
  * about the last minute before the merge count as sent at the merge.
  */
 function sentMs({ acceptedMs, sender }: Sent): number {
-  const leftMs = Math.max(acceptedMs, sender.metMs);
+  const releasedMs = Math.max(acceptedMs, sender.metMs);
   const { head, mergedMs = Infinity } = sender.island ?? {};
   const isEarly =
-    head === sender && leftMs < mergedMs && mergedMs - leftMs < RETENTION_MS - WAIT_MS;
-  return isEarly ? mergedMs : leftMs;
+    head === sender && releasedMs < mergedMs && mergedMs - releasedMs < RETENTION_MS - WAIT_MS;
+  return isEarly ? mergedMs : releasedMs;
 }
 
 /**

@@ -282,8 +282,8 @@ class MemberHistory {
       { from: inside, to: outside },
       { from: outside, to: inside },
     ];
-    const cut = kind === "pause" ? [] : kind === "one-way cut" ? [random.pick(ways)] : ways;
-    for (const way of cut) simulation.impair({ ...way, ...loss }).forMs(forMs);
+    const blocked = kind === "pause" ? [] : kind === "one-way cut" ? [random.pick(ways)] : ways;
+    for (const way of blocked) simulation.impair({ ...way, ...loss }).forMs(forMs);
     const pause = /pause|suspend/.test(kind) ? simulation.pause(host.machine) : undefined;
     if (pause !== undefined) host.isPaused = true;
     // Schedule stops and force-leaves during the outage. The affected member then misses these

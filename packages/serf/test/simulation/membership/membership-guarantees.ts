@@ -202,12 +202,12 @@ export class MembershipGuaranteeChecker {
     for (const observer of this.#running()) {
       for (const life of this.lives.values()) {
         const { record, status } = observer.view(life.name);
-        const isRight =
+        const isCorrect =
           life.endMs === Infinity
             ? status === "alive" && record === life.record
             : this.#allowedFinalStatuses(observer, life).includes(status);
         const truth = life.end ?? life.record;
-        if (isRight) continue;
+        if (isCorrect) continue;
         this.#addViolation(
           nowMs,
           `${observer.title} ends with ${life.title} (${truth}) as ${status} ${record}`,
@@ -252,8 +252,8 @@ export class MembershipGuaranteeChecker {
       return this.#hasHashiCorpMembers && this.#earlier.has(life) ? ["failed", "left"] : ["failed"];
     }
     this.count("leaves that were due");
-    const isHeard = this.#running().some((other) => other.view(life.name).left === life);
-    return isHeard ? ["left"] : ["left", "failed"];
+    const isLeaveKnown = this.#running().some((other) => other.view(life.name).left === life);
+    return isLeaveKnown ? ["left"] : ["left", "failed"];
   }
 
   /** Returns the running processes of our implementation that have not started to leave. */
