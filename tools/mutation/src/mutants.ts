@@ -10,8 +10,9 @@ export interface Mutant {
   /** The mutant's line number when the report was generated. */
   readonly line: number;
   /**
-   * A stable name of the form `file › declaration › original → replacement`. Duplicate names get a
-   * suffix such as `(2)`.
+   * A stable name, of the form `file › declaration › original → replacement`.
+   *
+   * Duplicate names get a suffix such as `(2)`.
    */
   readonly name: string;
   /** The test outcome. A mutant that causes a timeout counts as killed. */

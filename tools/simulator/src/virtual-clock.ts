@@ -3,13 +3,16 @@
  * fire in the order they were scheduled, which keeps runs deterministic.
  */
 
-/** A schedulable callback, which can be reused after it fires. */
+/**
+ * A callback that a `VirtualClock` can schedule. The same object can be scheduled again after it
+ * fires. Only `VirtualClock` may change its fields.
+ */
 export class TimedEvent {
-  /** The time when the event is due. Only `VirtualClock` may change this class's fields. */
+  /** The virtual time at which the event is due, in ms. */
   dueMs: number = Infinity;
   /** A sequence number that breaks ties between simultaneous events. */
   turn = 0;
-  /** The position in the heap, or -1 if the event is not scheduled. */
+  /** The event's index in the clock's binary heap, or -1 if the event is not scheduled. */
   heapIndex = -1;
   readonly fire: (nowMs: number) => void;
 
@@ -24,7 +27,7 @@ export class VirtualClock {
   #lastTurn = 0;
   readonly #heap: TimedEvent[] = [];
 
-  /** Milliseconds since the simulation began, with fractions. */
+  /** The virtual time since the start of the simulation, in fractional milliseconds. */
   get nowMs(): number {
     return this.#nowMs;
   }
@@ -66,7 +69,7 @@ export class VirtualClock {
     return event;
   }
 
-  /** Jumps to the next event and runs it. @returns false if there is none. */
+  /** Advances the clock to the next event and runs it. Returns `false` if no event is scheduled. */
   fireNext(): boolean {
     const [event] = this.#heap;
     if (event === undefined) return false;
@@ -76,7 +79,11 @@ export class VirtualClock {
     return true;
   }
 
-  /** Advances the clock. @throws {RangeError} if this would skip an event or go backwards. */
+  /**
+   * Advances the clock to `nowMs` without running any events.
+   *
+   * @throws {RangeError} if this would skip an event or move the clock backwards.
+   */
   advanceTo(nowMs: number): void {
     if (!(nowMs >= this.#nowMs && nowMs <= this.nextMs)) {
       throw new RangeError(`cannot advance from ${this.#nowMs} to ${nowMs}, due at ${this.nextMs}`);

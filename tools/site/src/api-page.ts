@@ -62,7 +62,9 @@ export function apiPage({ name, entries }: Library): string {
   ].join("\n");
 }
 
-/** The first sentence of a docstring; empty if it has none. */
+/**
+ * Returns the first sentence of an export's docstring, or an empty string if it has no docstring.
+ */
 export function summaryOf({ docstring }: ExportedName): string {
   const [text = ""] = docstring
     .replaceAll(/\{@link ([^}]+)\}/g, "`$1`")

@@ -47,7 +47,10 @@ export async function commandsPage(): Promise<string> {
   ].join("\n");
 }
 
-/** Returns the flags that more than half of the commands accept, to be documented only once. */
+/**
+ * Returns the flags that more than half of the commands accept. These are documented once, as
+ * common flags, instead of under every command.
+ */
 export function sharedFlags(commands: readonly Command[]): readonly FlagSpec[] {
   const counts = new Map<FlagSpec, number>();
   for (const flag of commands.flatMap((command) => command.flags)) {

@@ -1,4 +1,7 @@
-/** Extracts each package's exports with regular expressions that rely on the formatter's layout. */
+/**
+ * Lists each package's exports. It parses the sources with regular expressions, and so relies on
+ * the layout that the code formatter produces.
+ */
 import { readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { packageFolders, root } from "../../run/workspace.mjs";
@@ -16,7 +19,7 @@ export interface ExportedName {
 
 /** A public entry point of a package. */
 export interface PublicEntry {
-  /** Such as `@x/serf/node`. */
+  /** The import specifier, such as `@x/serf/node`. */
   readonly specifier: string;
   readonly file: string;
 }
@@ -45,12 +48,14 @@ const EXPORT_ALL = /^export \* from "([^"]+)"/gm;
 
 /** The published packages with all their entry points, including internal entry points. */
 const packages = packageFolders().flatMap((name: string): Library[] => {
-  const folder = join(root, name);
-  const manifest = JSON.parse(readFileSync(join(folder, "package.json"), "utf8")) as Manifest;
+  const directory = join(root, name);
+  const manifest = JSON.parse(readFileSync(join(directory, "package.json"), "utf8")) as Manifest;
   const entries = Object.entries(manifest.exports ?? {}).flatMap(([path, { "@x/source": file }]) =>
-    file ? [{ specifier: manifest.name + path.slice(1), file: join(folder, file) }] : [],
+    file ? [{ specifier: manifest.name + path.slice(1), file: join(directory, file) }] : [],
   );
-  return manifest.private || entries.length === 0 ? [] : [{ name: manifest.name, folder, entries }];
+  return manifest.private || entries.length === 0
+    ? []
+    : [{ name: manifest.name, folder: directory, entries }];
 });
 
 /** The published packages with only their public entry points. */
@@ -61,7 +66,11 @@ export const libraries: readonly Library[] = packages.map((each) => ({
 
 const known = new Map<string, readonly ExportedName[]>();
 
-/** @throws {Error} if the declaration of a name is not found. */
+/**
+ * Lists the names that a source file exports, following re-exports. Results are cached.
+ *
+ * @throws {Error} if the declaration of a name is not found.
+ */
 export function exportedNames(file: string): readonly ExportedName[] {
   const names = known.get(file) ?? readNames(file);
   known.set(file, names);
@@ -71,7 +80,7 @@ export function exportedNames(file: string): readonly ExportedName[] {
 function readNames(file: string): readonly ExportedName[] {
   const source = readFileSync(file, "utf8");
   const declared = [...source.matchAll(DECLARATION)].map(([, comment, kind = "", name = ""]) => {
-    return { name, kind, docstring: textOf(comment), advice: adviceOf(comment) };
+    return { name, kind, docstring: textOf(comment), advice: deprecationOf(comment) };
   });
   const listed = [...source.matchAll(LIST)].flatMap(([, direction, list = "", from]) =>
     [...list.matchAll(LISTED)].map(([, comment, name = "", alias = name]) => {
@@ -87,7 +96,7 @@ function readNames(file: string): readonly ExportedName[] {
         (other) => other.name === name,
       );
       if (found === undefined) throw new Error(`${file} exports ${name}, which was not found`);
-      return { ...found, name: each.alias, advice: adviceOf(each.comment) ?? found.advice };
+      return { ...found, name: each.alias, advice: deprecationOf(each.comment) ?? found.advice };
     });
   const whole = [...source.matchAll(EXPORT_ALL)].flatMap(([, from = ""]) =>
     exportedNames(resolve(file, from)),
@@ -114,6 +123,6 @@ function textOf(comment = ""): string {
     .replaceAll(/(?<!\n)\n(?!\n)/g, " ");
 }
 
-function adviceOf(comment: string | undefined): string | undefined {
+function deprecationOf(comment: string | undefined): string | undefined {
   return /@deprecated\b(.*)/.exec(textOf(comment))?.[1]?.trim();
 }

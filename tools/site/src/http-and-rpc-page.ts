@@ -81,8 +81,8 @@ function httpCall(title: string, operation: Operation): readonly string[] {
   const { parameters = [] } = operation;
   const fields = body?.properties ?? {};
   const inputs = [
-    ...parameters.map(({ name, in: place, required, description, schema }) =>
-      inputRow(name, name in fields ? `${place} or body` : place, required, {
+    ...parameters.map(({ name, in: location, required, description, schema }) =>
+      inputRow(name, name in fields ? `${location} or body` : location, required, {
         ...schema,
         ...(description !== undefined && { description }),
       }),
@@ -93,7 +93,7 @@ function httpCall(title: string, operation: Operation): readonly string[] {
         inputRow(name, "body", body?.required?.includes(name) === true, schema),
       ),
   ];
-  const replies = Object.entries(operation.responses)
+  const responses = Object.entries(operation.responses)
     .filter(([status]) => status !== "default")
     .map(([status, { description = "" }]) => `- **${status}** ${description}`);
   return [
@@ -107,30 +107,31 @@ function httpCall(title: string, operation: Operation): readonly string[] {
           ...markdownTable(["Parameter", "Location", "Type", "Default", "Description"], inputs),
           "",
         ]),
-    ...replies,
+    ...responses,
     "",
   ];
 }
 
 function inputRow(
   name: string,
-  place: string,
+  location: string,
   isRequired: boolean,
   schema: Schema,
 ): readonly string[] {
-  const { default: usual, description = "" } = schema;
-  const isShown = usual !== undefined && usual !== "" && JSON.stringify(usual) !== "[]";
+  const { default: defaultValue, description = "" } = schema;
+  const isShown =
+    defaultValue !== undefined && defaultValue !== "" && JSON.stringify(defaultValue) !== "[]";
   return [
     `\`${name}\``,
-    place,
+    location,
     valueName(schema),
-    isRequired ? "required" : isShown ? `\`${JSON.stringify(usual)}\`` : "",
+    isRequired ? "required" : isShown ? `\`${JSON.stringify(defaultValue)}\`` : "",
     description,
   ];
 }
 
-function valueName({ type, enum: words, anyOf, items }: Schema): string {
-  if (words !== undefined) return words.map((word) => `\`${String(word)}\``).join(", ");
+function valueName({ type, enum: enumValues, anyOf, items }: Schema): string {
+  if (enumValues !== undefined) return enumValues.map((word) => `\`${String(word)}\``).join(", ");
   if (anyOf !== undefined) return anyOf.map(valueName).join(" or ");
   if (type === "array") return `array of ${valueName(items ?? {})}s`;
   return type ?? "";

@@ -4,7 +4,7 @@ import { agentFlags, programVersion } from "@x/agent/flags/internal";
 import { commandTable } from "@x/cli";
 import { sharedFlags } from "./commands-page.ts";
 
-/** Renders the page as roff. `date` has the form `2026-12-26`. */
+/** Renders the man page as roff. `date` is the date shown on the page, in `YYYY-MM-DD` format. */
 export async function manPage(date: string): Promise<string> {
   const commands = await Promise.all(commandTable.map((entry) => entry.load()));
   const shared = sharedFlags(commands);

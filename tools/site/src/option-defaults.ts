@@ -1,4 +1,7 @@
-/** The default of each library option: from the code that applies it where possible, else from its docstring. */
+/**
+ * Finds the default value of each library option. Where possible, the value comes from the code
+ * that applies it. Otherwise it is taken from the option's docstring.
+ */
 import { defaultConnectionLimits } from "../../../packages/agent/src/rpc/server/streams/connection-limits.ts";
 import { httpLimits } from "../../../packages/gateway/src/http/http-limits.ts";
 import {
@@ -15,7 +18,11 @@ import type { Option } from "./option-sets.ts";
 const PROFILES = ["lan", "wan", "local"] as const;
 const advertiseEndpoint = { address: "127.0.0.1", port: 7946 };
 
-/** The resolved defaults by `Option.owner`: one object, or one per profile. */
+/**
+ * The default values that the code applies, keyed by the name of the interface or constant that
+ * declares the options (`Option.owner`). Each array holds one object per profile, or a single
+ * object if the defaults do not depend on the profile.
+ */
 const RESOLVED: Readonly<Record<string, readonly (object | undefined)[]>> = {
   SwimOptions: PROFILES.map((profile) =>
     resolveSwimOptions({ name: "a", advertiseEndpoint, profile }),
@@ -36,16 +43,20 @@ const RESOLVED: Readonly<Record<string, readonly (object | undefined)[]>> = {
   RefinementOptions: [defaultVivaldiOptions.refinement],
 };
 
-/** `startSwim` and `startSerf` override the resolver's defaults for these. */
+/**
+ * Options whose defaults `startSwim` and `startSerf` derive from the `bind` and `advertise`
+ * addresses. The values in `RESOLVED` would be misleading for these options.
+ */
 const FROM_ADDRESS = new Set(["nameSource", "mappedAddress"]);
 
 const DEFAULT_SENTENCE =
   /(?:^|(?<=[.;] ))[Dd]efault(?::|s to)? (?!port|timeout)(.+?)(?:\.$|[.;:] |, except)/;
 
-/** The text of the "Default" cell. */
+/** Returns the text for an option's "Default" column in `docs/library-options.md`. */
 export function defaultText(option: Option): string {
   if (FROM_ADDRESS.has(option.name)) return "depends on `bind` and `advertise`";
-  // The description of a listener says what happens without it.
+  // Show no default for an optional `on…` callback, because its description already says what
+  // happens if it is omitted.
   if (/^on[A-Z]/.test(option.name) && !option.isRequired) return "";
   const fallback = option.isRequired ? "required" : DEFAULT_SENTENCE.exec(option.description)?.[1];
   const stated = fallback?.replace(
@@ -61,9 +72,9 @@ function resolvedText({ name, owner }: Option): string | undefined {
   const [first] = values;
   if (first === undefined || key === "profile") return undefined;
   if (typeof first === "object" && !Array.isArray(first)) return "see below";
-  const texts = values.map(
+  const formatted = values.map(
     (value) => `\`${typeof value === "number" ? value : JSON.stringify(value)}\``,
   );
-  if (new Set(texts).size === 1) return texts[0];
-  return texts.map((text, index) => `${PROFILES[index]} ${text}`).join(", ");
+  if (new Set(formatted).size === 1) return formatted[0];
+  return formatted.map((text, index) => `${PROFILES[index]} ${text}`).join(", ");
 }

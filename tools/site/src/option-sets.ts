@@ -1,20 +1,26 @@
-/** Finds the options objects that the public functions, constructors and methods of a package take. */
+/** Finds the options objects that a package's public functions, constructors and methods accept. */
 import ts from "typescript-5";
 import { exportedNames, type Library } from "./exported-names.ts";
 import { checker, descriptionOf, exportedSymbol, isPublic } from "./typescript-program.ts";
 
 /** One property of an options object. */
 export interface Option {
-  /** Dotted for a nested option, such as `defence.errorMin`. */
+  /** The option's name. For a nested option, this is a dotted path such as `defence.errorMin`. */
   readonly name: string;
-  /** The interface or constant that declares it, if any. */
+  /**
+   * The name of the interface or constant that declares the option, or an empty string if there is
+   * none.
+   */
   readonly owner: string;
   readonly type: string;
   readonly isRequired: boolean;
   readonly description: string;
 }
 
-/** An options object, with the calls that take it. */
+/**
+ * The options of one options object, and the names of the functions, constructors and methods that
+ * accept it.
+ */
 export interface OptionSet {
   readonly calls: string[];
   readonly options: readonly Option[];
@@ -23,10 +29,15 @@ export interface OptionSet {
 type Call = readonly [name: string, declaration: ts.SignatureDeclaration];
 
 const OPTIONS_TYPE = /^\w*(Options|OptionsInput|Settings|Timed)\b/;
-/** Options of these types are listed field by field. */
+/**
+ * Matches the types of nested options objects, whose fields are each listed as a separate option.
+ */
 const NESTED_TYPE = /^(Partial<(\w+Limits|DefenceOptions|RefinementOptions)|CoalescePeriods)\b/;
 
-/** Calls with identical options share a set. Calls that take only a `signal` are left out. */
+/**
+ * Lists the options objects that a package's public API accepts. Calls with identical options share
+ * one entry. Calls whose only option is `signal` are left out.
+ */
 export function optionSets({ entries }: Library): readonly OptionSet[] {
   const sets = new Map<string, OptionSet>();
   const calls = entries.flatMap(({ file }) =>
@@ -42,7 +53,8 @@ export function optionSets({ entries }: Library): readonly OptionSet[] {
     if (!set.calls.includes(call)) set.calls.push(call);
     sets.set(key, set);
   }
-  // A state machine and its Node wrapper may share a name. The wrapper comes last, and is kept.
+  // A state machine and its Node wrapper can have the same name, which gives two sets with the same
+  // calls. Keep only the later set, which belongs to the wrapper.
   return [...new Map([...sets.values()].map((set) => [set.calls.join(), set])).values()];
 }
 

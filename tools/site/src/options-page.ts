@@ -1,14 +1,23 @@
-/** `docs/library-options.md`: the options of every public call, with their types and defaults. */
+/**
+ * Generates `docs/library-options.md`, which lists the options of every public function,
+ * constructor and method, with their types and defaults.
+ */
 import { libraries } from "./exported-names.ts";
 import { markdownTable } from "./markdown-table.ts";
 import { defaultText } from "./option-defaults.ts";
 import { type OptionSet, optionSets } from "./option-sets.ts";
 
-/** The page starts with these packages, and each package with its main call. */
+/**
+ * The packages that come first on the page, in this order. Likewise, the calls in `FIRST_CALLS`
+ * come first within their package.
+ */
 const FIRST_PACKAGES = ["@x/swim", "@x/serf", "@x/vivaldi", "@x/shards", "@x/gateway"];
 const FIRST_CALLS = ["startSwim", "startSerf", "followShards", "startNode", "connectRpc"];
 
-/** These would repeat the table of `startSwim` or `startSerf`, so a note covers them. */
+/**
+ * Matches the calls that get no table of their own, because it would repeat the table of
+ * `startSwim` or `startSerf`. The notes on those two tables describe these calls instead.
+ */
 const CORE_CALL = /^(resolve(Swim|Serf)Options|new (Swim|Serf))$/;
 
 const NOTES: Readonly<Record<string, string>> = {
@@ -24,7 +33,7 @@ const NOTES: Readonly<Record<string, string>> = {
     "Pass only the options that you want to change, such as `{ gravityRho: 150 }`. To disable `defence` or `refinement`, pass a complete set of options without that group, such as `referenceVivaldiOptions`.",
 };
 
-/** The whole page. */
+/** Returns the Markdown text of `docs/library-options.md`. */
 export function optionsPage(): string {
   const sections = sortedBy(libraries, FIRST_PACKAGES, ({ name }) => name).flatMap((library) => {
     const all = optionSets(library).filter(({ calls }) => !CORE_CALL.test(calls.join()));
@@ -52,7 +61,8 @@ export function optionsPage(): string {
 function section({ calls, options }: OptionSet, all: readonly OptionSet[]): readonly string[] {
   const title = calls.toSorted((a, b) => +b.startsWith("new ") - +a.startsWith("new ")).join(", ");
   const notes = calls.flatMap((call) => NOTES[call] ?? []);
-  // A thread variant lists only how it differs from its base call.
+  // The section for a worker thread variant, such as `startSerfThread`, lists only how its options
+  // differ from those of the same call without the `Thread` suffix.
   const base = all.find((other) => `${other.calls.join()}Thread` === title);
   if (base !== undefined) {
     const missing = base.options.filter(({ name }) => !options.some((each) => each.name === name));
@@ -66,11 +76,14 @@ function section({ calls, options }: OptionSet, all: readonly OptionSet[]): read
     .filter((each) => !inherited.has(JSON.stringify(each)))
     .map((each) => [`\`${each.name}\`<br>\`${each.type}\``, defaultText(each), each.description]);
   const table = markdownTable(["Option and type", "Default", "Description"], rows);
-  // Padding the columns would triple the size of the page.
+  // Stop the formatter from padding the table's columns, which would triple the size of the page.
   return [`### ${title}`, "", ...notes, "", "<!-- prettier-ignore -->", ...table, ""];
 }
 
-/** Moves the items that `first` names to the front, in that order. */
+/**
+ * Moves the items whose names are in `first` to the front, in the order given there. The remaining
+ * items keep their order.
+ */
 function sortedBy<Item>(
   items: readonly Item[],
   first: readonly string[],

@@ -2,7 +2,7 @@
 import ts from "typescript-5";
 import { checker, descriptionOf, exportedSymbol, isPublic } from "./typescript-program.ts";
 
-/** The declaration of one export, with all its overloads. The caller formats it. */
+/** Returns the declaration of one export, with all its overloads, as unformatted source text. */
 export function signatureOf(file: string, name: string): string {
   const symbol = exportedSymbol(file, name);
   return (symbol.declarations ?? [])
@@ -48,7 +48,11 @@ function declarationText(node: ts.Declaration): string {
 
 type TypeWithMembers = ts.ClassDeclaration | ts.InterfaceDeclaration;
 
-/** Finds the inner type of the same name that a `compat/` adapter extends, possibly via `Omit`. */
+/**
+ * For a backward compatibility adapter in `compat/`, finds the declaration that the adapter
+ * extends, directly or through `Omit`. Returns `undefined` unless that base type has the same name
+ * as `node`.
+ */
 function adaptedDeclaration(node: TypeWithMembers): TypeWithMembers | undefined {
   const base = node.heritageClauses?.[0]?.types[0];
   const symbol = base && checker.getTypeAtLocation(base.typeArguments?.[0] ?? base).getSymbol();
@@ -60,7 +64,8 @@ function adaptedDeclaration(node: TypeWithMembers): TypeWithMembers | undefined 
 
 function parameterText(node: ts.ParameterDeclaration): string {
   const type = typeText(node);
-  // A destructured parameter has no name, so it gets the last word of its type's name.
+  // A destructured parameter has no name, so name it after the last word of its type. For example,
+  // a `QueryOptions` parameter becomes `options`.
   const fallback = /^(?:(?:Pick|Omit|Partial)<)?\w*([A-Z][a-z]+)/.exec(type)?.[1]?.toLowerCase();
   const name = ts.isIdentifier(node.name) ? node.name.text : (fallback ?? "options");
   const mark = checker.isOptionalParameter(node) ? "?" : "";

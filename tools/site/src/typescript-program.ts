@@ -1,4 +1,8 @@
-/** The public API as the compiler sees it. This uses TypeScript 5 for its stable compiler API. */
+/**
+ * Loads the packages' public entry points into the TypeScript compiler, so that the page generators
+ * can inspect types and docstrings. This uses TypeScript 5, because that version has a stable
+ * compiler API.
+ */
 import ts from "typescript-5";
 import { libraries } from "./exported-names.ts";
 

@@ -8,12 +8,18 @@
 import { createSocket } from "node:dgram";
 import { createServer } from "node:net";
 
-/** All blocks lie below the ephemeral port range, which starts at 32,768 on Linux. */
+/**
+ * The start of the first block of ports. All blocks lie below the ephemeral port range (from 32,768
+ * on Linux), so the kernel does not assign these ports to other sockets.
+ */
 const FIRST_PORT = 20_000;
 const BLOCK_SIZE = 100;
 const BLOCK_COUNT = 120;
 
-/** An async generator serialises its calls, so concurrent callers get different ports. */
+/**
+ * The source of free ports. An async generator handles `next()` calls one at a time, so concurrent
+ * callers get different ports.
+ */
 const ports = ownPorts();
 
 export async function freePort() {
@@ -23,7 +29,8 @@ export async function freePort() {
 }
 
 async function* ownPorts() {
-  // Start at a random block, because packets may still be in flight to the previous test's ports.
+  // Start at a random block. Otherwise this process would reuse the ports of the previous test
+  // process, and could receive packets that were meant for that test.
   const firstBlock = Math.floor(Math.random() * BLOCK_COUNT);
   for (let step = 0; step < BLOCK_COUNT; step += 1) {
     const start = FIRST_PORT + ((firstBlock + step) % BLOCK_COUNT) * BLOCK_SIZE;

@@ -1,4 +1,7 @@
-/** The loopback interface differs between machines: macOS calls it `lo0`, and many containers have no IPv6. */
+/**
+ * Detects the loopback interface, which differs between machines: macOS calls it `lo0`, and many
+ * containers have no IPv6.
+ */
 import { networkInterfaces } from "node:os";
 
 function interfaceWith(wanted) {

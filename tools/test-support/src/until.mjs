@@ -4,14 +4,15 @@ export const waitTimeoutMs = 45_000;
 
 const MAX_POLL_INTERVAL_MS = 50;
 
-export async function until(...given) {
-  const [what, holds, withinMs = waitTimeoutMs] =
-    typeof given[0] === "string" ? given : [String(given[0]), ...given];
+export async function until(...args) {
+  const [description, predicate, withinMs = waitTimeoutMs] =
+    typeof args[0] === "string" ? args : [String(args[0]), ...args];
   const startMs = performance.now();
-  while (!(await holds())) {
+  while (!(await predicate())) {
     const waitedMs = performance.now() - startMs;
-    if (waitedMs > withinMs) throw new Error(`not within ${withinMs} ms: ${what}`);
-    // Back off in proportion to the time waited, so that short waits stay responsive.
+    if (waitedMs > withinMs) throw new Error(`not within ${withinMs} ms: ${description}`);
+    // Sleep for 5 % of the time waited so far, up to a maximum. A short wait then ends promptly,
+    // and a long wait polls less often.
     await new Promise((resolve) =>
       setTimeout(resolve, Math.min(waitedMs / 20, MAX_POLL_INTERVAL_MS)),
     );
