@@ -449,14 +449,14 @@ describe("a response", () => {
     const numbers = Array.from({ length: REPAIR_EVENT_LIMIT / 16 + 1 }, (_, index) => index + 1);
     const member = new Member().fetched(0, ...numbers);
     const whole = range(1, numbers.length + 1);
-    const request = (wanted: RepairRequest["wanted"]) => {
+    const responseTo = (wanted: RepairRequest["wanted"]) => {
       const request = { ...NOTHING, wanted };
       member.handle({ kind: "question", from: "bar", lineage: member.lineage, ...request });
       return [member.swim.sent[0]?.isReliable, (member.said()[0] as RepairResponse).events.length];
     };
 
-    expect(request([range(1, 2)])).toEqual([false, 1]);
-    expect(request(Array.from({ length: 16 }, () => whole))).toEqual([true, REPAIR_EVENT_LIMIT]);
+    expect(responseTo([range(1, 2)])).toEqual([false, 1]);
+    expect(responseTo(Array.from({ length: 16 }, () => whole))).toEqual([true, REPAIR_EVENT_LIMIT]);
   });
 
   it("limits its lookups, without counting evicted sequence numbers", () => {
