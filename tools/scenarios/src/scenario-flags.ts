@@ -125,7 +125,7 @@ function latencyOf(value: string): Draft {
   if (value === "planetlab") return { kind: "planetlab" };
   const [minMs, maxMs] = value.split("-").map(Number);
   if (maxMs === undefined) return { kind: "constant", ms: minMs };
-  return { kind: "uniform", minMs: minMs, maxMs: maxMs };
+  return { kind: "uniform", minMs, maxMs };
 }
 
 /**

@@ -213,12 +213,12 @@ function randomRule(
  *
  * @param run - runs a plan from the start, and must be deterministic. It signals failure by
  * returning true or throwing a `SimulationError`.
- * @param maxRuns - the maximum number of runs. Default 60.
+ * @param maxTries - the maximum number of runs. Default 60.
  */
 export function smallestFailing<Planned>(
   plan: readonly Planned[],
   run: (plan: readonly Planned[]) => unknown,
-  maxRuns: number = 60,
+  maxTries: number = 60,
 ): readonly Planned[] {
   const fails = (candidate: readonly Planned[]): boolean => {
     try {
@@ -230,7 +230,7 @@ export function smallestFailing<Planned>(
   };
   let smallest = plan;
   let index = 0;
-  for (let attempt = 0; attempt < maxRuns && index < smallest.length; attempt += 1) {
+  for (let attempt = 0; attempt < maxTries && index < smallest.length; attempt += 1) {
     const fewer = smallest.toSpliced(index, 1);
     if (fails(fewer)) {
       smallest = fewer;
