@@ -1,4 +1,7 @@
-/** An agent inside your own program, with a script and an RPC port. It logs to standard error. */
+/**
+ * Runs an agent inside your own application, with an event handler script and an RPC port. The
+ * agent logs to standard error.
+ */
 import { Agent } from "@x/agent";
 import { connectRpc } from "@x/agent/rpc-client";
 

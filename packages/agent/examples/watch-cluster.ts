@@ -1,5 +1,6 @@
 /**
- * Lists the members that an agent knows, then shows events until it is interrupted.
+ * Connects to a running agent, lists the cluster's members, and then prints events until
+ * interrupted.
  *
  * Usage: watch-cluster [address of the agent's RPC port, default 127.0.0.1:7373]
  */

@@ -1,8 +1,10 @@
 /**
- * Shows the events of a cluster, through the RPC port of a running agent, ours or HashiCorp Serf's.
+ * Prints a cluster's events through the RPC port of a running agent. It works with both our agent
+ * and HashiCorp Serf's.
  *
- * Plain JavaScript: it runs as it is on every supported Node.js. Start an agent first. If it is not
- * at 127.0.0.1:7373 or needs a token, set SERF_RPC_ADDR and SERF_RPC_AUTH.
+ * This file is plain JavaScript, so it runs unchanged on every supported Node.js version. Start an
+ * agent first. Set SERF_RPC_ADDR if the agent is not at 127.0.0.1:7373, and SERF_RPC_AUTH if it
+ * requires a token.
  */
 // #region first-program
 import { connectRpc } from "@x/agent/rpc-client";

@@ -1,6 +1,7 @@
 /**
- * Simulates four days of churn in which every machine is replaced, including the seeds. A second,
- * unlabelled cluster reuses the address of each expired or removed member. Every day runs the same
+ * Simulates four days of churn in which every machine is replaced, including the seeds. A second
+ * cluster reuses the address of each expired or removed member. Neither cluster has a gossip label,
+ * so the two would merge if the fleet kept contacting such an address. Every day runs the same
  * operations in a random order.
  */
 import { type LocalSerf, startSerf } from "@x/serf/node";
@@ -13,7 +14,7 @@ const DAY_MS = 86_400_000;
 const DAY_COUNT = 4;
 const ROUNDS_PER_DAY = 8;
 const SEED = Number(process.env["HISTORY_SEED"] ?? 1);
-/** Enough for failure detection and reaping with slow probes. */
+/** Long enough to detect a failure and reap a member, even with the intervals in `SLOW_PROBES`. */
 const SETTLE_MS = 10 * MINUTE_MS;
 
 function takeOldest(group: Machine[]): Machine {
@@ -26,10 +27,13 @@ class Churn {
   readonly fleet = new Fleet(SEED);
   readonly strangers: LocalSerf[] = [];
   readonly takenCounts = { expired: 0, removed: 0 };
-  /** Oldest first. */
+  /** The running machines that are not seeds, oldest first. */
   readonly #workers: Machine[] = [];
   readonly #seeds: Machine[] = [];
-  /** When the fleet must have stopped contacting each host. */
+  /**
+   * The hosts of replaced machines. `atMs` is the time by which the fleet must have stopped
+   * contacting the host, after which the second cluster may reuse it.
+   */
   readonly #released = new Map<string, { atMs: number; why: "expired" | "removed" }>();
   #nameCount = 1_000;
 
@@ -47,8 +51,9 @@ class Churn {
   async begin(): Promise<void> {
     for (let count = 0; count < 6; count += 1)
       await this.add(count < 2 ? this.#seeds : this.#workers);
-    // Each rebuild is a cluster merge, and a push/pull carries the last 64 merges. Fill that table
-    // first so that its growth does not affect the measurements.
+    // Rebuilding the seeds causes a cluster merge, and each push/pull carries a history of the last
+    // 64 merges. Fill that history first, so that its growth does not affect the traffic
+    // measurements.
     for (let count = 0; count < 64; count += 1) {
       await this.fleet.converge(SETTLE_MS);
       await this.#rebuildSeeds();
@@ -72,12 +77,16 @@ class Churn {
     if (how === "force-leave" || how === "prune") {
       await fleet.network.until(added.serf.forceLeave(old.name, { prune: how === "prune" }));
     }
-    // SWIM gossips to the dead for 30 s, and Serf reaps every 15 s.
+    // The extra minute covers the 30 s for which SWIM keeps gossiping to a dead member, and Serf's
+    // 15 s reap interval. A crashed member is also contacted for a day, until it expires.
     const atMs = fleet.network.clock.nowMs() + MINUTE_MS + (how === "crash" ? DAY_MS : 0);
     this.#released.set(old.host, { atMs, why: how === "crash" ? "expired" : "removed" });
   }
 
-  /** Starts a member of the second cluster on each released host, keeping the newest three. */
+  /**
+   * Starts a member of the second cluster on each host that the fleet should have stopped
+   * contacting. Only the newest three of these members keep running.
+   */
   async takeReleasedHosts(): Promise<void> {
     const { network } = this.fleet;
     for (const [host, { atMs, why }] of this.#released) {
@@ -98,7 +107,7 @@ class Churn {
     }
   }
 
-  /** All seeds leave, and new machines without snapshots get their addresses. */
+  /** Makes all seeds leave, then starts new machines without snapshots at the same addresses. */
   async #rebuildSeeds(): Promise<void> {
     const old = this.#seeds.splice(0);
     for (const seed of old) await this.fleet.stop(seed, "leave");

@@ -10,7 +10,10 @@ import { createTestNetwork, type SerfTestNetwork } from "@x/serf/testing";
 import { membersJson } from "../../src/formats/json.ts";
 import { LocalCatalogue } from "../../src/services/reader/local-catalogue.ts";
 
-/** Long intervals make it cheap to simulate days. Expiry timeouts keep their defaults. */
+/**
+ * SWIM options with long probe and gossip intervals, which make it cheap to simulate several days.
+ * The timeouts after which members expire keep their defaults.
+ */
 export const SLOW_PROBES = { probeIntervalMs: 10_000, gossipIntervalMs: 5_000, compress: false };
 
 export interface Machine {
@@ -24,7 +27,7 @@ export class Fleet {
   readonly network: SerfTestNetwork;
   readonly machines = new Set<Machine>();
   readonly cost = { sentBytes: 0, snapshotBytes: 0, catalogueBytes: 0 };
-  /** The hosts in every machine's `retryJoin`. */
+  /** The seed hosts, which every machine uses as its `retryJoin` list. */
   seeds: readonly string[] = [];
   readonly #folder = mkdtempSync(join(tmpdir(), "fleet-"));
   readonly #snapshots = new Map<string, { ino: number; size: number }>();
@@ -93,7 +96,10 @@ export class Fleet {
     }
   }
 
-  /** Counts the growth of each snapshot, or its full size if compaction has replaced the file. */
+  /**
+   * Adds the bytes that each snapshot has grown since the last call to `cost.snapshotBytes`. If
+   * compaction has replaced the file, its full size is added.
+   */
   countSnapshotWrites(): void {
     for (const { name } of this.machines) {
       const [before, now] = [this.#snapshots.get(name), statSync(join(this.#folder, name))];
@@ -108,8 +114,8 @@ export class Fleet {
   }
 
   /**
-   * Creates a catalogue and counts the bytes that `CatalogueFile` would write. That class cannot be
-   * used here because it runs in real time.
+   * Creates a catalogue and counts the bytes that `CatalogueFile` would write. `CatalogueFile`
+   * itself cannot be used here, because it runs in real time instead of on the virtual clock.
    */
   #keepCatalogue(serf: LocalSerf): LocalCatalogue {
     const { clock } = this.network;

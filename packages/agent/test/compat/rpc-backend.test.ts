@@ -6,7 +6,9 @@ import type { RpcClient } from "../../src/rpc/client/rpc-client.ts";
 import { startRpcServer } from "../../src/compat/rpc-server.ts";
 import { member, ScriptedBackend } from "../support/scripted-backend.ts";
 
-/** The backend members that the first release did not require. */
+/**
+ * The `RpcBackend` properties and methods that a backend written for the first release may lack.
+ */
 const LATER = [
   "runningAgent",
   "operator",

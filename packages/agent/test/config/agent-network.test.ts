@@ -26,7 +26,7 @@ describe("resolveNetwork (agent specification §1, §2)", () => {
     expect(await resolve({ bind })).toEqual({ bind: { address, port } });
   });
 
-  it("resolves a host name, and takes an advertised address", async () => {
+  it("resolves a host name, and accepts an advertise address", async () => {
     const network = await resolve({ bind: "localhost:1", advertise: "[fd00::1]:2" });
 
     // /etc/hosts usually maps localhost to both 127.0.0.1 and ::1. IPv4 must be preferred.

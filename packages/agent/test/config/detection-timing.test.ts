@@ -18,12 +18,15 @@ describe("the failure detection settings", () => {
     [{ probeIntervalMs: 200 }, 200, 100, 4],
     [{ probeTimeoutMs: 500 }, 1_000, 500, 4],
     [{ probeIntervalMs: 250, probeTimeoutMs: 50, suspicionMultiplier: 3 }, 250, 50, 3],
-  ])("accept and complete %j", (settings, probeIntervalMs, probeTimeoutMs, suspicionMultiplier) => {
-    const timing = detectionTiming({ ...defaultAgentConfig, ...settings });
+  ])(
+    "accept %j, and fill in the omitted values",
+    (settings, probeIntervalMs, probeTimeoutMs, suspicionMultiplier) => {
+      const timing = detectionTiming({ ...defaultAgentConfig, ...settings });
 
-    expect(errorsOf(settings)).toEqual([]);
-    expect(timing).toEqual({ probeIntervalMs, probeTimeoutMs, suspicionMultiplier });
-  });
+      expect(errorsOf(settings)).toEqual([]);
+      expect(timing).toEqual({ probeIntervalMs, probeTimeoutMs, suspicionMultiplier });
+    },
+  );
 
   it.each([
     [{ probeIntervalMs: 199 }, "probe interval: 199ms. It must be between 200ms and 24h"],

@@ -240,7 +240,7 @@ describe("loadConfig (agent specification §1, §2)", () => {
     expect(noticesOf(...files, "-http-addr=:9000")).toEqual([]);
   });
 
-  it("raises intervals that are too short", () => {
+  it("raises intervals that are too short to their minimum", () => {
     const loaded = loadConfig(["-retry-interval=1ms", "-broadcast-timeout=10ms"], () => "h");
 
     expect(loaded.config).toMatchObject({ retryIntervalMs: 1000, broadcastTimeoutMs: 1000 });

@@ -9,7 +9,8 @@ import {
 } from "../../src/discovery/mdns-packet-filter.ts";
 
 /**
- * Found by fuzzing: this short packet claims 121,112 records, and the decoder processed them all.
+ * A short packet, found by fuzzing, whose header claims 121,112 records. Without the filter, the
+ * DNS decoder would process that many records.
  */
 const INFLATED_COUNTS = Buffer.from(
   "000080000000000400ffffd90a5f736572665f636c7573045f746370056c6f63616c00000c000100000078001d056f74" +

@@ -19,7 +19,7 @@ const me = {
 };
 
 describe("answersTo (agent specification §10)", () => {
-  it("answers the service question with PTR, SRV, A and TXT", () => {
+  it("answers a query for the service with PTR, SRV, A and TXT records", () => {
     const answers = answersTo({ name: "_serf_clus._tcp.local", type: "PTR" }, me);
 
     expect(answers).toEqual([
@@ -88,8 +88,8 @@ async function ask(port: number, questions: readonly Question[]): Promise<Packet
 const batchSize = 50;
 
 /**
- * Starts a responder that announces `hostCount` hosts, one batch per query so that no socket buffer
- * overflows.
+ * Starts an mDNS responder that announces `hostCount` hosts. It announces only `batchSize` hosts
+ * per query, so that no socket buffer overflows.
  */
 async function startResponder(
   port: number,
@@ -246,7 +246,8 @@ describe("MdnsDiscovery", () => {
     const holder = createSocket("udp4");
     await new Promise<void>((resolve) => holder.bind(port, "0.0.0.0", resolve));
     const holder6 = createSocket({ type: "udp6", ipv6Only: true });
-    // This fails if the kernel has no IPv6, in which case discovery cannot bind the port either.
+    // Binding fails if the kernel has no IPv6. The error can be ignored, because discovery then
+    // cannot bind the IPv6 port either.
     await once(holder6.bind(port, "::"), "listening").catch(() => {});
 
     try {

@@ -11,7 +11,9 @@ const agents = new RunningAgents();
 afterEach(() => agents.close());
 
 /**
- * Examines an agent whose only peer opens or closes its port during the first connectivity test.
+ * Runs the doctor on an agent with one simulated peer. During the first connectivity test, the peer
+ * opens its TCP port ("starts") or closes it ("stops"). With "blocks TCP", the port stays closed
+ * while UDP works.
  *
  * @returns the kinds of the findings.
  */

@@ -34,7 +34,8 @@ describe("connectivity diagnosis", () => {
 
     expect(find()).toEqual([]);
     expect(find({ paths: [path(b), path(gone, { tcp: "refused", udp: "lost" })] })).toEqual([]);
-    // An agent of another cluster has reused the address.
+    // TCP connects but UDP gets no response, as if an agent of another cluster had reused the
+    // address of the member that left.
     expect(find({ paths: [path(b), path(gone, { udp: "lost" })] })).toEqual([]);
   });
 

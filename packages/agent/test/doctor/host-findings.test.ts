@@ -50,7 +50,11 @@ async function processAt(rpcPort: number) {
   return found;
 }
 
-/** @returns a function that ends the examination. */
+/**
+ * Starts the doctor's checks of the agent's host.
+ *
+ * @returns a function that finishes the checks and returns their findings.
+ */
 async function watch(agent: AgentProcess, nowMs = Date.now()) {
   const read = await watchHost(agent);
   return async (cluster: Parameters<typeof read>[0]) => {
@@ -109,7 +113,7 @@ describe.skipIf(process.platform !== "linux")("inspecting an agent's process", (
   });
 });
 
-/** Valid for 90 days. */
+/** A test certificate that is valid for 90 days. */
 const CERTIFICATE = `-----BEGIN CERTIFICATE-----
 MIIBLDCB36ADAgECAhRRLWLsqBdSbtJQtWyhhby7xei3fzAFBgMrZXAwDDEKMAgG
 A1UEAwwBYTAeFw0yNjEyMjYwNzAyNTFaFw0yNzAzMjYwNzAyNTFaMAwxCjAIBgNV
@@ -150,7 +154,8 @@ describe("host diagnosis", () => {
 
   it("checks files on Windows and macOS without mentioning /proc", async () => {
     const config = { ...defaultAgentConfig, tagsFile: join(folder, "gone", "tags") };
-    // No process has PID 0, so any read of /proc would fail on Linux too.
+    // No process has PID 0, so an unwanted read of /proc would fail even if this test runs on
+    // Linux.
     const check = await watch({ isLinux: false, pid: 0, userId: 501, config });
 
     const result = await check(cluster);

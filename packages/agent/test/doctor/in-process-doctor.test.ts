@@ -23,7 +23,7 @@ function temporaryFile(): string {
   return join(folder, "snapshot");
 }
 
-/** An instance that passes until the test reports something else. */
+/** Defines an instance with a TTL check that passes until the test sends a different status. */
 function reporting(name: string, id = name) {
   return { name, id, port: 80, check: { ttl: "1h", status: "passing" } } as const;
 }

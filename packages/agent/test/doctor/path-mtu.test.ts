@@ -2,13 +2,16 @@ import { describe, expect, it } from "vitest";
 import { findPassingSizes } from "../../src/doctor/collect/path-mtu.ts";
 import type { Prober } from "../../src/doctor/collect/prober.ts";
 
-/** A request over TCP is this much longer than the datagram that it asks for. */
+/**
+ * To test the inbound path, the doctor asks a peer over TCP to send back a datagram. The request is
+ * this many bytes larger than that datagram.
+ */
 const REQUEST_BYTES = 130;
 const CONNECTIONS = 8;
 
 /**
- * Simulates a path that drops oversized UDP and TCP packets, and stalls if the connection limit is
- * exceeded.
+ * Simulates a network path that drops UDP and TCP packets larger than `largestBytes`. Once more
+ * than `CONNECTIONS` TCP requests are in flight at the same time, all TCP requests fail.
  */
 function pathWith(largestBytes: number): Prober {
   let openCount = 0;

@@ -25,7 +25,10 @@ interface Host {
   readonly way?: Partial<Path>;
 }
 
-/** Builds a cluster in which the given hosts are the members b, c and d. */
+/**
+ * Builds the doctor's input for a cluster. The `hosts` describe the fixture members `b`, `c` and
+ * `d`, in that order.
+ */
 function cluster(...hosts: readonly Host[]): Partial<Examination> {
   const members = [b, c, d].map((each, index) => ({ ...each, ...hosts[index] }));
   const services = portTagCatalogue(members)

@@ -33,7 +33,9 @@ function handlers(specs: readonly string[], self: Member, timeoutMs = 0): Setup 
   return { runner, lines };
 }
 
-/** Runs a script that copies its input and environment, and returns both. */
+/**
+ * Runs a handler script for `event`, and returns the standard input and environment that it got.
+ */
 async function captured(
   event: SerfEvent,
   self: Member,

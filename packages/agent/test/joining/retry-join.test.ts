@@ -2,8 +2,8 @@ import { describe, expect, it } from "vitest";
 import { retryJoin, type RetryJoinOptions } from "../../src/joining/retry-join.ts";
 
 /**
- * Starts `retryJoin` with a join that fails `failures` times. Records log lines and delays without
- * waiting.
+ * Starts `retryJoin` with a join that fails `failures` times. Log lines and retry delays are
+ * recorded, and each delay ends immediately.
  */
 function start(failures: number, options: Partial<RetryJoinOptions> = {}) {
   const lines: string[] = [];
@@ -47,7 +47,7 @@ describe("retryJoin (agent specification §9)", () => {
     expect(run.waits).toEqual([30_000]);
   });
 
-  it("tries once more than the maximum, then gives up", async () => {
+  it("makes one more attempt than the maximum, then fails", async () => {
     const run = start(99, { maxAttempts: 1, isReplaying: true });
 
     expect(await run.joined).toBe(false);
@@ -71,7 +71,7 @@ describe("retryJoin (agent specification §9)", () => {
     ]);
   });
 
-  it("adds jitter of a quarter to long delays, so that members do not retry in lockstep", async () => {
+  it("adds ±25% jitter to long delays, so that members do not retry in lockstep", async () => {
     const [early, late] = [start(15, { random: () => 0 }), start(15, { random: () => 1 })];
 
     await Promise.all([early.joined, late.joined]);

@@ -32,7 +32,7 @@ describe("AgentLog (agent specification §3, §4)", () => {
     expect(lines[1]).toBe(lines[0]);
   });
 
-  it("formats buffered lines when the gate opens, and prints them only once", () => {
+  it("formats buffered lines when output is enabled, and prints them only once", () => {
     const { log, shown } = terminalLog();
     let askedCount = 0;
     log.log("INFO", "agent", () => `asked ${(askedCount += 1)}`);
@@ -45,7 +45,7 @@ describe("AgentLog (agent specification §3, §4)", () => {
     expect(shown).toEqual(["    2026/11/23 21:02:54 [INFO] agent: asked 1\n"]);
   });
 
-  it("buffers lines until the gate opens, then prints them in order", () => {
+  it("buffers lines until output is enabled, then prints them in order", () => {
     const { log, shown } = terminalLog();
     log.log("INFO", "agent", "one");
     log.log("WARN", "serf", "two");
@@ -77,7 +77,7 @@ describe("AgentLog (agent specification §3, §4)", () => {
     ]);
   });
 
-  it("indents a message of several lines on its first line only", () => {
+  it("indents only the first line of a multi-line message", () => {
     const { log, shown } = terminalLog();
     log.openGate();
 
@@ -118,7 +118,7 @@ describe("AgentLog (agent specification §3, §4)", () => {
     expect(shown[0]).toContain("user-event: caf\\xe9 \u{1f4e9}\n");
   });
 
-  it("drops the oldest line if the buffer overflows before the gate opens", () => {
+  it("drops the oldest line if the buffer overflows before output is enabled", () => {
     const { log, shown } = terminalLog();
 
     for (let index = 0; index <= GATED_LINE_LIMIT; index += 1) log.log("INFO", "agent", `${index}`);

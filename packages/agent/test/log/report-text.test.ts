@@ -7,7 +7,10 @@ import { member } from "../support/members.ts";
 const bar = { address: "127.0.0.1", port: 21001 };
 const other = { address: "fd00::1", port: 7946 };
 
-/** Keyed by report kind, so that adding a kind without an expected log line fails to compile. */
+/**
+ * A sample of each SWIM report, with its expected log line. The keys are the report kinds, so
+ * adding a kind without a sample fails to compile.
+ */
 const swimReports: { readonly [Kind in SwimReport["kind"]]: readonly [SwimReport, string] } = {
   "probe-failed": [
     { kind: "probe-failed", name: "bar", endpoint: bar },

@@ -4,7 +4,10 @@ import { ServiceChangeLog } from "../../src/log/service-change-log.ts";
 
 const WEB = { "service.web": "80:passing" };
 
-/** Applies each set of tags as a member update, without a catalogue, and returns the log lines. */
+/**
+ * Passes each set of tags to a `ServiceChangeLog` as an update of one member, and returns the log
+ * lines. The log has no catalogue, so it sees only the tags and no service documents.
+ */
 function linesOf(...history: readonly Tags[]): string[] {
   const lines: string[] = [];
   const log = new ServiceChangeLog("lb", (_, text) => lines.push(text));
@@ -21,7 +24,7 @@ const letters = (text: string, more: Tags = {}): Tags => ({
   ...more,
 });
 
-describe("the log of an agent that has no documents", () => {
+describe("the log of an agent that has no service documents", () => {
   it("describes a deployment by instance counts instead of instance indexes", () => {
     expect(
       linesOf(
@@ -41,13 +44,13 @@ describe("the log of an agent that has no documents", () => {
     ]);
   });
 
-  it("sees no change if another document has the same instances in another order", () => {
+  it("logs nothing if a new document has the same instances in a different order", () => {
     const first = letters("one:dpc", { "serf.drained.0": "v2" });
 
     expect(linesOf(first, letters("two:cpd", { "serf.drained.2": "v2" }))).toEqual(linesOf(first));
   });
 
-  it("names the service of a port tag, and drains of a service and a member", () => {
+  it("logs changes to a port tag by service name, and logs service and member drains", () => {
     const drains = { "serf.drain": "disk", "serf.drain.web": "v2" };
 
     expect(linesOf(WEB, { "service.web": "80:critical", ...drains }, {})).toEqual([

@@ -25,7 +25,7 @@ afterEach(async () => {
   rmSync(folder, { recursive: true, force: true });
 });
 
-/** A syslog daemon on a stream socket. */
+/** A fake syslog daemon that listens on a Unix stream socket and records what it receives. */
 class StreamDaemon {
   received = "";
   readonly #server: Server;
@@ -65,7 +65,7 @@ async function refusingSocket(): Promise<string> {
   return path;
 }
 
-/** Puts a fake `logger` first on PATH, which records its arguments, PID and input. */
+/** Puts a fake `logger` command first on PATH. The command records its arguments, PID and input. */
 function installLogger(version: string): void {
   const script = `#!/bin/sh
 [ "$1" = --version ] && ${version}

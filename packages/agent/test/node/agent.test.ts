@@ -68,7 +68,7 @@ function output(name: string): string {
 }
 
 describe("Agent", () => {
-  it("runs scripts for its own join, for events and for queries, and answers with their output", async () => {
+  it("runs scripts for its own join, for events and for queries, and responds with their output", async () => {
     const { agent } = await start({
       tags: { role: "web" },
       eventHandlers: [
@@ -156,7 +156,7 @@ describe("Agent", () => {
   });
 
   it.each([{ filterNodes: ["foo"] }, { filterTags: { role: "^web$" } }])(
-    "ends a client's query once every member asked has answered: %j",
+    "ends a client's query once every targeted member has responded: %j",
     async (filter) => {
       const { agent } = await start({
         tags: { role: "web" },
@@ -168,7 +168,8 @@ describe("Agent", () => {
         authKey: "secret",
       });
 
-      // The query must end early, because its timeout exceeds the test's timeout.
+      // The query's timeout exceeds the test's timeout, so the test passes only if the query ends
+      // as soon as the member has responded.
       const query = client.query({ name: "load", timeoutMs: 600_000, ...filter });
       const answers: string[] = [];
       for await (const answer of query) answers.push(answer.kind);
@@ -188,7 +189,7 @@ describe("Agent", () => {
     expect(lines().filter((line) => line.includes("shutdown complete"))).toHaveLength(1);
   });
 
-  it("restores the tags of its file, and writes every change to it", async () => {
+  it("restores its tags from the tags file, and writes every change to that file", async () => {
     const tagsFile = join(folder, "tags.json");
     const first = await start({ tagsFile });
     await first.agent.backend.updateTags({ set: { x: "1" }, deleted: [] });
@@ -299,7 +300,7 @@ describe("Agent", () => {
     ["nodeName", { nodeName: "n".repeat(5_000) }],
     ["tags", { tags: { a: "x".repeat(600) } }],
     ["userEventSizeLimit", { userEventSizeLimit: 100_000 }],
-  ])("names %s as the cause of a failed start", async (field, change) => {
+  ])("reports %s as the cause of a failed start", async (field, change) => {
     await expect(start(change)).rejects.toMatchObject({ field });
   });
 });

@@ -1,7 +1,7 @@
 /**
  * Tests our RPC client against a real HashiCorp Serf agent.
  *
- * If `serf` is not on the PATH, these tests are skipped with a warning, which fails CI.
+ * If `serf` is not on the PATH, these tests fail in CI and are skipped with a warning elsewhere.
  */
 import { spawn, spawnSync } from "node:child_process";
 import type { ChildProcess } from "node:child_process";
@@ -30,7 +30,7 @@ let agent: ChildProcess;
 let address: string;
 let client: RpcClient;
 
-/** Starts an agent on free ports and waits until it takes commands. */
+/** Starts a HashiCorp Serf agent on free ports, and waits until it accepts RPC commands. */
 async function startAgent(): Promise<void> {
   const [bindPort, rpcPort] = [await freePort(), await freePort()];
   address = `127.0.0.1:${rpcPort}`;
@@ -62,7 +62,7 @@ describe.skipIf(!hasSerf)("RpcClient against HashiCorp Serf's agent", () => {
     await client.close();
   });
 
-  it("returns no readiness, and keeps its connection", async () => {
+  it("returns undefined from readiness(), and keeps its connection", async () => {
     expect(await client.readiness()).toBeUndefined();
     expect(await client.members()).toHaveLength(1);
   });
@@ -74,7 +74,8 @@ describe.skipIf(!hasSerf)("RpcClient against HashiCorp Serf's agent", () => {
       code: "remote",
       message: "Authentication required",
     });
-    // HashiCorp Serf rejects a request with a body twice, and the second rejection matches no call.
+    // If a rejected request has a body, HashiCorp Serf sends two error responses. The client must
+    // ignore the second one, which matches no pending call.
     await expect(none.coordinate("real")).rejects.toThrow("Authentication required");
     await expect(none.stats()).rejects.toThrow("Authentication required");
     await expect(connectRpc({ address, authKey: "nope" })).rejects.toThrow(

@@ -1,9 +1,9 @@
 /**
  * Runs HashiCorp Serf's CLI against our RPC server, with a scripted backend that reproduces a
- * recorded agent. The exit code and output must match the recording, except for map order, which
- * HashiCorp Serf does not fix.
+ * recorded agent. The exit code and output must match the recording, except for the order of map
+ * entries, which varies between runs of HashiCorp Serf.
  *
- * If `serf` is not on the PATH, these tests are skipped with a warning, which fails CI.
+ * If `serf` is not on the PATH, these tests fail in CI and are skipped with a warning elsewhere.
  */
 import { spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
@@ -21,14 +21,19 @@ if (!hasSerf) {
   console.warn(why);
 }
 
-/** Ended by an interrupt when it was recorded; `rpc-server.vectors.test.ts` replays its bytes. */
+/**
+ * Recordings that are skipped here because the command runs until it is interrupted.
+ * `rpc-server.vectors.test.ts` replays their bytes instead.
+ */
 const endless = new Set(["cli-monitor"]);
 
 const invocations = conversations.filter(
   ({ source, name }) => source === "cli" && !endless.has(name),
 );
 
-/** Normalises output so that map order does not affect comparisons. */
+/**
+ * Splits output into sorted words, so that the order of map entries does not affect comparisons.
+ */
 function withoutOrder(printed: string): string[] {
   return printed.split(/[\s,]+/).toSorted();
 }

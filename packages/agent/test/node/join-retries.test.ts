@@ -12,7 +12,11 @@ const folder = mkdtempSync(join(tmpdir(), "join-retries-"));
 afterEach(() => agents.close());
 afterAll(() => rmSync(folder, { recursive: true }));
 
-/** Writes a file of addresses. @returns its entry for `retry_join`. */
+/**
+ * Atomically writes the seeds' addresses to a file.
+ *
+ * @returns the `retry_join` entry that refers to the file.
+ */
 function seedFile(name: string, ...seeds: readonly RunningAgent[]): string {
   writeFileSync(join(folder, "next"), seeds.map(({ address }) => address).join("\n"));
   renameSync(join(folder, "next"), join(folder, name));
@@ -112,7 +116,8 @@ describe("retry_join", () => {
     const member = await agents.start("member", { retryJoin, retryIntervalMs: 30 * 24 * HOUR_MS });
     await until("the first attempt", () => count(member, "Join failed") > 0);
 
-    // An overflowed `setTimeout` would fire almost immediately.
+    // A month exceeds the maximum delay of `setTimeout`. An overflowed timer would fire almost
+    // immediately, causing a second attempt during this loop.
     for (let turn = 0; turn < 200; turn++) await new Promise(setImmediate);
 
     expect(count(member, "Joining cluster")).toBe(1);
