@@ -26,7 +26,8 @@ export async function dashboardFiles(plugins = []) {
     conditions: ["@x/source"],
     jsx: "automatic",
     jsxImportSource: "preact",
-    // Inlined because the tsconfig files are missing when the project is installed from a git URL.
+    // The compiler options are given inline, because the tsconfig files are missing when the
+    // project is installed from a git URL.
     tsconfigRaw: { compilerOptions: { target: "ES2023", verbatimModuleSyntax: true } },
     plugins,
     minify: true,

@@ -22,7 +22,10 @@ const options = {
   logLevel: "warning",
 };
 
-/** An esbuild plugin that embeds the worker's bundle as a string, from which the page starts it. */
+/**
+ * Returns an esbuild plugin that embeds the simulation worker's code in the page's bundle as a
+ * string. The page starts the worker from that string.
+ */
 function workerProgram(text) {
   return {
     name: "worker-program",

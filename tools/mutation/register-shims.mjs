@@ -17,6 +17,7 @@ export async function resolve(specifier, context, nextResolve) {
   return nextResolve(useOriginal ? specifier : shim, context);
 }
 
-// Node loads this file again on the hooks thread. The query string prevents a second registration.
+// Register this file as the hooks module. Node then loads the file again on its hooks thread, where
+// the `?hooks` query string prevents a second registration.
 if (!new URL(import.meta.url).searchParams.has("hooks"))
   register("./register-shims.mjs?hooks", import.meta.url);

@@ -5,7 +5,8 @@ process.on("SIGHUP", () => {});
 const { writeFileSync } = require("node:fs");
 const { loadBundle } = require("../dist/bundle/load-bundle.cjs");
 
-// Init scripts stop the process by name. Setting `process.title` would also replace its arguments.
+// Name the process "serf", because init scripts stop it by that name. Setting `process.title`
+// instead would also replace the arguments that process lists show.
 try {
   if (process.platform === "linux") writeFileSync("/proc/self/comm", "serf");
 } catch {

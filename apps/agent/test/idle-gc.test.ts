@@ -3,7 +3,10 @@ import { garbageCollector, IdleGc } from "../src/idle-gc.ts";
 
 const mebibyte = 1_048_576;
 
-/** Feeds heap sizes to an `IdleGc`, and returns the total number of collections after each. */
+/**
+ * Feeds heap sizes to an `IdleGc`. Returns the cumulative number of garbage collections after each
+ * size.
+ */
 function collectionCounts(...sizesMib: readonly number[]): number[] {
   let count = 0;
   const heap = new IdleGc(() => {
@@ -35,7 +38,10 @@ describe("IdleGc", () => {
   });
 });
 
-/** Allocates in a separate function, so that the test's stack frame cannot retain the object. */
+/**
+ * Returns a weak reference to an object that nothing else refers to. This is a separate function so
+ * that the test's own stack frame cannot keep the object alive.
+ */
 function unreachableObject(): WeakRef<object> {
   return new WeakRef({});
 }

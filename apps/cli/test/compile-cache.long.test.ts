@@ -73,7 +73,8 @@ describe.runIf(hasCache && process.platform !== "win32")("the compile cache", ()
     expect(filesAfterCommand(emptyHome(), { NODE_OPTIONS: `--require "${preload}"` })).toEqual([]);
   });
 
-  // An unchanged inode shows that V8 accepted the cache, because a rejected cache is rewritten.
+  // A cache file that V8 rejects is replaced by a new file, so an unchanged inode shows that V8
+  // accepted the cache.
   it.each(NODES)("is reused after the agent was killed: %s", async (node) => {
     const home = emptyHome();
     const saved = (): string[] => filesIn(home).filter((path) => path.endsWith(".code"));

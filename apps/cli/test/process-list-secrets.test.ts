@@ -20,7 +20,7 @@ describe("process lists do not show", () => {
   }
 
   async function isHidden({ pid }: ChildProcess): Promise<void> {
-    // Slim Linux images have no `ps`.
+    // On Linux, read /proc directly, because slim container images have no `ps`.
     const shown = (): string =>
       process.platform === "linux"
         ? readFileSync(`/proc/${pid}/cmdline`, "utf8")

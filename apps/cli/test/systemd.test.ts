@@ -26,7 +26,11 @@ afterEach(async () => {
   rmSync(directory, { recursive: true });
 });
 
-/** Runs `serf` with both output streams redirected to a file that simulates the journal. */
+/**
+ * Runs `serf` with stdout and stderr going to a file that stands in for the systemd journal. With
+ * `isRedirected`, `JOURNAL_STREAM` identifies a different file, as if the output had been
+ * redirected away from the journal.
+ */
 function start(words: readonly string[], { isRedirected = false } = {}) {
   const path = join(directory, `${stops.length}.log`);
   const descriptor = openSync(path, "a");

@@ -5,7 +5,10 @@ import { join } from "node:path";
 import { expect, it } from "vitest";
 import { ourProgram } from "../../../tools/interop/src/programs.ts";
 
-/** The system's temporary directory cannot be trusted, because other users can write to it. */
+/**
+ * Serf must not keep files, such as a compile cache, in the system's temporary directory, because
+ * other users can write to that directory.
+ */
 it.each([
   ["a command", ["members", "-rpc-addr=127.0.0.1:1"]],
   ["an agent", ["agent", "-bind=127.0.0.1:", "-rpc-addr=127.0.0.1:0", "-join=127.0.0.1:1"]],

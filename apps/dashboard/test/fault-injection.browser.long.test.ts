@@ -14,7 +14,10 @@ import { chromiumPath, closePanel, headline, TestBrowser } from "./support/brows
 import { takeScreenshot } from "./support/screenshots.ts";
 
 const SERVICES = ["web", "web", "web", "db", "db", "cache", "cache"];
-/** Includes the message because "500" alone could match the service's port. */
+/**
+ * Matches the output of the failing health check. The pattern includes the error message, because
+ * the status code "500" alone could also match part of the service's port number.
+ */
 const CHECK_OUTPUT = /500.*no connection to the database/;
 const host = (index: number): string => `ip-10-0-1-${185 + index}`;
 const hostName = (index: number): string => `${host(index)}.eu-west-1.compute.internal`;

@@ -11,7 +11,7 @@ import { curl, RunningProgram } from "../../../tools/interop/src/running-program
 import { chromiumPath } from "./support/browser.ts";
 
 const NAME = "IP-10-0-1-185.a-rather-long-subdomain.eu-west-1.compute.internal";
-/** The table leaves out the domain. */
+/** The member's name as the dashboard's table shows it, without the domain. */
 const SHOWN_NAME = "IP-10-0-1-185";
 const hasProxies = ["nginx", "haproxy"].every((name) => programOnPath(name) !== undefined);
 
@@ -107,7 +107,9 @@ describe.skipIf(chromiumPath === undefined || !hasProxies)("the gateway behind a
          option log-health-checks
          server serf ${gateway} check inter 30s`,
     );
-    // A long `inter` is also a long check timeout. The first checks still start immediately.
+    // HAProxy also uses the check interval (`inter 30s`) as the check timeout, so a slow machine
+    // does not fail the checks. `max-spread-checks` makes the first checks start immediately
+    // despite the long interval.
     const config = `global\n log stdout local0\n max-spread-checks 1ms\ndefaults\n mode http\n log global
        frontend unused\n bind 127.0.0.1:${await freePort()}\n${backends.join("\n")}\n`;
 

@@ -1,5 +1,6 @@
 /**
- * Tests the event delivery guarantee with real agents. See also `packages/serf/test/simulation`.
+ * Tests with real agents that every healthy member receives each user event exactly once.
+ * `packages/serf/test/simulation` tests this guarantee in simulation.
  */
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";

@@ -6,7 +6,10 @@ import { measurements, secondsOf } from "../src/measurements.ts";
 const program = { name: "ours", executable: "serf", words: [] } as const;
 const programs = { ours: program, reference: program };
 
-/** A fake measurement that returns its call count, and rejects on the calls in `failingTurns`. */
+/**
+ * Creates a fake measurement whose result is the number of times that it has been called. The calls
+ * whose numbers are listed in `failingTurns` (counted from 1) fail instead.
+ */
 function counting(failingTurns: readonly number[]): Measurement {
   let count = 0;
   return {

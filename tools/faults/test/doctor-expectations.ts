@@ -5,7 +5,10 @@ import { promisify } from "node:util";
 import { ourProgram, referenceProgram } from "../../interop/src/programs.ts";
 import type { ScenarioRun, ScenarioResult } from "../src/run-doctor-scenario.ts";
 
-/** The findings reported on each host, formatted as "KIND MEMBER". */
+/**
+ * The findings that `serf doctor` reports on each host, formatted as "KIND MEMBER". `seed` is the
+ * host through which the agents join, and `sick` is the host on which faults are usually injected.
+ */
 export type Found = Readonly<Partial<Record<ScenarioRun["by"], readonly string[]>>>;
 
 const STRANGER = "an agent at sick's address";
@@ -37,7 +40,8 @@ export const expected: Readonly<Record<string, Found>> = {
   "seed refuses": { sick: ["split sick"] },
   "seed's file missing": { sick: ["split sick"] },
   "nobody discovered": { sick: ["split sick"] },
-  // The seed has no join addresses, so it cannot detect the split and only notes that it is alone.
+  // The seed has no join addresses, so it cannot know that it is split from its cluster. Its doctor
+  // only notes that the agent is alone, which is not a finding.
   "seed restarted": { sick: ["split seed"], seed: [] },
   "wrong address": both("unreachable-address sick"),
   "IPv4 announced to IPv6": {
@@ -66,7 +70,10 @@ function both(finding: string): Found {
   return { sick: [finding], seed: [finding] };
 }
 
-/** Checks the prerequisites of the scenarios, and warns if any is missing. */
+/**
+ * Returns whether network namespaces, nftables and HashiCorp Serf are available for the scenarios.
+ * Prints a warning if they are not.
+ */
 export function canRunScenarios(): boolean {
   try {
     execFileSync("unshare", ["--net", "nft", "list", "ruleset"], { stdio: "ignore" });
@@ -80,6 +87,9 @@ export function canRunScenarios(): boolean {
 export const SCENARIO_TIMEOUT_MS = 300_000;
 
 /**
+ * Injects a scenario's fault, runs `serf doctor`, and applies the first fix that the doctor
+ * suggests on the host `by`.
+ *
  * @returns the findings from before the fix was applied.
  * @throws if findings remain after the fix.
  */

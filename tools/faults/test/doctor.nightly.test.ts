@@ -10,8 +10,9 @@ import {
 } from "./doctor-expectations.ts";
 
 /**
- * Scenarios in which only the fix suggested on `sick` is tested. The seed cannot know that host's
- * firewall rules, keyring file or new address.
+ * Scenarios in which the test applies only the fix suggested on the faulty host (`sick`), and not
+ * the fix suggested on the seed. A working fix depends on the faulty host's firewall rules, keyring
+ * file or new address, which the seed cannot know.
  */
 const ONLY_BY_SICK = new Set([
   "wrong keyring",

@@ -1,4 +1,4 @@
-/** A short fault-injection benchmark, with our agents. */
+/** Runs a short selection of the fault-injection benchmark against our agents. */
 import { execFile, spawnSync } from "node:child_process";
 import { rmSync } from "node:fs";
 import { fileURLToPath } from "node:url";
@@ -27,7 +27,9 @@ it.skipIf(
 
     const rows = stdout.split("\n").filter((line) => line.startsWith("| "));
     const cells = rows.slice(2).map((row) => row.split("|").slice(2, -1));
-    // The fault lasts at least five seconds after DNS has noticed it.
+    // A cell such as "12 in 1.5 s" gives the number of failed requests and the time of the last
+    // failure. The fault continues for five seconds after DNS reflects it, so failures that end in
+    // under six seconds show that traffic moved away from the broken service.
     const endsEarly = expect.stringMatching(/ \d+ in [0-5]\.\d s $/) as string;
     const none = expect.stringMatching(/ 0 of \d+ $/) as string;
     expect(cells).toEqual([

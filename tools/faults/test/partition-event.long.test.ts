@@ -21,7 +21,8 @@ it("notifies a handler and a stream when a partition starts and when it heals", 
     const handler = `-event-handler=${kinds}=sed "s/^/$SERF_EVENT /" | cut -f 1 | sort >> ${file}`;
     const flags = ["-profile=local"];
     const first = await group.start(ourProgram(), { node: "a", flags: [...flags, handler] });
-    // Member d survives, so that it can confirm the suspicions of member a.
+    // Members b and c will be killed. Member d stays alive, so that it can confirm member a's
+    // suspicions of them.
     const others = await Promise.all(
       ["b", "c", "d"].map((node) =>
         group.start(ourProgram(), { node, flags: [...flags, `-join=${first.bind}`] }),

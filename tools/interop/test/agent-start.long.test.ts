@@ -78,7 +78,10 @@ async function startupError(program: Program, words: readonly string[]): Promise
   return { ...form, stdout: form.stdout.replace(/^ {4}\d{4}\/[^]*?(?===>|$(?![^]))/gm, "") };
 }
 
-/** Asserts that each of our lines starts with HashiCorp Serf's line. We may append a hint. */
+/**
+ * Asserts that each line of our output starts with the corresponding line of HashiCorp Serf's
+ * output. Only the prefix is compared, because our agent may append a hint.
+ */
 function expectSameLinePrefixes(actual: OutputForm, expected: OutputForm): void {
   const words = expected.stdout.split("\n");
   const stdout = actual.stdout

@@ -27,7 +27,11 @@ class Site implements AsyncDisposable {
     this.balancer = balancer;
   }
 
-  /** @param ports - the ports on which to start HTTP servers. */
+  /**
+   * Starts the site, and waits until the load balancer's agent sends traffic to the blue instance.
+   *
+   * @param ports - the ports on which to start HTTP servers.
+   */
   static async start(...ports: string[]): Promise<Site> {
     const network = await PodNetwork.start("IPv6");
     const site = new Site(network, await network.addPod(1), await network.addPod(2));

@@ -58,7 +58,9 @@ async function webServer(): Promise<WebService> {
   return web;
 }
 
-/** The sorted ports of a name's SRV records, or the resolver's error. */
+/**
+ * Returns the sorted ports of a name's SRV records, or the resolver's error if the lookup fails.
+ */
 function portsAt(dnsPort: number, name = "web.service.serf"): Promise<readonly number[] | string> {
   const resolver = new Resolver({ timeout: 2_000, tries: 1 });
   resolver.setServers([`127.0.0.1:${dnsPort}`]);
@@ -148,7 +150,8 @@ it.skipIf(reference === undefined)(
       /blue +127.0.0.1:8001 +draining +release 2; since \S+ until \S+ by /,
     );
     expect(late.stdout).toMatch(/theirs +Web +127.0.0.1:8004 +passing/);
-    // No warning is expected: `serf check` is dead, but the agent has cached its service document.
+    // The `serf check` sidecar has been killed, but our agent has cached the service document that
+    // it published. No warning is therefore expected.
     expect(late.stderr).toBe("");
   },
 );

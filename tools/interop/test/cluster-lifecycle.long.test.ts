@@ -24,12 +24,15 @@ interface ClusterMix {
   readonly first: Program;
   readonly second: Program;
   readonly third: Program;
-  /** The CLI to use. In a mixed cluster, it is the implementation of the third agent. */
+  /** The CLI that sends the commands. In a mixed cluster, it is the same program as `third`. */
   readonly cli: Program;
   readonly isEncrypted: boolean;
 }
 
-/** Tests each implementation both as the stable pair and as the member that leaves and crashes. */
+/**
+ * Returns the combinations of implementations to test. In each cluster, the first two agents stay
+ * up, while the third agent leaves and crashes. Each implementation is tested in both roles.
+ */
 function clusterMixes(): ClusterMix[] {
   const list: ClusterMix[] = [];
   for (const isEncrypted of [false, true]) {

@@ -1,6 +1,6 @@
 /**
- * Differential test of the CLI. Each case runs with all four combinations of CLI and agent, and
- * must produce the same output and exit code as HashiCorp Serf.
+ * Differential test of the CLI. Each case runs our CLI and HashiCorp's CLI against both our agent
+ * and HashiCorp's agent. All four combinations must produce the same output and exit code.
  */
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { AgentGroup, type AgentProcess, runCommand } from "../src/agent-process.ts";
@@ -10,7 +10,10 @@ import { ourProgram, type Program, referenceProgram } from "../src/programs.ts";
 
 const ours = ourProgram();
 const reference = referenceProgram();
-/** A plaintext cluster with two alive members and one that left, plus an encrypted cluster. */
+/**
+ * The test fixture. It has a plaintext cluster with two alive members and one member that has left,
+ * and a separate encrypted cluster.
+ */
 class Cluster {
   readonly #group = new AgentGroup();
   readonly #agents = new Map<string, AgentProcess>();
@@ -70,7 +73,8 @@ async function run(cli: Program, line: Line, cluster: Cluster): Promise<OutputFo
     const chosen = line.only === undefined ? text : line.only(text);
     return line.anyOrder === true ? sortLines(chosen) : chosen;
   };
-  // Strip our extra warning about missing keyring files. `key-rotation.long.test.ts` covers it.
+  // Strip the warning about missing keyring files, which HashiCorp Serf does not print.
+  // `key-rotation.long.test.ts` tests that warning.
   const stderr = form.stderr.replace(/^Warning: there is no keyring file on bar, foo\..*\n/, "");
   return { ...form, stdout: shape(form.stdout), stderr };
 }

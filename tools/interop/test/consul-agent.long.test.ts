@@ -151,7 +151,8 @@ describe("in our agent", () => {
       }
     }
 
-    // The second change is a barrier: spurious wake-ups from the first change would precede it.
+    // Change two services in turn. The second change acts as a barrier: once its queries have
+    // returned, any query that the first change woke by mistake has returned too.
     await writer.api.put("agent/check/fail/service:service-7");
     await expect.poll(() => woken.length, soon).toBeGreaterThanOrEqual(10);
     await writer.api.put("agent/service/deregister/service-8");

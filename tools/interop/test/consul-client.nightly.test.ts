@@ -17,7 +17,10 @@ import { ourProgram } from "../src/programs.ts";
 const checkout = fileURLToPath(new URL("../../../.cache/node-consul", import.meta.url));
 const hooks = fileURLToPath(new URL("../src/consul-client-hooks.mjs", import.meta.url));
 
-/** The expected failures, each mapped to the unsupported feature that it needs. */
+/**
+ * The titles of the tests that are expected to fail, each mapped to the unsupported feature that
+ * the test needs.
+ */
 const FAILING = {
   "Agent self should return information about agent": "the agent must say that it is a server",
   "Agent join should make node2 join cluster": "agent/join",
@@ -44,8 +47,9 @@ it.skipIf(!hasCheckout() || !canCreateNamespaces())(
     });
     const { executable, words } = ourProgram();
     const [standIn, report] = [join(lab.folder, "consul"), join(lab.folder, "report.json")];
-    // The tests invoke this shim as `consul agent -node NAME -datacenter dc1 -bind ADDRESS …`. It
-    // binds to port 8300 because that is the port of a Consul leader.
+    // Write a fake `consul` executable that starts our agent. The tests invoke it as
+    // `consul agent -node NAME -datacenter dc1 -bind ADDRESS …`. The agent gossips on port 8300,
+    // because that is the port in a Consul leader's address.
     const flags = '-node="$3" -bind="$7:8300" -rpc-addr="$7:7373" -consul-addr="$7:8500"';
     const program = [executable, ...words].map((word) => `'${word}'`).join(" ");
     writeFileSync(standIn, `#!/bin/sh\nexec ${program} agent ${flags}\n`, { mode: 0o755 });

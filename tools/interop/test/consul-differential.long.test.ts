@@ -14,7 +14,10 @@ const consul = condaProgram("consul") ?? "";
 const [BALANCER, WEB] = ["balancer", "ip-10-0-1-185.eu-west-1.compute.internal"];
 const soon = { timeout: waitTimeoutMs, interval: 100 };
 
-/** Allowed differences. Each pattern matches lines like `REQUEST /FIELD/PATH: CONSUL -> OURS`. */
+/**
+ * The allowed differences from Consul, keyed by their reason. Each pattern is matched against lines
+ * of the form `REQUEST /FIELD/PATH: CONSUL_VALUE -> OUR_VALUE`.
+ */
 const DIFFERENCES: Readonly<Record<string, RegExp>> = {
   "there are no servers, and so no service consul": /\/(balancer )?consul(\/\S*)?: .* -> none$/,
   "there is no log of writes": /\/(Create|Modify)Index: (\d+|none) -> (none|\d+)$/,
@@ -129,7 +132,10 @@ const MISTAKES: readonly (readonly [string, string, unknown?])[] = [
   ["PUT", "agent/service/register", { Name: "a", Check: { Args: ["true"], Interval: "1s" } }],
 ];
 
-/** Builds a stable key for an array item, because Consul does not guarantee any order. */
+/**
+ * Returns a key that identifies an array item by its node and ID. Items cannot be compared by
+ * position, because Consul does not guarantee their order.
+ */
 function nameOf(item: unknown): string | undefined {
   if (typeof item !== "object" || item === null) return undefined;
   const { Node, Name, CheckID, ServiceID, Service } = item as Record<string, unknown>;
@@ -174,7 +180,10 @@ function differencesOf(request: string, theirs: ApiResponse, ours: ApiResponse):
 
 describe.skipIf(consul === "")("compared with Consul", () => {
   const lab = new ConsulLab();
-  /** Pairs of `[Consul, ours]` clients. `own` hosts the instances, and `other` is its peer. */
+  /**
+   * API clients, as `[Consul, ours]` pairs. The `own` clients talk to the agents that host the
+   * instances, and the `other` clients talk to another agent in each cluster.
+   */
   const sides = { own: [] as ConsulApi[], other: [] as ConsulApi[] };
   const seenReasons = new Set<string>();
 

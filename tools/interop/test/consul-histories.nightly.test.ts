@@ -32,7 +32,10 @@ const settings = fc.record(
   },
   { requiredKeys: ["TTL"] },
 );
-/** Generates checks of a closed port, so that they are critical regardless of timing. */
+/**
+ * Generates health checks that target a closed port, so that they are critical regardless of
+ * timing.
+ */
 const probe = fc
   .record(
     {
@@ -48,7 +51,10 @@ const probe = fc
   )
   .map((keys) => ({ ...keys, Interval: "1h" }))
   .filter((keys) => "GRPC" in keys !== ("HTTP" in keys || "TCP" in keys));
-/** Check IDs are specific to an instance, because our agent rejects moving a check. */
+/**
+ * Returns the check IDs that an instance may use. No two instances share an ID, because our agent
+ * rejects a registration that moves a check to another instance.
+ */
 const checkIdsOf = (owner: string) => [
   `service:${owner}`,
   `service:${owner}:1`,
@@ -134,7 +140,10 @@ const WATCHED = [
   "catalog/service/web",
   "catalog/services",
 ];
-/** These blocking queries wake on any instance change, even if their response stays the same. */
+/**
+ * The paths whose blocking queries must wake whenever any instance changes, even if their own
+ * response stays the same.
+ */
 const FOLLOWING = ["catalog/services", "health/state/any", `health/node/${NODE}`];
 const READS = [
   ...WATCHED,
@@ -159,7 +168,10 @@ const READS = [
   `agent/checks?filter=${encodeURIComponent("Status != passing and ServiceName == web")}`,
 ];
 
-/** tools/interop/test/consul-differential.long.test.ts compares the other fields. */
+/**
+ * Matches the names of the response fields that this test compares.
+ * tools/interop/test/consul-differential.long.test.ts compares the other fields.
+ */
 const COMPARED =
   /^(?:(?:Service)?(?:ID|Name|Tags|Port|Meta|Address|TaggedAddresses|Weights|EnableTagOverride|Kind)|Passing|Warning|Service|Checks|CheckID|(?:Aggregated)?Status|Notes|version|grpc|web|order\.rpc)$/;
 
@@ -212,7 +224,10 @@ describe.skipIf(consul === "")("a random history", () => {
     return Object.fromEntries(await Promise.all(pairs));
   }
 
-  /** Polls until the responses match, because Consul updates its catalogue asynchronously. */
+  /**
+   * Polls until Consul and our agent return the same responses, and returns those responses.
+   * Polling is needed because Consul updates its catalogue asynchronously.
+   */
   async function sameAnswers(requestLog: string): Promise<Record<string, unknown>> {
     const deadline = performance.now() + soon.timeout;
     for (;;) {
@@ -289,10 +304,12 @@ describe.skipIf(consul === "")("a random history", () => {
               message: requestLog,
             })
             .toEqual([]);
-          // Consul also has spurious wake-ups. Allow ours only where Consul's index has changed
-          // too.
+          // A query may wake although its response is unchanged, as also happens in Consul. Allow
+          // such a spurious wake-up in our agent only if Consul's index for the same query has
+          // changed too.
           for (const read of [...ourReaders.woken].filter((each) => !due.includes(each))) {
-            // A heartbeat may wake queries by replacing our initial output, "no report yet".
+            // A heartbeat is exempt. It may wake queries because it replaces "no report yet", the
+            // initial output of a TTL check in our agent.
             const isReport = /^check\/(?:pass|warn|fail)/.test(path) && found?.status === 200;
             const hasChanged =
               isReport || (differs("health/service/web") && read === "health/checks/web");

@@ -182,7 +182,8 @@ describe.skipIf(traefik === "")("Traefik", () => {
         Check: { HTTP: `http://127.0.0.1:${port}/`, Interval: "200ms", Timeout: "5s" },
       });
     };
-    // The same id on two machines shows that Traefik can tell the nodes apart.
+    // Use the instance ID `shop` on both machines, to check that Traefik distinguishes instances by
+    // node.
     await register(first, "shop", "blue");
     await register(first, "shop-green", "green");
     await register(second, "shop", "far");

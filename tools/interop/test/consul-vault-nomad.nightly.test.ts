@@ -1,4 +1,4 @@
-/** Vault and Nomad register with our agent as they do with Consul's. */
+/** Checks that Vault and Nomad can register with our agent as they do with a Consul agent. */
 import { Resolver } from "node:dns/promises";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -137,7 +137,8 @@ describe.skipIf(nomad === "")("Nomad", () => {
       ["agent", "-dev", "-log-level=info", `-config=${file("nomad.hcl", config)}`],
       {
         CONSUL_HTTP_ADDR: api.address,
-        // Nomad does not pass a token from its configuration file to templates.
+        // Set the token in the environment, because Nomad does not use the token from its
+        // configuration file when it renders templates.
         CONSUL_HTTP_TOKEN: TOKEN,
       },
     );

@@ -14,7 +14,10 @@ const reference = referenceProgram();
 const folder = mkdtempSync(join(tmpdir(), "poor-networks-"));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-/** Enough instances that the service document spans several pages when it is relayed. */
+/**
+ * A configuration file with so many instances that the service document is split into several pages
+ * when it is relayed.
+ */
 const services = join(folder, "services.json");
 const instances = Array.from({ length: 40 }, (_, index) => ({
   name: "web",
@@ -32,7 +35,10 @@ function serf(program: Program, ...words: string[]): string[] {
   return [program.executable, ...program.words, ...words];
 }
 
-/** Starts three agents: 1 offers the services, 2 is HashiCorp Serf, and 3 serves DNS. */
+/**
+ * Starts three agents. Agent 1 offers the services, agent 2 is HashiCorp Serf, and agent 3 serves
+ * DNS.
+ */
 async function trio(network: NetworkNamespace, addressOf: (number: number) => string) {
   const start = (program: Program, number: number, ...flags: string[]): RunningProgram =>
     network.start(
@@ -111,7 +117,8 @@ describe.skipIf(reference === undefined || !canCreateNamespaces()).concurrent("a
       const rules = [
         "ip6 saddr fd77::1 ip6 daddr fd77::3 drop",
         "ip6 saddr fd77::3 ip6 daddr fd77::1 drop",
-        // Match on the destination only, because local TCP connections also use it as their source.
+        // The rules above do not catch TCP. A connection to a local address uses that same address
+        // as its source, so this rule has to match on the destination alone.
         "ip6 daddr { fd77::1, fd77::3 } tcp dport 7946 drop",
       ];
       await network.shell(`for n in 1 2 3; do ip address add fd77::$n/128 dev lo nodad; done

@@ -70,7 +70,10 @@ describe.concurrent("user events", { timeout: 240_000 }, () => {
         return agent;
       };
       const sent: string[] = [];
-      /** Sends two events per agent and waits for the handlers, so that a kill loses no event. */
+      /**
+       * Sends two events from each agent, and waits until every handler has processed them. An
+       * agent can then be killed without losing an event that is still queued.
+       */
       const talk = async (): Promise<void> => {
         for (const { client } of [...running.values(), ...running.values()]) {
           sent.push(`deploy-${sent.length}`);
@@ -79,7 +82,10 @@ describe.concurrent("user events", { timeout: 240_000 }, () => {
         const hasAll = (name: string): boolean => linesOf(fileOf(name)).length >= sent.length;
         await until("the handlers have run", () => [...running.keys()].every(hasAll), 70_000);
       };
-      /** Checks direct queries between versions. Only newer agents give them sequence numbers. */
+      /**
+       * Checks that direct queries work between versions. The versions differ in that only newer
+       * agents put sequence numbers on direct queries.
+       */
       const askEachOther = async (): Promise<void> => {
         for (const { agent } of running.values()) {
           // Skip HashiCorp Serf as the sender, because it always waits for the full timeout.
@@ -103,7 +109,8 @@ describe.concurrent("user events", { timeout: 240_000 }, () => {
         await old.kill(origin === "HashiCorp" ? "SIGTERM" : "SIGKILL");
         await talk();
         await start(ours, old.node, { bindPort: old.bindPort });
-        // Wait for convergence, because a query does not wait for members listed as failed.
+        // Wait until every agent lists all members as alive, because a query does not wait for a
+        // response from a member that its sender lists as failed.
         await allList(
           Array.from(running.values(), ({ agent }) => agent),
           alive,
@@ -154,7 +161,8 @@ describe.concurrent("user events", { timeout: 240_000 }, () => {
 
   it("are reported as lost in the log, handlers, metrics and both gateways", async (test) => {
     const group = groupUntil(test.onTestFinished);
-    // Fake two snapshots of one cluster, where `other` knows 20 sender sessions that `away` missed.
+    // Write snapshots for two members of the same cluster. The snapshot of `other` records events
+    // from 20 sender sessions, all of which the member `away` has missed.
     const runs = Array.from({ length: 20 }, (_, index) => `# run: ${index + 1} 2 5\n`);
     const [awayFile, otherFile] = [join(folder, "away"), join(folder, "other")];
     writeFileSync(awayFile, "# cluster: 7 0\n");

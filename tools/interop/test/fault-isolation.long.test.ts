@@ -37,7 +37,10 @@ function install(): string {
   return join(folder, "serf", "bin", "serf.js");
 }
 
-/** Runs our CLI as the user `nobody`, with a copy of Node that this user can execute. */
+/**
+ * Returns a `Program` that runs our CLI as the user `nobody`, with a copy of Node that this user
+ * can execute.
+ */
 function asNobody(): Program {
   const node = join(folder, "node");
   copyFileSync(process.execPath, node);

@@ -33,7 +33,10 @@ function web(number: number, ...flags: readonly string[]): Promise<AgentProcess>
   return group.start(ours, { node: `${number}.${HOST}`, flags: ["-profile=local", tag, ...flags] });
 }
 
-/** Returns the service's SRV ports in the template's format, or the resolver's error code. */
+/**
+ * Looks up the SRV records of `web`. Returns their ports in the same format as the rendered file,
+ * such as `[12]` for ports 1 and 2, or the resolver's error code.
+ */
 async function lookUp(port: number): Promise<string> {
   const resolver = new Resolver({ timeout: 5_000, tries: 1 });
   resolver.setServers([`127.0.0.1:${port}`]);

@@ -103,7 +103,9 @@ describe.skipIf(reference === undefined || programOnPath("curl") === undefined)(
         const url = `${base()}v1/events?filter=user:deploy-${index},member-update`;
         const stream = new RunningProgram("curl", ["-sSN", url]);
         const name = `deploy-${index}`;
-        // Resend until the stream has opened. Its first record is only a position, not an event.
+        // Keep sending the event until it arrives, because the stream may not be open yet. Look for
+        // a user event specifically, since the stream's first record only reports the stream
+        // position.
         await until("the event arrives", async () => {
           expect((await post("v1/events", { name, payload: "é", coalesce: false })).status).toBe(
             202,

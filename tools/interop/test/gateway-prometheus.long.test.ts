@@ -1,4 +1,4 @@
-/** A real Prometheus scrapes the gateway, and finds the members of the cluster through it. */
+/** Checks that a real Prometheus can scrape the gateway and discover members through it. */
 import { spawnSync } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -112,7 +112,8 @@ scrape_configs:
 
       await becomes('up{job="found"}', 1, 1);
       for (const job of ["found", "listed"]) await becomes(silent(job), 1);
-      // Both survivors have seen the failure. Without its `rate`, the panel shows a count.
+      // Check that both survivors have counted the failure. Then check the Grafana panel's query,
+      // with `rate` replaced so that the query returns an exact count.
       await becomes('serf_member_failed{job="listed"}', 1, 1);
       const failures = grafanaExpressions("listed", "Member changes")[2] ?? "";
       await becomes(failures.replace("rate(", "max_over_time("), 1);

@@ -63,8 +63,8 @@ it("reloads once when ten members fail at the same moment", { timeout: 120_000 }
   await until("all ten are in the file", () => text(reloads).endsWith("10\n"));
 
   await Promise.all(members.slice(0, 10).map((serf) => serf.close()));
-  // Most gossip goes to dead members, so the agent may miss a dead message and have to wait for its
-  // own 21 s suspicion timeout.
+  // Use a long timeout. Most gossip now goes to dead members, so the agent may miss the message
+  // that declares a member dead. The agent then has to wait for its own 21 s suspicion timeout.
   await until("none is left", () => text(reloads).endsWith("\n0\n"), 90_000);
   await Promise.all(members.map((serf) => serf.close()));
 
@@ -108,7 +108,8 @@ it("reloads the template on SIGHUP, and kills a running command on SIGTERM", asy
   const status = `/proc/${text(pid).trim()}/status`;
 
   expect([text(target), await render.kill("SIGTERM")]).toEqual(["two", 0]);
-  // The file may vanish at any moment, even while it is read.
+  // Ignore read errors, because the /proc file disappears as soon as the process is gone, even in
+  // the middle of a read.
   const state = (): Promise<string> => readFile(status, "utf8").catch(() => "");
   await until("its child has ended", async () => !/State:\s+[RS]/.test(await state()));
 });

@@ -22,7 +22,10 @@ const hasPrograms = ["dig", "haproxy", "prometheus", "curl", "perl"].every(
 const MEMBER_COUNT = 150;
 const hostName = (index: number): string =>
   `Web-${index}.blue-deployment.shop-production.eu-west-1.compute.internal`;
-/** Every third member has an IPv6 address. No route leads to any of them. */
+/**
+ * The fake members that the DNS server lists. Every third member has an unroutable IPv6 address,
+ * and the others have IPv4 loopback addresses.
+ */
 const members = Array.from({ length: MEMBER_COUNT }, (_, index) => {
   const bytes = index % 3 === 0 ? [0xfd, ...Array<number>(14).fill(0), index] : [127, 1, 0, index];
   const tags = { "service.web": "8080:passing", ...(index < 3 && { "service.few": "80:passing" }) };
@@ -136,7 +139,8 @@ frontend web
 
     await until("HAProxy has 80 servers", async () => (await usable()).length >= 80);
     const before = await questionCount();
-    // In each round, HAProxy sends one query for the service and up to three per server.
+    // Wait for about five more rounds of DNS resolution. In each round, HAProxy sends one query for
+    // the service and up to three queries per server.
     await until("five more rounds", async () => (await questionCount()) >= before + 1_500);
 
     expect(await usable()).toContain("fd00::");

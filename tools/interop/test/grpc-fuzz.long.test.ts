@@ -1,4 +1,7 @@
-/** Checks that no gRPC response can crash the process. Node's built-in HTTP/2 client fails this. */
+/**
+ * Checks that no response to a gRPC health check can crash the process. Node's built-in HTTP/2
+ * client would fail this test.
+ */
 import { execFile } from "node:child_process";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";

@@ -30,7 +30,7 @@ const strangeTags = {
   "k,=": "a=b,c",
 };
 
-/** One run of the script. */
+/** One recorded invocation of the event handler script. */
 interface Run {
   readonly kind: string;
   /** The `SERF_…` variables, excluding Lamport times and variables that only our agent sets. */
@@ -68,8 +68,9 @@ function readRuns(file: string): Run[] {
 }
 
 /**
- * Returns the distinct stdin lines for an event type, with tags sorted. This hides differences in
- * batching, and the duplicate member updates that HashiCorp Serf delivers.
+ * Returns the distinct lines that the handler received on stdin for an event type, with the tags in
+ * each line sorted. Comparing distinct lines hides differences in batching, and the duplicate
+ * member updates that HashiCorp Serf delivers.
  */
 function linesOf(runs: readonly Run[], kind: string): string[] {
   const inputs = runs.filter((run) => run.kind === kind).map(({ input }) => input);
@@ -263,7 +264,8 @@ describe("handler output and failures", () => {
 
       const answers = await Promise.all(names.map(ask));
 
-      // The oversized response of `tail` (8 KiB) is dropped entirely.
+      // The agent keeps the last 8 KiB of the `tail` handler's output. That still exceeds the
+      // response size limit, so no response is sent.
       expect(answers).toEqual([["out\nerr\n"], [], [], [], ["heard nothing\n"]]);
       await agent.sees("response exceeds limit of 1024 bytes");
       await agent.sees("exit status 3");

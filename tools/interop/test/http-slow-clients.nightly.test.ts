@@ -17,7 +17,10 @@ const tags = Object.fromEntries(
   Array.from({ length: 10 }, (_, index) => [`service.s${index}`, `${8000 + index}:passing`]),
 );
 
-/** A client script that exits once every response has started. `#` becomes the client's index. */
+/**
+ * A script that sends 400 requests without reading the responses, and exits once every response has
+ * started. A `#` in the path is replaced with the request's index.
+ */
 const CLIENTS = `const [port, path] = process.argv.slice(1);
   let left = 400;
   for (let count = 0; count < 400; count += 1) {
@@ -27,7 +30,8 @@ const CLIENTS = `const [port, path] = process.argv.slice(1);
   }`;
 
 describe.skipIf(!canCreateNamespaces())("400 unread responses", () => {
-  // Responses that are built per client have higher limits, because they also create garbage.
+  // Responses that are built separately for each client get a higher memory limit, because building
+  // them also creates garbage.
   it.each([
     [100, 8373, "/v1/services"],
     [150, 8373, "/v1/services/s1"],

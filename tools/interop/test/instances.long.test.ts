@@ -68,7 +68,12 @@ async function webServer(name: string, address = "127.0.0.1"): Promise<WebServic
   return web;
 }
 
-/** @returns a function that waits until this agent's catalogue has exactly these instances. */
+/**
+ * Follows the agent's catalogue.
+ *
+ * @returns a function that waits until the instances on the member `NODE` are exactly the given
+ *   ones, each written as "ID ADDRESS STATE".
+ */
 async function watch(agent: AgentProcess): Promise<(...lines: string[]) => Promise<void>> {
   const client = await connectRpc({ address: agent.rpc, authKey: TOKEN });
   const catalogue = await followServices(client, { makesTries: false });

@@ -17,9 +17,14 @@ import { ourProgram } from "../src/programs.ts";
 const ours = ourProgram();
 const victimNames = ["victim-1", "victim-2", "victim-3", "victim-4"] as const;
 const killsPerVictim = 50;
-/** The maximum random delay before a kill. Many kills therefore happen during startup. */
+/**
+ * The maximum random delay before a kill. It is short enough that many kills happen during startup.
+ */
 const maxUptimeMs = 1_600;
-/** After every Nth restart, the test verifies recovery before it kills the agent again. */
+/**
+ * The number of restarts between recovery checks. In a recovery check, the test waits for the agent
+ * to recover before it kills the agent again.
+ */
 const verifyEvery = 5;
 const eventPeriodMs = 150;
 

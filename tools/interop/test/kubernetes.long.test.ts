@@ -1,5 +1,6 @@
 /**
- * The settings of `packaging/kubernetes`, with network namespaces as pods and a real name server.
+ * Tests the agent settings in `packaging/kubernetes`, with network namespaces as pods and a real
+ * DNS server.
  */
 import { describe, it } from "vitest";
 import { KubernetesCluster, type MemberPlan, type PodMember } from "../src/kubernetes-cluster.ts";
@@ -43,7 +44,8 @@ describe.skipIf(!canRun).concurrent("five pods", () => {
 
       for (const kind of ["the same", "a new"]) {
         for (const [index, old] of members.entries()) {
-          // Only some pods crash, because failure detection makes that case slow.
+          // Crash only some of the pods and stop the others gracefully, because waiting for failure
+          // detection after each crash is slow.
           const isCrash = index % 2 === 0 && (kind === "the same" || index === 2);
           await cluster.remove(old, isCrash ? "SIGKILL" : "SIGTERM");
           expect(await old.agent.ended).toBe(isCrash ? null : 0);

@@ -10,14 +10,21 @@ import { ourProgram, type Program, referenceProgram } from "../src/programs.ts";
 const ours = ourProgram();
 const reference = referenceProgram();
 
-/** Node's garbage collector does not report individual pauses. */
+/**
+ * The metrics of HashiCorp Serf that our agent lacks. Node's garbage collector does not report
+ * individual pauses.
+ */
 const missingHere = ["runtime.gc_pause_ns"];
 /**
- * Wait for both metrics, because the remote event may fall into a later interval than the query.
+ * The last metrics that the scenario produces. The test waits for both, because the event from the
+ * other agent may be counted in a later metrics interval than the query.
  */
 const lastNames = ["serf.events.other", "serf.queries.load"];
 
-/** Repeats SIGUSR1 until the final metrics appear. HashiCorp Serf omits the current interval. */
+/**
+ * Sends SIGUSR1 repeatedly until a metrics dump contains all of `lastNames`. One dump is not
+ * enough, because HashiCorp Serf omits the interval that is still in progress.
+ */
 async function dump(agent: AgentProcess): Promise<void> {
   await until("finished intervals with the last metrics", async () => {
     agent.signal("SIGUSR1");

@@ -43,7 +43,7 @@ async function inGroup(tell: (group: AgentGroup) => Promise<void>): Promise<void
   }
 }
 
-/** Sends an event, and waits until it is in the listener's file. */
+/** Sends a user event, and waits until an event handler has appended its payload to `file`. */
 async function tell(agent: AgentProcess, payload: string, file: string): Promise<void> {
   const { exitCode } = await agent.command(agent.program, [
     "event",
@@ -62,9 +62,11 @@ async function tell(agent: AgentProcess, payload: string, file: string): Promise
 describe.skipIf(reference === undefined).concurrent("in a mixed cluster", () => {
   describe("a killed member", () => {
     /**
-     * Starts three members and kills one. HashiCorp Serf also gossips to dead members, which could
-     * absorb every transmission of a prune, and push/pull would not repair that loss. The test
-     * therefore avoids both a second victim and the `local` profile, which retransmits less.
+     * Starts three members and kills one of them.
+     *
+     * HashiCorp Serf also gossips to dead members, so every transmission of a prune message could
+     * go to a dead member. Push/pull would not repair that loss. To make this unlikely, the test
+     * kills only one member and avoids the `local` profile, which retransmits less often.
      */
     async function afterDeath(group: AgentGroup, { actor, other }: Sides, program: Program) {
       const flags = ["-log-level=debug", `-config-file=${config}`];

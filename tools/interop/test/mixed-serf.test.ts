@@ -152,7 +152,8 @@ describe.skipIf(reference === undefined)("a mixed cluster", () => {
         await until(`${recorder.agent.node} tells of it`, () =>
           recorder.events.some(
             (event) =>
-              // Our agent may coalesce the update into the join event, which then has the new tags.
+              // Accept a join event too. Our agent may coalesce the tag update into the member's
+              // join event, which then carries the new tags.
               (event.kind === "member-update" || event.kind === "member-join") &&
               event.members.some(
                 (member) => member.name === actor && member.tags["version"] === "2",

@@ -23,7 +23,10 @@ afterAll(async () => {
 /** `é` in Latin-1. Node cannot pass this raw byte as an argument, so the test uses a shell. */
 const accent = "\xe9";
 
-/** Runs a command with `accent` passed as a single byte. Returns the output as Latin-1. */
+/**
+ * Runs a command through a shell, passing each `é` in `words` as one Latin-1 byte. Returns the
+ * output decoded as Latin-1.
+ */
 function typed(program: Program, rpc: string, words: readonly string[]): Promise<string> {
   const quoted = words.map((word) => `"$(printf -- '${word.replaceAll(accent, "\\351")}')"`);
   const command = [program.executable, ...program.words].map((word) => `'${word}'`).join(" ");

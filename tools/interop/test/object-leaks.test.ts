@@ -1,5 +1,6 @@
 /**
- * A long-lived member, client or signal must not retain the short-lived objects that have used it.
+ * Checks that a long-lived member, RPC client or `AbortSignal` does not retain the short-lived
+ * objects that have used it.
  */
 import { getEventListeners } from "node:events";
 import { setImmediate as nextTurn } from "node:timers/promises";

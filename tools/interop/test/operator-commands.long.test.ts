@@ -82,7 +82,8 @@ describe("an operator", () => {
   });
 
   it("sees Node's warnings as JSON log lines", async () => {
-    // Node warns only when the TLS handshake starts, so a server must accept the connection.
+    // The test needs a server that accepts the health check's connection, because Node emits its
+    // warning only when the TLS handshake starts.
     const web = await WebService.start("web");
     onTestFinished(() => web.close());
     const check = { http: `https://127.0.0.1:${web.port}/` };

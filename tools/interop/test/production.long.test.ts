@@ -1,4 +1,7 @@
-/** Runs the commands of `docs/production.md` on two pods with private `/etc` and a real HAProxy. */
+/**
+ * Runs the commands of `docs/production.md` with a real HAProxy on two simulated machines (pods),
+ * each of which has its own `/etc`.
+ */
 import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { until } from "@x/test-support";
@@ -13,7 +16,10 @@ const WEB_NAME = "ip-10-77-0-3.eu-west-1.compute.internal";
 const SERVER = `require("node:http").createServer((_, answer) => answer.end("hello")).listen(8080)`;
 const OLD_FILE = "defaults\n  mode http\nfrontend old\n  bind :8080\n";
 
-/** A fake `systemctl` that records enabled units. The test runs them, so they stop with the pod. */
+/**
+ * A fake `systemctl` that only records which units are enabled. The test starts those units itself,
+ * so that they stop together with the pod.
+ */
 const SYSTEMCTL = `#!/bin/sh
 if [ "$*" = "reload haproxy" ]; then exec kill -USR2 "$(cat /var/lib/haproxy.pid)"; fi
 for word; do case $word in enable | --*) ;; *) echo "$word" >> /var/lib/units ;; esac; done`;
@@ -46,7 +52,11 @@ class Machine {
     return this.#outputs.map((output) => output()).join("");
   }
 
-  /** @throws if a command fails. */
+  /**
+   * Runs a shell script on the machine, and returns its output.
+   *
+   * @throws if a command fails.
+   */
   run(script: string): Promise<string> {
     return this.pod.shell(`${this.#preamble}\n{ ${script}\n} 2>&1`);
   }
@@ -62,8 +72,8 @@ class Machine {
   /** Runs code blocks from the guide, and starts the units that they enable. */
   async follow(...blocks: readonly string[]): Promise<void> {
     await this.run(`umask 077\n${blocks.join("")}`);
-    // Check the serf user's file access separately. The agent itself runs as root here, because
-    // other users may be unable to read the checkout.
+    // Check that the `serf` user can access the agent's files. Starting the agent would not show
+    // this, because the agent runs as root here: other users may be unable to read the checkout.
     await this.run(`setpriv --reuid=serf --regid=serf --clear-groups sh -ec '
       cat /etc/serf/* /var/lib/serf/keyring; touch /var/lib/serf/keyring'`);
     for (const unit of (await this.run("cat /var/lib/units")).trim().split("\n")) {
@@ -112,7 +122,8 @@ describe.skipIf(!canRun)("the production guide", { timeout: 120_000 }, () => {
     await until("HAProxy passes its check", async () => isBalancing.test(await get(reader)));
     expect(await get("-o /dev/null -w %{http_code} 10.77.0.1:8373/metrics")).toBe("401");
 
-    // The confirmed drain must fail, because this is the only instance.
+    // Negate the guide's `serf drain -confirm…` command. It must fail here, because it drains the
+    // only instance of `web`.
     expect(
       await web.run(`${CHECK.replace("serf drain -confirm", "! serf drain -confirm")}`),
     ).toMatch(

@@ -29,13 +29,16 @@ const run = promisify(execFile);
 const folder = mkdtempSync(join(tmpdir(), "recipe-servers-"));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-/** Starts `serf COMMAND` beside an agent; it runs until the test ends. */
+/** Starts a `serf` command as a sidecar of an agent. The command runs until the test ends. */
 function startSerf(servers: ServerGroup, agent: AgentProcess, words: readonly string[]): void {
   const [command = "", ...rest] = words;
   servers.start(ours.executable, [...ours.words, command, `-rpc-addr=${agent.rpc}`, ...rest]);
 }
 
-/** Waits until gossip has delivered `count` passing instances, so the first render is complete. */
+/**
+ * Waits until the agent sees `count` passing instances of the service. A template that is rendered
+ * afterwards includes all of them from the start.
+ */
 async function seesPassing(agent: AgentProcess, service: string, count: number): Promise<void> {
   await using client = await connectRpc({ address: agent.rpc, authKey: agent.token });
   await until(`${count} instances of ${service} pass`, async () => {
@@ -114,7 +117,7 @@ describe.skipIf(haproxy === undefined || nginx === undefined)("HAProxy and nginx
       "haproxy/haproxy.cfg.liquid",
       {
         ":8080": `127.0.0.1:${proxyPorts[0]}`,
-        // These settings require root.
+        // Remove these HAProxy settings, because they require root.
         "  chroot /var/lib/haproxy\n  user haproxy\n  group haproxy\n": "",
       },
       `${balance}.liquid`,
@@ -175,8 +178,9 @@ describe.skipIf(haproxy === undefined || nginx === undefined)("HAProxy and nginx
     await until("both use five servers", all("web-1,web-2,web-3,web-4,web-5"));
     expect(readFileSync(reloads, "utf8").trim().split("\n").sort()).toEqual(["haproxy", "nginx"]);
 
-    // Also check the rendered files, because proxy retries hide a dead backend. If dead backends
-    // accumulated, they could exhaust a request's retries.
+    // Check the rendered files as well as the responses, because a proxy hides a dead backend by
+    // retrying on another one. If dead backends accumulated in the files, a request could run out
+    // of retries.
     const only = (names: string) => async (): Promise<boolean> => {
       const counts = ["haproxy.cfg", "upstream.conf"].map(
         (file) => readFileSync(join(folder, file), "utf8").match(/^ {2}server /gm)?.length,
@@ -245,7 +249,7 @@ describe.skipIf(haproxy === undefined || nginx === undefined)("HAProxy and nginx
 const memcached = programOnPath("memcached", "memcached");
 const nutcracker = programOnPath("nutcracker", "nutcracker");
 
-/** Sends commands to memcached, and reads the response until it ends with `end`. */
+/** Sends commands to memcached, and reads the response up to the terminator `end`. */
 function memcachedCall(port: number, lines: string, end: string): Promise<string> {
   return new Promise((resolve, reject) => {
     const socket = connect(port, "127.0.0.1", () => socket.write(lines));

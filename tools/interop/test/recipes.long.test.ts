@@ -63,8 +63,8 @@ describe.skipIf(jq === undefined)("recipes for a cluster of five, one of which d
     const flags = [
       "-tag=role=web",
       "-tag=candidate=yes",
-      // If the script parsed table output, this tag would inject a fake member that wins the
-      // election.
+      // This tag value looks like a row of `serf members`. If the election script parsed that
+      // table, it would see a fake member, which would win the election.
       "-tag=note=x\na-stranger  127.0.0.1:1  alive  candidate=yes",
       `-event-handler=user:deploy=SERF=${root}/serf ${recipes}/rolling-deployment/on-deploy.sh`,
       `-event-handler=query:inventory=${recipes}/inventory/inventory.sh`,

@@ -17,7 +17,7 @@ describe.skipIf(!canRun).each(["38cab67", "c1e7e54", "e206de5"])(
     describe.each([false, true])("after a failure: %s", { timeout: 240_000 }, (awaitsFailure) => {
       it.concurrent.for(Object.entries(ADDRESSINGS))("%s", async ([, addressing], { expect }) => {
         const programs = [earlier, ourProgram(), earlier];
-        // Release 38cab67 rejects every keyring file.
+        // Do not use a keyring file with release 38cab67, which rejects every such file.
         const options = { awaitsFailure, hasKeyringFile: commit !== "38cab67" };
 
         const { handled } = await replaceInTurn(reference, programs, addressing, options);

@@ -1,4 +1,6 @@
-/** A rolling change of `probe_interval` in a cluster that also contains HashiCorp Serf agents. */
+/**
+ * Tests a rolling change of `probe_interval` in a cluster that also contains HashiCorp Serf agents.
+ */
 import { until } from "@x/test-support";
 import { expect, it, onTestFinished } from "vitest";
 import { type AgentProcess, allList } from "../src/agent-process.ts";
@@ -38,8 +40,9 @@ it.skipIf(reference === undefined)(
       await tune(index);
     }
     await allList([seed, ...agents], alive);
-    // The untuned agent must count the failures that the tuned agents declare. Two are normally
-    // enough.
+    // Make the victim fail repeatedly until flap damping holds it on all of our agents. This
+    // requires the agent with the default `probe_interval` to count the failures that the faster
+    // agents declare. Two failures are normally enough.
     const holdsVictim = ({ output }: AgentProcess) =>
       /WARN.*serf: .*hashicorp-2 .*failed/.test(output);
     for (let failure = 0; failure < 5 && !agents.every(holdsVictim); failure += 1) {

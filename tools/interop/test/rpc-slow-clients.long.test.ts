@@ -35,7 +35,10 @@ function text(value: string): Buffer {
   return Buffer.concat([Buffer.of(0xa0 | bytes.length), bytes]);
 }
 
-/** A client that only counts bytes. Decoding millions of records would make it the bottleneck. */
+/**
+ * An RPC client that only counts the bytes that it receives. If it decoded the millions of records,
+ * the test process would become the bottleneck.
+ */
 class CountingClient {
   readonly #socket: Socket;
   readonly #stopsReading: boolean;
@@ -130,7 +133,8 @@ it.skipIf(process.platform !== "linux")(
       expect(highestBytes - beforeBytes).toBeLessThan(growthLimitBytes);
       expect(highestBytes).toBeLessThan(residentLimitBytes);
       expect(slowestMs).toBeLessThan(latencyLimitMs);
-      // Each active client must receive more data than one queue can hold.
+      // Each client that keeps reading must receive more than the 512 records that fit in a
+      // stream's queue.
       const readers = crowd.filter((_, index) => index % 2 === 0);
       await until("the readers have been sent plenty", () =>
         readers.every((client) => client.readBytes > 512 * payloadBytes),

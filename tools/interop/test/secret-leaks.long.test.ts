@@ -1,4 +1,7 @@
-/** Plants canary secrets in the settings, and checks that only the full RPC token reveals any. */
+/**
+ * Plants canary secrets in the settings, and checks that only a client with the full RPC token can
+ * see any of them.
+ */
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -10,7 +13,10 @@ import { AgentGroup, runCommand } from "../src/agent-process.ts";
 import { ourProgram } from "../src/programs.ts";
 import { RunningProgram } from "../src/running-program.ts";
 
-/** The canary uses only letters, so that it is valid inside a base64 key or a metric name. */
+/**
+ * The prefix of every canary secret. It contains only letters, so that it is valid inside a base64
+ * key or a metric name.
+ */
 const MARK = "planted";
 const secret = (name: string): string => `${MARK}${name}`;
 const [FULL, READ, SERVICES] = [secret("Full"), secret("Read"), secret("Services")];
@@ -24,7 +30,10 @@ function configFlag(name: string, settings: object): string {
   return `-config-file=${join(folder, name)}`;
 }
 
-/** Returns settings whose commands and checks all fail, to provoke errors that could leak. */
+/**
+ * Returns settings that contain the canary secrets. All of their commands and health checks fail,
+ * to provoke error messages that could leak a secret.
+ */
 async function plantedSettings(): Promise<object> {
   const port = await freePort();
   const url = `http://ops:${secret("Password")}@127.0.0.1:${port}/up?token=${secret("Query")}`;

@@ -44,8 +44,8 @@ const FILES = inFile("packages/cli/test/agent-connection")(
 );
 
 /**
- * The test for each statement, keyed by its opening words. Advice needs no test, and has
- * `undefined`.
+ * The test that backs each statement, keyed by the statement's opening words. The value is
+ * `undefined` for statements that only give advice and so need no test.
  */
 const TESTS: Readonly<Record<string, Test | undefined>> = {
   "RPC port": inFile("tools/interop/test/agent-start.long")(
@@ -116,7 +116,8 @@ const TESTS: Readonly<Record<string, Test | undefined>> = {
 };
 
 /**
- * Extracts the statements. In the first section, each paragraph or list counts as one statement.
+ * Returns the sentences of SECURITY.md that mention tokens. In the first section, it returns all
+ * sentences of any paragraph or list that mentions tokens.
  */
 function tokenSentences(): readonly string[] {
   const text = read("SECURITY.md").replaceAll(/\[(.*?)\]\(.*?\)|\*\*/g, "$1");

@@ -39,7 +39,10 @@ async function statusOf(method: string, url: string, body?: object): Promise<num
   return response.status;
 }
 
-/** Tries every non-GET operation in the OpenAPI document, and lists those the token may use. */
+/**
+ * Tries every non-GET operation in the OpenAPI document, and returns the operations that the
+ * services token may use.
+ */
 async function allowedChanges(base: string): Promise<string[]> {
   const { paths } = (await (await fetch(`${base}openapi.json`)).json()) as { paths: object };
   const allowed: string[] = [];

@@ -33,7 +33,10 @@ describe.each(reference === undefined ? [ours] : [ours, reference])(
     const [file, updates] = [join(own, "services.json"), join(own, "updates")];
     let web: WebService;
     let agent: AgentProcess;
-    /** Runs the other implementation, so that the tags are tested for interoperability. */
+    /**
+     * A second agent that observes the service tags. It runs the other implementation, so that the
+     * test also covers interoperability.
+     */
     let watcher: AgentProcess;
     /** The process that runs the checks. */
     let checker: RunningProgram;

@@ -3,8 +3,9 @@
  * build.
  *
  * Each operation gets its own processes, and is repeated with a new name each time. The processes
- * are compared after 5 and after 10 times the warm-up count: by then caches are full, but a leak
- * still grows.
+ * are measured after 5 × `warmUpCount` repetitions and again after 10 × `warmUpCount`. Bounded
+ * caches are full by the first measurement, so growth between the two measurements indicates a
+ * leak.
  *
  * To investigate a failure, select the operation with `-t` and set `SOAK_SNAPSHOTS` to a directory.
  * Then compare the two heap snapshots of the process in Chrome DevTools. Writing a snapshot
@@ -18,13 +19,20 @@ import type { Usage } from "./soak/measured-process.ts";
 import { libraryCall, type Operation, OPERATIONS } from "./soak/operations.ts";
 
 /**
- * Without any leak, hash tables are resized, log buffers fill, and rare paths run for the first
- * time.
+ * How much a process may grow without being reported as leaking. Even a process without a leak
+ * grows a little, because hash tables are resized, log buffers fill, and rare code paths run for
+ * the first time.
  */
 const TOLERANCE = { bytes: 192 * 1_024, descriptors: 4 };
-/** Covers delayed writes of state files, and responses that are cached for a moment. */
+/**
+ * How long to wait before a measurement if the operation sets no `retentionMs`. This leaves time
+ * for delayed writes of state files to finish, and for briefly cached responses to expire.
+ */
 const DEFAULT_RETENTION_MS = 4_000;
-/** By then, every periodic task has run once, and the agent's minute of metrics history is full. */
+/**
+ * The minimum uptime before the processes are measured. After this time, every periodic task has
+ * run once, and the agent's one-minute metrics history is full.
+ */
 const START_UP_MS = 65_000;
 const SNAPSHOT_DIRECTORY = process.env["SOAK_SNAPSHOTS"];
 
@@ -50,7 +58,9 @@ async function measureGrowth(deployment: Deployment, operation: Operation): Prom
 
   async function usageAt(multiple: number): Promise<Usage[]> {
     await repeatUpTo(multiple * warmUpCount - 1);
-    // Expiry cannot be observed from outside. Some tables are only purged by the next operation.
+    // Wait a fixed time for retained data to expire, because expiry cannot be observed from
+    // outside. Then run the operation once more, because some tables purge expired entries only
+    // when they are next used.
     await Promise.all([startUp, delay(retentionMs)]);
     await runOnce();
     return Promise.all(

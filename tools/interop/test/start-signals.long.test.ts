@@ -26,7 +26,8 @@ it.skipIf(process.platform !== "linux")(
     onTestFinished(() => void agent.kill("SIGKILL"));
     let output = "";
     agent.stdout.on("data", (chunk: Buffer) => (output += chunk.toString()));
-    // Wait for the SIGHUP handler, which is the lowest bit of `SigCgt`. Source: proc(5).
+    // Wait until the process has installed its SIGHUP handler, which sets the lowest bit of the
+    // `SigCgt` mask. Source: proc(5).
     await expect
       .poll(() => readFileSync(`/proc/${agent.pid}/status`, "utf8"), { ...soon, interval: 1 })
       .toMatch(/^SigCgt:\s+\w+[13579bdf]$/m);

@@ -1,6 +1,7 @@
 /**
  * Runs the commands of `docs/production.md` on two load balancers and two web servers, which boot
- * systemd and install the Debian package. The tests share this site, and each restores its health.
+ * systemd and install the Debian package. All tests share these four machines, so each test must
+ * leave them healthy.
  *
  * Needs root and `apt-get install systemd-container debootstrap debhelper iproute2 dnsmasq-base`.
  * Set `SERF_DEB` to test an existing package instead of building one.
@@ -19,7 +20,8 @@ import { Container } from "./systemd/container.ts";
 const SERF = "SERF_RPC_AUTH_FILE=/etc/serf/token serf";
 const TEMPLATE = "/etc/haproxy/haproxy.cfg.liquid";
 /**
- * Responses are slow and there is no graceful shutdown, so an undrained stop always loses requests.
+ * The web application. It takes a second to respond and has no graceful shutdown, so stopping it
+ * without a drain always loses requests.
  */
 const APPLICATION = `process.title = "shop";
 require("node:http").createServer((request, response) => {
@@ -35,7 +37,7 @@ let network: PodNetwork;
 let lb1: Container, lb2: Container, web1: Container, web2: Container;
 const machines: Container[] = [];
 
-/** The code block of the manual that contains this text. */
+/** Returns the code block of `docs/production.md` that contains `text`. */
 function manual(text: string): string {
   const block = commandsOf("docs/production.md").find((each) => each.includes(text));
   if (block === undefined) throw new Error(`no code block in the manual contains '${text}'`);
@@ -65,7 +67,8 @@ async function untilHealthy(): Promise<void> {
 }
 
 /**
- * Sends requests from before the action until the site is healthy again, and returns the failures.
+ * Runs `action` under a constant load of requests, and returns the requests that failed. The load
+ * starts before the action, and continues until all machines are healthy again.
  */
 async function failuresDuring(
   action: () => Promise<unknown>,
@@ -228,7 +231,7 @@ describe.skipIf(!canRun)("the production guide under systemd", { timeout: 480_00
 
   it("loses no request in an upgrade, and leaves no process on the old binary", async () => {
     const failures = await failuresDuring(async () => {
-      // dpkg runs the same steps for a reinstallation as for a newer version.
+      // Simulate an upgrade by reinstalling the same package, for which dpkg runs the same steps.
       for (const machine of machines) {
         expect(await machine.run("dpkg -i serf.deb")).not.toMatch(/failed/i);
         await untilHealthy();
@@ -237,7 +240,7 @@ describe.skipIf(!canRun)("the production guide under systemd", { timeout: 480_00
 
     expect(failures).toEqual([]);
     for (const unit of ["serf", "serf-render"]) {
-      // The link to a replaced binary ends in "(deleted)".
+      // If the process still ran the old binary, this link would end in "(deleted)".
       expect(await lb1.run(`readlink /proc/${await mainPid(lb1, unit)}/exe`)).toBe("/usr/bin/serf");
     }
   });

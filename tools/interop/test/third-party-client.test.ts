@@ -38,8 +38,9 @@ function call(command: string, body?: object): Promise<Reply> {
 }
 
 /**
- * Every record that the package has emitted. If several records arrive together, it emits only the
- * last. It also mistakes a record that arrives together with a response for that response.
+ * Every stream record that the `serf-rpc` package has emitted. The package can lose records in two
+ * ways. If several records arrive together, it emits only the last one. If a record arrives
+ * together with the response to a command, it mistakes the record for the response.
  */
 const emittedRecords: Reply[] = [];
 
@@ -62,8 +63,9 @@ async function listen(type: string): Promise<{ readonly heard: Reply[]; readonly
 beforeAll(async () => {
   const flags = [`-encrypt=${key}`, "-log-level=debug"];
   mate = await group.start(ours, { node: "mate", flags });
-  // Start this agent last. It emits its own join event after a second, and that event must not
-  // arrive together with the response to `stream`.
+  // Start this agent last, so that the first test subscribes before the agent emits its own join
+  // event a second later. If that event arrived together with the response to `stream`, the package
+  // would mistake it for the response.
   agent = await group.start(ours, { node: "served", flags: [...flags, "-tag=role=web"] });
   await new Promise<void>((resolve, reject) => {
     const options = { rpc_host: "127.0.0.1", rpc_port: agent.rpcPort };
@@ -79,7 +81,8 @@ describe("the serf-rpc package against our agent", () => {
 
     expect(await call("join", { Existing: [mate.bind] })).toEqual({ Num: 1 });
 
-    // The agent's own join may arrive first, or in the same batch.
+    // Search all records, because the agent's own join may arrive before the join of `mate`, or in
+    // the same batch.
     await until("the join is heard", () =>
       heard.some((record) =>
         (record["Members"] as Reply[]).some((member) => member["Name"] === "mate"),

@@ -69,12 +69,15 @@ class FreePorts {
   }
 }
 
-/** Reads a log file, which may not exist yet just after its agent has started. */
+/** Reads an agent's log file. Returns an empty string if the agent has not created the file yet. */
 function textOf(path: string): string {
   return existsSync(path) ? readFileSync(path, "utf8") : "";
 }
 
-/** Allows for failure detection, which takes several seconds, or longer on a busy machine. */
+/**
+ * The timeout for running all commands of one page. It allows for failure detection, which takes
+ * several seconds, or longer on a busy machine.
+ */
 const PAGE_LIMIT_MS = 180_000;
 
 const haproxy = programOnPath("haproxy", "haproxy");
@@ -118,7 +121,8 @@ describe.each([
       expect(promised.length).toBeGreaterThan(5);
 
       for (const { commands, output } of promised) {
-        // Wait only where the page has a `sleep`, because a user may paste all commands at once.
+        // Wait only where the page has a `sleep`. The commands must work without other pauses,
+        // because a user may paste them all at once.
         const [first = "", last] = commands.split(/^sleep \d+\n/m);
         let shown = await shell.run(first);
         if (last !== undefined) {

@@ -2,7 +2,11 @@ import { describe, expect, it } from "vitest";
 import { findBreakingChanges } from "../src/breaking-changes.ts";
 import { readReleases } from "../src/release-record.ts";
 
-/** Known breaking changes between past releases. The current packages follow the later release. */
+/**
+ * The breaking changes that have already been released. Where two past releases are incompatible,
+ * the current packages match the later one, so the check against the earlier one reports these
+ * differences.
+ */
 const KNOWN_BREAKS = [
   // Handlers typed for `SerfEvent` still compile, but receive additional event kinds.
   "38cab67: @x/agent AgentBackend: gives",
@@ -12,9 +16,10 @@ const KNOWN_BREAKS = [
   "38cab67: @x/serf/node SnapshotFile: gives",
   // A custom file system receives the mode "create" instead of "truncate".
   "38cab67: @x/serf/node SnapshotFileOptions: refuses",
-  // The last argument is a view of the member table, which is not exported.
+  // The constructor's last argument is a view of the member table, which is not exported.
   "38cab67: @x/swim/wire StreamReader: has another constructor",
-  // This constant has literal number types, and its `triedHosts` limit was raised.
+  // The `triedHosts` limit was raised. This changed the constant's type, because its fields have
+  // literal number types.
   "afed908c: @x/gateway dnsLimits: is gone or has another type",
 ];
 

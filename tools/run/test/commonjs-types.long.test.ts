@@ -1,7 +1,8 @@
 /**
- * With `"module": "commonjs"`, TypeScript 5 ignores `exports`, so `types` and `typesVersions` must
- * also list every entry point. This test uses TypeScript 5 because the project's compiler no longer
- * has that resolution mode.
+ * Checks that CommonJS projects can resolve our types. With `"module": "commonjs"`, TypeScript 5
+ * ignores `exports` in `package.json`, so `types` and `typesVersions` must also list every entry
+ * point. The test uses TypeScript 5 because the project's own, newer compiler lacks that resolution
+ * mode.
  */
 import { spawnSync } from "node:child_process";
 import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";

@@ -25,7 +25,7 @@ it("packs tarballs with third-party notices, and preserves other files in the ta
   };
   for (const program of [/^x-serf-cli-/, /^x-agent-app-/]) {
     const text = notices(program, "dist/bundle");
-    // These cover gateway dependencies, dashboard dependencies and a transitive dependency.
+    // Spot-check dependencies of the gateway and of the dashboard, and one transitive dependency.
     for (const name of ["liquidjs", "zod", "preact", "uplot", "thunky"]) {
       expect(text).toMatch(new RegExp(`^${name} \\d.*\n-+\n\n[^]{0,100}Copyright`, "m"));
     }

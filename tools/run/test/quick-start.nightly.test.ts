@@ -19,7 +19,7 @@ const host = new MinimalHost(folder);
 beforeAll(() => host.install(), START_TIMEOUT_MS);
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-/** Waits for a command to exit with code 0. @returns its output. */
+/** Waits for a command to exit with code 0, and returns its output. */
 async function succeeds(command: RunningProgram, withinMs?: number): Promise<string> {
   const exitCode = await command.ends(withinMs).catch(() => command.kill());
   if (exitCode !== 0)

@@ -40,7 +40,10 @@ function withDependencies(task: Task): Set<Task> {
   return found;
 }
 
-/** Lists the repository files that a file imports. A package import maps to its `package.json`. */
+/**
+ * Lists the repository files that a file imports. An import of a workspace package is represented
+ * by that package's `package.json`.
+ */
 function importsOf(path: string): string[] {
   if (!/\.(tsx?|mjs)$/.test(path)) return [];
   const text = readFileSync(root + path, "utf8");

@@ -25,7 +25,7 @@ it("lists the library options with their types and defaults", async () => {
     "| `probeIntervalMs`<br>`number` | lan `1000`, wan `5000`, local `1000` |",
   );
   expect(page).toContain("| `refinement.memorySize`<br>`number` | `128` |");
-  // This default comes from a docstring.
+  // The default of `bind` is taken from the option's docstring.
   expect(page).toContain("| `bind`<br>`string` | `0.0.0.0:7946` |");
   const { code } = await format("page.md", page);
   await expect(code).toMatchFileSnapshot("../../../docs/library-options.md");

@@ -1,4 +1,7 @@
-/** The examples in `docs/reference/wire-extensions.md` are exactly what the codecs produce. */
+/**
+ * Checks that the examples in `docs/reference/wire-extensions.md` are exactly what the codecs
+ * produce.
+ */
 import { readFileSync } from "node:fs";
 import { expect, it } from "vitest";
 import { nameHash } from "../../../packages/serf/src/core/random-id.ts";
@@ -33,7 +36,8 @@ const event = {
   serial: { run: SESSION, number: 1, sender: nameHash("web-1"), originCluster: 70 },
 } as const;
 
-// The session after its first event, which was delivered at time 0.
+// A receiver's state for the sender session, after it delivered the session's first event at time
+// 0.
 const session = new SenderSession(SESSION, 0, 2);
 session.startOffset = { state: "following", number: 1 };
 session.setOrigin(70, 0);

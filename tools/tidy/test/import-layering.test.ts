@@ -4,8 +4,9 @@ import { describe, expect, it } from "vitest";
 import { packageFolders, root } from "../../run/workspace.mjs";
 
 /**
- * A package's directories, from the lowest layer to the highest. A directory may import only lower
- * layers. Files directly in `src` are exempt, but import cycles are forbidden even for types.
+ * The layers of a package: its directories, from the lowest to the highest. A directory must not
+ * import from a higher layer. Files directly in `src` are exempt from this rule. Import cycles are
+ * forbidden everywhere, even if they involve only types.
  */
 interface FolderOrder {
   readonly folders: readonly string[];
@@ -140,7 +141,10 @@ function importsOf(name: string): ReadonlyMap<string, readonly string[]> {
   );
 }
 
-/** Returns a file's layer, or an empty string for top-level files and `compat/`. */
+/**
+ * Returns the directory that determines a file's layer. Returns an empty string for files that
+ * belong to no layer, namely those directly in `src` or under `compat/`.
+ */
 function folderOf(path: string): string {
   return dirname(path) === "." || isCompat(path) ? "" : posix.dirname(path);
 }

@@ -8,7 +8,10 @@ function patternSource(pattern: string, wildcard: string): string {
   return pattern.replaceAll(/[^\w*]/g, String.raw`\$&`).replaceAll(/\*+/g, wildcard);
 }
 
-/** Supports only the syntax that our `.gitignore` uses: names, paths and `*`. */
+/**
+ * Regular expressions for `.git` and the entries of `.gitignore`. The conversion supports only the
+ * syntax that our `.gitignore` uses: names, paths and `*`.
+ */
 const IGNORED = [".git", ...readFileSync(join(root, ".gitignore"), "utf8").split("\n")]
   .filter((line) => line !== "" && !line.startsWith("#"))
   .map((line) => new RegExp(`(^|/)${patternSource(line.replace(/\/$/, ""), "[^/]*")}$`));

@@ -13,7 +13,10 @@ const { scripts } = JSON.parse(readFileSync(join(root, "package.json"), "utf8"))
   readonly scripts: Readonly<Record<string, string>>;
 };
 
-/** Checks project-specific rules. The format check already validates the YAML syntax. */
+/**
+ * Checks this project's rules for GitHub Actions workflows. The YAML syntax is not checked here,
+ * because the format check already validates it.
+ */
 describe("workflows", () => {
   it("consist of the CI, nightly and release workflows", () => {
     expect(names).toEqual(["ci.yml", "nightly.yml", "release.yml"]);

@@ -1,6 +1,6 @@
 import type { AgentWorld } from "../../src/agent-world.ts";
 
-/** An `AgentWorld` that captures output and lets tests send signals. */
+/** A fake process environment for the agent. It captures output and lets tests send signals. */
 export class FakeWorld implements AgentWorld {
   readonly usage = "Usage: serf agent [options]";
   stdout = "";

@@ -2,7 +2,10 @@ import type { Coordinate } from "@x/vivaldi";
 import { describe, expect, it } from "vitest";
 import { LatencyPlane, type Place } from "../../src/map/latency-plane.ts";
 
-/** Three data centres, 90, 160 and 220 ms from each other; members 1 ms apart within each. */
+/**
+ * Builds network coordinates for members in three data centres. The RTTs between the data centres
+ * are 90, 160 and 220 ms, and members of the same data centre are 1 ms apart.
+ */
 function threeCentres(memberCount: number): Map<string, Coordinate> {
   const centres = [
     [0, 0, 0],

@@ -7,7 +7,10 @@ import { record, servicesJson } from "../support/member-records.ts";
 const PASSING = { "service.web": "80:passing" };
 const WEB = servicesJson([record("m0", { tags: PASSING })])[0] as ServiceJson;
 
-/** Builds a list with the service `web` from `[member, instance ID, overrides]` tuples. */
+/**
+ * Builds a service list that contains only `web`, with one instance for each
+ * `[member, instance ID, overrides]` tuple.
+ */
 function web(...instances: readonly [string, string, Partial<InstanceJson>?][]): ServiceJson[] {
   const first = WEB.instances[0] as InstanceJson;
   return [

@@ -6,7 +6,7 @@ import type { ClusterSource, KeyResult } from "../../src/source/cluster-source.t
 class KeyCluster implements Pick<ClusterSource, "changeKey" | "listKeys"> {
   readonly rings = [["old"], ["old"], ["old"]];
   readonly calls: string[] = [];
-  /** The number of upcoming operations that will each lose one response. */
+  /** How many of the next key operations will get responses from only two of the three members. */
   lostCount = 0;
   refusal: string | undefined;
 

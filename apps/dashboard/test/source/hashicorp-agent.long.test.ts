@@ -23,7 +23,9 @@ describe.skipIf(reference === undefined)("the dashboard with a HashiCorp Serf ag
       flags: [...flags, `-join=${own.bind}`],
     });
     await own.sees("EventMemberJoin: other");
-    // Log lines are backfilled only if they predate the event stream by five seconds.
+    // The dashboard takes a past member event from the log only if the line is at least five
+    // seconds older than the event stream. The test therefore waits that long before it opens the
+    // stream.
     const oldMs = Date.now() + 5_000;
     await other.kill();
     await own.sees("Received event: member-failed");

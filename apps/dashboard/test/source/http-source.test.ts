@@ -11,7 +11,7 @@ class RecordingObserver implements SourceObserver {
   memberCount = 0;
   #changed: () => void = () => {};
 
-  /** Consumes connection states until one of this kind appears, waiting if necessary. */
+  /** Waits for the next connection state of the given kind, and discards the states before it. */
   async next(kind: Connection["kind"]): Promise<Connection> {
     for (;;) {
       for (let told = this.connections.shift(); told !== undefined; told = this.connections.shift())

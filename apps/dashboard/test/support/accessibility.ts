@@ -6,18 +6,27 @@ import type { Page } from "playwright-core";
 
 const source = readFileSync(createRequire(import.meta.url).resolve("axe-core/axe.min.js"), "utf8");
 
-/** Selector for the open drawer, for tests that have already checked the rest of the page. */
+/**
+ * The CSS selector of the open drawer. Tests that have already checked the rest of the page pass it
+ * to `seriousFindings`.
+ */
 export const PANEL = "[role=dialog]";
 
-/** Rows after the fifth are skipped because they all have the same markup. */
+/**
+ * The CSS selector of all table rows after the fifth. The check skips these rows, because they have
+ * the same markup as the first five.
+ */
 const MORE_ROWS = "tbody tr:nth-child(n + 6)";
 
 /**
- * @param part - a selector.
- * @returns serious and critical findings, one line each.
+ * Checks a page for accessibility violations.
+ *
+ * @param part - the CSS selector of the part of the page to check.
+ * @returns one line for each serious or critical violation.
  */
 export async function seriousFindings(page: Page, part = "html"): Promise<readonly string[]> {
-  // Inject through the debugger, because the page's Content Security Policy blocks other scripts.
+  // Load axe-core with `evaluate`, because the page's Content Security Policy would block an
+  // injected script tag.
   await page.evaluate(source);
   const context = { include: [[part]], exclude: [[MORE_ROWS]] };
   const options = { preload: false, resultTypes: ["violations"] };

@@ -4,7 +4,10 @@ import { chromium, type Browser, type Page } from "playwright-core";
 
 const places = ["/usr/bin/chromium", "/usr/bin/chromium-browser", "/usr/bin/google-chrome"];
 
-/** The Chromium executable. Without it, browser tests are skipped with a warning, or fail in CI. */
+/**
+ * The path of the Chromium executable. If Chromium is not installed, the browser tests fail in CI
+ * and are skipped with a warning elsewhere.
+ */
 export const chromiumPath: string | undefined = places.find((path) => existsSync(path));
 if (chromiumPath === undefined) {
   if (process.env["CI"]) throw new Error("CI needs Chromium (Debian's package chromium)");

@@ -31,8 +31,12 @@ let page: ReturnType<typeof dashboardFiles> | undefined;
 export class FakeGateway {
   readonly members: readonly FakeMember[];
   /**
-   * The agent's availability. While an agent is down, a gateway serves cached data. The last value
-   * imitates older gateways, which cache members but not statistics.
+   * The simulated state of the agent behind the gateway:
+   *
+   * - `there`: the agent is running.
+   * - `away`: the agent is down, and the gateway serves cached data.
+   * - `away, its figures too`: like `away`, but `/v1/agent` returns 503. This imitates older
+   *   gateways, which cache members but not statistics.
    */
   agent: "there" | "away" | "away, its figures too" = "there";
   readonly #server: Server;
@@ -63,7 +67,11 @@ export class FakeGateway {
     });
   }
 
-  /** @param key - the required bearer token, or an empty string to disable authentication. */
+  /**
+   * Starts a fake gateway on a free loopback port.
+   *
+   * @param key - the required bearer token, or an empty string to disable authentication.
+   */
   static async start(members: readonly FakeMember[], key = ""): Promise<FakeGateway> {
     const crowd = new FakeGateway(members, key);
     await new Promise<void>((resolve) => {
@@ -81,7 +89,9 @@ export class FakeGateway {
     this.tell("/v1/events", [{ event: "user", name, ltime: "1", payload }]);
   }
 
-  /** Fails the members and emits one event per member, like an agent without coalescing. */
+  /**
+   * Marks the members as failed and emits one event per member, like an agent without coalescing.
+   */
   fail(members: readonly FakeMember[]): void {
     for (const member of members) member.status = "failed";
     this.tell(
@@ -97,12 +107,15 @@ export class FakeGateway {
     ]);
   }
 
-  /** Whether the stream has a subscriber. */
+  /** Whether any client is subscribed to the stream at `path`, such as `/v1/events`. */
   hasReader(path: string): boolean {
     return [...this.#streams.values()].includes(path);
   }
 
-  /** Sends records to the stream's current subscribers. Timestamps default to the current time. */
+  /**
+   * Sends records to the current subscribers of the stream at `path`. Timestamps default to the
+   * current time.
+   */
   tell(path: string, records: readonly object[]): void {
     const time = new Date().toISOString();
     const lines = records.map((record) => {

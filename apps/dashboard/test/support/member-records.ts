@@ -20,7 +20,8 @@ export function records(count: number): readonly SourceMember[] {
 /**
  * Builds the services that `/v1/services` would list for these members.
  *
- * @param isServing - whether services on failed members are assumed to be reachable.
+ * @param isServing - whether instances on failed members are assumed to accept connections, so that
+ *   they can serve as a last resort.
  */
 export function servicesJson(
   members: readonly TaggedMember[],

@@ -19,7 +19,7 @@ import { ourProgram } from "../../src/programs.ts";
 import { commandsOf, recipes, root } from "../../src/recipe-cluster.ts";
 import { RunningProgram } from "../../src/running-program.ts";
 
-/** The number of machines that start together while the previous wave is killed. */
+/** The number of machines in a wave. Each wave starts together and replaces the previous wave. */
 const WAVE_SIZE = 8;
 const RECIPE = "examples/recipes/autoscaling/README.md";
 const SETTINGS = /```json\n(.*?)```/s.exec(readFileSync(join(root, RECIPE), "utf8"))?.[1] ?? "";
@@ -88,7 +88,10 @@ async function deploy({ rpcAddress = "" }: RunningNode): Promise<void> {
   }
 }
 
-/** Starts Prometheus with the alerts' `for` delays removed. Returns a PromQL query function. */
+/**
+ * Starts Prometheus with the example alert rules, minus their `for` delays so that alerts fire
+ * immediately. Returns a function that runs a PromQL query.
+ */
 async function startPrometheus(
   balancers: readonly Balancer[],
 ): Promise<(query: string) => Promise<readonly Record<string, string>[]>> {
@@ -130,7 +133,7 @@ export async function runChurn(machineCount: number): Promise<void> {
   const first = { node: "lb-1", bindPort: await freePort(), httpPort: await freePort() };
   const second = { node: "lb-2", bindPort: await freePort(), httpPort: await freePort() };
   const site = {
-    // Speed up the recipe's timeout from 1 h to 6 s.
+    // Shorten the recipe's `reconnect_timeout` from 1 h to 6 s.
     ...(JSON.parse(SETTINGS.replace('"1h"', '"6s"')) as object),
     profile: "local",
     label: "prod",
@@ -140,8 +143,8 @@ export async function runChurn(machineCount: number): Promise<void> {
   writeFileSync(join(folder, "site.json"), JSON.stringify(site));
   const [steady, restarted] = await Promise.all([startBalancer(first), startBalancer(second)]);
 
-  // Build an image whose snapshot lists a dead member. Half of the machines boot from a copy that
-  // has been through the recipe's cleanup step.
+  // Build a disk image whose snapshot file lists a dead member. Half of the machines boot from this
+  // image as it is, and the other half from a copy that has been through the recipe's cleanup step.
   const early = [await startMachine(`early${GROUP}`), await startMachine("builder")];
   await kill(early.toReversed());
   expect(readFileSync(join(folder, "builder/snapshot"), "utf8")).toContain(`early${GROUP}`);
@@ -185,7 +188,7 @@ export async function runChurn(machineCount: number): Promise<void> {
   for (const node of nodes) expect(fileOf(node).length).toBeLessThan(4_000);
 
   // The snapshot is append-only until it is compacted at 128 KiB, so it may still mention dead
-  // members. Restart the agent to check which members it restores.
+  // members. Check only its size here, and then restart the agent to see which members it restores.
   expect(readFileSync(join(folder, "lb-1/snapshot")).length).toBeLessThan(140_000);
   await steady.kill("SIGTERM");
   const again = await startBalancer(first);

@@ -25,7 +25,8 @@ const member: Scenario = {
     "key statsd_addr": "gets figures",
     "key statsite_addr": "gets figures",
     "key user_event_size_limit": [true, false],
-    // The handler's byte count includes the newline that is appended to the payload.
+    // The handler counts 1,101 bytes: the 1,100-byte payload plus the newline that the agent
+    // appends.
     "key query_size_limit": "1101",
     "key query_response_size_limit": 1_500,
     "key leave_on_terminate": 0,
@@ -132,14 +133,16 @@ const returning: Scenario = {
       skip_leave_on_interrupt: true,
     });
     await seed.sees("EventMemberJoin: one");
-    // The agent's log may lag the seed's. Wait for a line that follows the snapshot message.
+    // The agent's output may arrive later than the seed's. Wait for a line that is logged after
+    // "Ignoring previous leave in snapshot", which is checked below.
     await agent.sees("Join completed");
     const client = await harness.client(agent);
     const self = await memberOf(client, "one");
     const held = (await client.listKeys()).keys;
     const seen = {
       "key interface": self?.address,
-      // The seed has only the first key, so the join proves that this key is the primary key.
+      // The seed has only the first key, so the successful join proves that the agent uses that key
+      // as its primary key.
       "key keyring_file":
         keys.every((key) => key in held) && "writes with the first key, knows both",
       "key role": self?.tags["role"],
@@ -165,7 +168,8 @@ const uncompressed: Scenario = {
     const firstByte = async (enable_compression: boolean): Promise<number> => {
       const server = await listen("tcp");
       const agent = await harness.start({ enable_compression });
-      // Enlarge the state with events, because our agent compresses only above one TCP segment.
+      // Enlarge the push/pull state with user events, because our agent compresses the state only
+      // if it exceeds one TCP segment.
       const client = await harness.client(agent);
       for (let count = 0; count < 4; count += 1) {
         await client.userEvent(`long-${count}`, bytes("x".repeat(400)));
@@ -216,7 +220,8 @@ const own: Scenario = {
 
 const discovered: Scenario = {
   title: "members that find each other by mDNS on the loopback interface",
-  // HashiCorp Serf's release lacks the mDNS interface flag, and crashes with mDNS on loopback.
+  // Skip HashiCorp Serf. Its released version has no flag for the mDNS interface, and crashes when
+  // it uses mDNS on loopback.
   referenceForms: [],
   expected: {
     "key discover": "finds the other",

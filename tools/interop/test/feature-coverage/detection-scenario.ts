@@ -1,5 +1,6 @@
 /**
- * The effect of the failure detection settings. Slow values leave a wide margin on a busy machine.
+ * A scenario that verifies the failure detection settings. It uses values that slow detection down
+ * a lot, so that their effect is unmistakable even on a busy machine.
  */
 import type { Scenario } from "./scenario.ts";
 
@@ -41,7 +42,8 @@ export const detectionScenario: Scenario = {
       timeline("patient", { suspicion_mult: 8 }, [/EventMemberFailed/]),
     ]);
     return {
-      // Without the settings, these times are at most 2 s, 2.5 s and 5 s.
+      // With default settings, the three times below would be at most 2 s, 2.5 s and 5 s
+      // respectively.
       "key probe_interval": suspectedMs > 3_000 && "delays the suspicion",
       "key probe_timeout": suspectedMs - pingMs > 3_000 && "ends the direct ping early",
       "key suspicion_mult": failedMs > 6_000 && "delays the failure",

@@ -46,7 +46,10 @@ function seenEntries(): ReadonlySet<string> {
   return seen;
 }
 
-/** All commands share the implementation of these flags, so only `query` must cover them. */
+/**
+ * The flags for connecting to an agent. All commands share one implementation of these flags, so a
+ * test is required only for `serf query`.
+ */
 const connectionFlags: ReadonlySet<string> = new Set(["rpc-addr", "rpc-auth", "rpc-auth-file"]);
 
 async function allEntries(): Promise<readonly string[]> {

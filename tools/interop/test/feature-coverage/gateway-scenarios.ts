@@ -1,4 +1,7 @@
-/** Scenarios for the gateway, both embedded and as a sidecar. HashiCorp Serf has no gateway. */
+/**
+ * Scenarios for the gateway, both inside the agent and as a sidecar. They skip HashiCorp Serf,
+ * which has no gateway.
+ */
 import { Resolver } from "node:dns/promises";
 import { request } from "node:http";
 import { freePort, until } from "@x/test-support";
@@ -119,7 +122,10 @@ const beside: Scenario = {
   },
 };
 
-/** Two members offer `web` in different zones. Tests both embedded and sidecar DNS. */
+/**
+ * Tests `dns_prefer` in the agent's DNS server and in the `serf dns` sidecar, with two members that
+ * offer `web` in different zones.
+ */
 const preferring: Scenario = {
   title: "DNS that prefers the local zone",
   referenceForms: [],

@@ -6,7 +6,9 @@ import type { Scenario } from "./scenario.ts";
 const keys = ["YWFhYWFhYWFhYWFhYWFhYQ==", "YmJiYmJiYmJiYmJiYmJiYg=="];
 const bytes = (text: string): Uint8Array => new TextEncoder().encode(text);
 
-/** One client of an agent with a token, in a cluster of two. */
+/**
+ * Runs the RPC commands from one client, against an agent that requires a token and has one peer.
+ */
 export const rpcScenario: Scenario = {
   title: "a client of the RPC port",
   forms: ["file"],

@@ -10,7 +10,10 @@ import { flagName } from "../../../../packages/agent/src/config/settings/setting
 import { AgentGroup, type AgentProcess } from "../../src/agent-process.ts";
 import type { Program } from "../../src/programs.ts";
 
-/** How settings reach the agent. With `flags`, settings that have no flag still use a file. */
+/**
+ * Whether settings are passed to the agent in a configuration file or as flags. Settings that have
+ * no flag always go into a file.
+ */
 export type Form = "file" | "flags";
 
 /** Agent settings. Nested settings use dotted names, such as `mdns.interface`. */
@@ -57,7 +60,10 @@ export class ScenarioHarness {
     return agent;
   }
 
-  /** Starts an agent without waiting. Defaults: name `one`, free ports and the `local` profile. */
+  /**
+   * Starts an agent without waiting for it to run. By default, the agent is named `one`, and uses
+   * free ports and the `local` profile.
+   */
   async launch(settings: Settings): Promise<AgentProcess> {
     const [bindPort, rpcPort] = [await freePort(), await freePort()];
     const all: Settings = {
@@ -77,7 +83,10 @@ export class ScenarioHarness {
     });
   }
 
-  /** Opens an RPC client, which is cheaper than spawning the CLI. `close` disconnects it. */
+  /**
+   * Opens an RPC client, which is cheaper than spawning the CLI. The client is disconnected when
+   * the harness is closed.
+   */
   async client(agent: AgentProcess, authKey?: string): Promise<RpcClient> {
     const client = await connectRpc({
       address: agent.rpc,

@@ -6,7 +6,10 @@ import type { Scenario } from "./scenario.ts";
 import { type Form, ScenarioHarness } from "./scenario-harness.ts";
 
 const reference = referenceProgram();
-/** Allows for a busy machine. On an idle machine, a scenario takes only seconds. */
+/**
+ * The timeout of one scenario. It is long enough for a busy machine, although a scenario takes only
+ * seconds on an idle machine.
+ */
 const waitTimeoutMs = 180_000;
 const ours = ourProgram();
 const runs = scenarios.flatMap((scenario) => [

@@ -29,10 +29,11 @@ const reaping: Scenario = {
     await agent.sees("EventMemberJoin: dead");
     await agent.sees("EventMemberJoin: left");
     await dead.kill();
-    // Keep `left` running for now, because its confirmation speeds up failure detection.
+    // Keep the member `left` running until the failure is detected. It confirms the agent's
+    // suspicion of the member `dead`, which speeds up the detection.
     await agent.sees("EventMemberFailed: dead");
-    // Stop `left` now. With two alive members, the agent attempts a reconnect in only half of its
-    // rounds, and might reap `dead` before the first attempt.
+    // Stop the member `left` now. While two members are alive, the agent attempts a reconnect in
+    // only half of its rounds, so it might reap the member `dead` before the first attempt.
     left.signal("SIGINT");
     await agent.sees("attempting reconnect to dead");
     await agent.sees("EventMemberReap: left");
@@ -71,8 +72,10 @@ const flapping: Scenario = {
       agent.output.split(`EventMember${event}: flapper`).length - 1;
     const isHeld = (agent: AgentProcess) => HELD_WARNING.test(agent.output);
     await plain.sees("EventMemberJoin: flapper");
-    // Two failures usually suffice. However, an agent that misses the gossiped suspicion sees the
-    // failure arrive early, attributes it to a refused connection, and does not count it.
+    // Pause the member repeatedly until flap damping holds it. Two failures usually suffice, but an
+    // agent may not count every failure. If it misses the gossiped suspicion, the failure seems to
+    // arrive early. The agent then attributes the failure to a refused connection, which does not
+    // count as flapping.
     let pauses = 0;
     while (!isHeld(damping) && pauses < MAX_PAUSES) {
       pauses += 1;
@@ -167,14 +170,14 @@ const unreachableSeed: Scenario = {
     const passedMs = performance.now() - startMs;
     const tries = agent.output.split("Joining cluster...").length - 1;
     return {
-      // The default is 30 s.
+      // With the default `retry_interval` of 30 s, the agent would take longer than this.
       "key retry_interval": passedMs > 1_000 && passedMs < 25_000 && "a second between the tries",
       "key retry_max_attempts": [`${tries} tries`, `exit code ${exitCode}`],
     };
   },
 };
 
-/** Slowest first. */
+/** The scenarios of this file, slowest first. */
 export const timingScenarios: readonly Scenario[] = [
   reaping,
   flapping,

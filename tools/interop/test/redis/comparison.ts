@@ -4,7 +4,11 @@ import type { PodProcess } from "../../src/pod-network.ts";
 import { RedisGroup, type RedisMachine, slowly } from "../../src/redis-group.ts";
 import { type Fault, WRITES_OF_ONE_CHECK } from "./faults.ts";
 
-/** Declares a test for each fault. @param recipe - returns a fully configured group. */
+/**
+ * Declares a test for each fault.
+ *
+ * @param recipe - returns the Redis group that runs the recipe, once it is fully configured.
+ */
 export function compareWithSentinel(recipe: () => RedisGroup, faults: readonly Fault[]): void {
   let plain: RedisGroup;
   let writers: PodProcess[];
@@ -23,7 +27,10 @@ export function compareWithSentinel(recipe: () => RedisGroup, faults: readonly F
     });
   }
 
-  /** Injects the fault, and returns the replica-confirmed writes that were lost. */
+  /**
+   * Injects the fault, and returns the writes that were lost even though a replica had confirmed
+   * them.
+   */
   async function lostMarks(group: RedisGroup, fault: Fault, prefix: string): Promise<string[]> {
     const marks: string[] = [];
     const mark = (client: RedisMachine): Promise<void> => {
@@ -37,7 +44,10 @@ export function compareWithSentinel(recipe: () => RedisGroup, faults: readonly F
     return marks.filter((each) => !kept.includes(each));
   }
 
-  /** Counts the writes without `WAIT` that the recipe's group has lost since the last call. */
+  /**
+   * Counts the unconfirmed writes (those sent without Redis's `WAIT`) that the group running the
+   * recipe has lost since the last call.
+   */
   async function lostWrites(): Promise<{ dns: number; sentinel: number; of: number }> {
     await allClientsWrite();
     const written = acknowledged().filter((value) => !counted.has(value));

@@ -4,22 +4,32 @@ import { type RedisGroup, type RedisMachine, slowly } from "../../src/redis-grou
 /** A fault scenario, and the data loss that the recipe allows for it. */
 export interface Fault {
   readonly name: string;
-  /** Injects and repairs the fault. `mark` makes a replica-confirmed write from a machine. */
+  /**
+   * Injects the fault and then repairs it. The `mark` callback writes a value from the given
+   * machine, and waits until a replica has confirmed the write.
+   */
   happen(
     group: RedisGroup,
     primary: RedisMachine,
     mark: (client: RedisMachine) => Promise<void>,
   ): Promise<void>;
-  /** Whether even plain Sentinel may lose confirmed writes in this scenario. */
+  /**
+   * Whether writes that a replica has confirmed may be lost in this scenario, as they may be with
+   * plain Sentinel too.
+   */
   readonly mayLoseMarks?: boolean;
   /**
-   * The maximum number of writes without `WAIT` that DNS clients may lose. Defaults to the loss of
-   * the Sentinel clients plus `WRITES_OF_ONE_CHECK`.
+   * The maximum number of unconfirmed writes (those sent without Redis's `WAIT`) that may be lost
+   * by clients that find the primary through DNS. The default is the number of writes lost by
+   * clients that use Sentinel, plus `WRITES_OF_ONE_CHECK`.
    */
   readonly lossLimit?: number;
 }
 
-/** Three clients at 20 writes per second, for the 2 s until the next health check completes. */
+/**
+ * The number of writes sent before the next health check completes: three clients, each at 20
+ * writes per second, for 2 s.
+ */
 export const WRITES_OF_ONE_CHECK: number = 3 * 20 * 2;
 
 /** Builds a fault that keeps the primary down until a new primary has accepted a write. */
@@ -76,7 +86,10 @@ export const partition: Fault = primaryOutage(
   (primary) => primary.link("up"),
 );
 
-/** Gossip is not blocked, so the other machines still see the old primary's health check state. */
+/**
+ * Blocks only the primary's Redis and Sentinel traffic. Gossip still gets through, so the other
+ * machines keep seeing the results of the old primary's health check.
+ */
 export const redisPartition: Fault = primaryOutage(
   "a primary that is cut off from the other Redis and Sentinels only",
   20 * 5,
@@ -96,7 +109,7 @@ export const quickRestart: Fault = {
 
 type Role = "primary" | "replica" | "stale replica";
 
-/** Every order in which three machines can return. */
+/** Every order in which the three machines can boot after a power outage. */
 export const ORDERS: readonly (readonly [Role, Role, Role])[] = [
   ["primary", "stale replica", "replica"],
   ["primary", "replica", "stale replica"],
@@ -116,7 +129,8 @@ export function powerOutage(order: readonly [Role, Role, Role]): Fault {
     mayLoseMarks: order[2] === "primary",
     async happen(group, primary, mark) {
       const [replica, stale] = group.othersThan(primary);
-      // Sentinel picks randomly between restarted replicas. Force the worst case in both groups.
+      // Sentinel would promote a random one of the restarted replicas. Make it prefer the stale
+      // replica, so that both the recipe and plain Sentinel face the worst case.
       await setPriority(stale, 1);
       await stale.crash();
       await mark(primary);

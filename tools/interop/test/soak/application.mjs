@@ -20,7 +20,8 @@ const client = await connectRpc({ address });
 const services = await followServices(serf);
 await followServices(client);
 
-// The peer owns every key, so that requests cross real sockets.
+// Only the peer is a shard worker. It therefore owns every key, and all requests travel over real
+// sockets.
 const workers = { tags: { role: "worker" } };
 const peer = await startSerf({ ...memberOptions, ...workers, name: "peer" });
 const shards = followShards(serf, workers);

@@ -12,7 +12,10 @@ import { connectRpc, type RpcClient } from "@x/agent/rpc-client";
 import { freePort, until } from "@x/test-support";
 import { MeasuredProcess } from "./measured-process.ts";
 
-/** `serf ui`, `serf dns`, `serf render` and `application.mjs`. */
+/**
+ * A process that a test can run alongside the agent: `serf ui`, `serf dns`, `serf render` or
+ * `application.mjs`.
+ */
 export type Consumer = "ui" | "dns" | "render" | "application";
 
 const HOST = "127.0.0.1";
@@ -42,7 +45,7 @@ export type PortName = (typeof PORT_NAMES)[number];
 
 export class Deployment {
   readonly processes: MeasuredProcess[] = [];
-  /** The target of health checks. It never answers a request for `/hang`. */
+  /** The HTTP server that the health checks call. It never responds to a request for `/hang`. */
   readonly #backend = createHttpServer(({ url = "" }, response) => {
     if (url !== "/hang") response.end(url);
   });
@@ -88,7 +91,10 @@ export class Deployment {
   }
 
   /**
-   * @param version - appears in a tag, a handler, a service and a health check. @returns the path.
+   * Writes the agent's configuration file, and returns its path.
+   *
+   * @param version - a string to embed in a tag, a handler, a service and a health check, so that a
+   *   reload with a new version changes all four.
    */
   writeConfig(version: string): string {
     const check = { http: `http://${this.address("backend")}/${version}`, timeout: "20s" };

@@ -3,7 +3,10 @@ import { type ChildProcess, fork } from "node:child_process";
 import { cleanEnvironment } from "../../src/running-program.ts";
 
 export interface Usage {
-  /** The JavaScript heap and all buffers after a full garbage collection, without compiled code. */
+  /**
+   * The size of the JavaScript heap and all buffers after a full garbage collection, excluding
+   * compiled code.
+   */
   readonly bytes: number;
   /** The part of `bytes` that is in buffers. */
   readonly bufferBytes: number;
@@ -19,7 +22,8 @@ interface Reply {
 const NODE_FLAGS = [
   `--import=${new URL("usage-probe.mjs", import.meta.url).href}`,
   "--expose-gc",
-  // Without these flags, V8's own data grows and shrinks by more than a small leak would.
+  // The following flags keep V8's internal memory use stable. Otherwise it fluctuates enough to
+  // hide a small leak.
   "--single-threaded",
   "--max-opt=1",
   "--no-flush-bytecode",
@@ -56,7 +60,11 @@ export class MeasuredProcess {
     });
   }
 
-  /** @param snapshotPath - if given, the process also writes a heap snapshot to this file. */
+  /**
+   * Returns the process's current memory use and number of file descriptors.
+   *
+   * @param snapshotPath - if given, the process also writes a heap snapshot to this file.
+   */
   measure(snapshotPath = ""): Promise<Usage> {
     return this.request("measure", snapshotPath) as Promise<Usage>;
   }

@@ -12,39 +12,56 @@ export interface Operation {
   readonly title: string;
   /** The processes that run, and are measured, in addition to the agent. */
   readonly consumers: readonly Consumer[];
-  /** Five times this count should fill every bounded cache that the operation uses. */
+  /**
+   * The base number of repetitions. The processes are measured after 5 and 10 times this number.
+   * Choose it so that every bounded cache that the operation uses is full at the first measurement.
+   */
   readonly warmUpCount: number;
   /** How many repetitions run at the same time. Default 8. */
   readonly concurrency?: number;
   /**
-   * How long the processes deliberately remember the operation, for example to discard duplicates.
+   * How long the processes deliberately retain data about each repetition, for example to discard
+   * duplicates. The test waits this long before it measures.
    */
   readonly retentionMs?: number;
-  /** The bytes that each repetition may add to bounded tables that are too large to fill here. */
+  /**
+   * The memory growth allowed per repetition, in bytes. It accounts for bounded caches that are too
+   * large for the test to fill.
+   */
   readonly cachedBytes?: number;
-  /** How much buffer memory the operation may add to bounded pools in total. */
+  /** The total growth allowed for bounded buffer pools, in bytes. */
   readonly pooledBytes?: number;
-  /** @param name - is different for each repetition. */
+  /** Performs one repetition. `name` is different for each repetition. */
   readonly run: (deployment: Deployment, name: string) => Promise<unknown>;
 }
 
 const ALL: readonly Consumer[] = ["ui", "dns", "render", "application"];
-/** Events and direct queries are remembered for a minute, and are purged every 5 seconds. */
+/**
+ * The time until members have forgotten an event or a direct query. They remember each for a
+ * minute, and purge expired entries every 5 seconds.
+ */
 const HISTORY_MS = 70_000;
-/** Each member update enters the catalogue's change log, which is compacted at 8,192 entries. */
+/**
+ * The memory that one member update may add to the catalogue's change log, in bytes. The log grows
+ * until it is compacted at 8,192 entries.
+ */
 const CHANGE_BYTES = 100;
 
-/** An operation that is a command of `application.mjs`. */
+/** Creates an operation that runs a command in `application.mjs`. */
 export function libraryCall(title: string, command: string, warmUpCount: number): Operation {
   const run: Operation["run"] = (deployment, name) => deployment.inApplication(command, name);
   return { title, consumers: ["application"], warmUpCount, run };
 }
 
-/** Operations that mostly wait come first, so that the others run in the meantime. */
+/**
+ * All operations of the soak test. Those that spend most of their time waiting come first, so that
+ * the remaining operations can run in the meantime.
+ */
 export const OPERATIONS: readonly Operation[] = [
   {
     ...libraryCall("member churn", "joinAndDepart", 40),
-    // The gateway keeps the last 1,024 events, and members remember the last 8,192 event senders.
+    // This operation does not fill two caches: the gateway's last 1,024 events, and each member's
+    // last 8,192 event senders.
     cachedBytes: 3_000,
     // Joins slowly fill the pool of stream buffers.
     pooledBytes: 4 * 1_048_576,
@@ -66,7 +83,8 @@ export const OPERATIONS: readonly Operation[] = [
     concurrency: 2,
     retentionMs: HISTORY_MS,
   },
-  // Each follower fetches the agent's service document with a direct query.
+  // Each `followServices` call fetches the agent's service document with a direct query, which
+  // members remember for a while.
   { ...libraryCall("followServices on a member", "followMember", 200), retentionMs: HISTORY_MS },
   {
     title: "user events",
@@ -80,8 +98,8 @@ export const OPERATIONS: readonly Operation[] = [
     consumers: ["application"],
     warmUpCount: 250,
     retentionMs: HISTORY_MS,
-    // Nobody responds, so each query lasts until its timeout. A connection may have 256 open
-    // queries.
+    // Nobody responds, so each query lasts until its timeout. Run many queries at once, but stay
+    // below the limit of 256 open queries per connection.
     concurrency: 100,
     async run({ client }, name) {
       const filterTags = { version: `initial|${name}` };
@@ -95,7 +113,7 @@ export const OPERATIONS: readonly Operation[] = [
   {
     title: "handler scripts",
     consumers: [],
-    // The gateway keeps the last 1,024 events and queries.
+    // Five times this count fills the gateway's history of the last 1,024 events and queries.
     warmUpCount: 210,
     concurrency: 2,
     retentionMs: 12_000,
@@ -187,7 +205,8 @@ export const OPERATIONS: readonly Operation[] = [
     title: "Consul blocking queries",
     consumers: ["ui"],
     warmUpCount: 150,
-    // The indexes of the last 16,384 different queries are cached.
+    // The Consul API caches the indexes of the last 16,384 distinct queries, which is more than
+    // this test sends.
     cachedBytes: 250,
     async run(deployment, name) {
       for (const port of ["consul", "uiConsul"] as const) {
@@ -233,7 +252,10 @@ async function request(address: string, path: string): Promise<IncomingMessage> 
   return response;
 }
 
-/** Node's resolver cannot be told to use TCP. The query asks for A records (RFC 1035 §4). */
+/**
+ * Sends a DNS query for A records over TCP. The query is encoded by hand (RFC 1035 §4), because
+ * Node's resolver cannot be forced to use TCP.
+ */
 async function queryOverTcp(port: number, labels: readonly string[]): Promise<void> {
   const counted = (data: string): string => String.fromCharCode(data.length) + data;
   const header = "ID\0\0\0\x01".padEnd(12, "\0");

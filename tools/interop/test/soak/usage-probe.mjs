@@ -1,10 +1,17 @@
-/** Preloaded into each measured process. It answers the IPC message `measure` with a `Usage`. */
+/**
+ * Preloaded into each measured process. Responds to the IPC message `measure` with the process's
+ * memory use and number of file descriptors.
+ */
 import { readdirSync } from "node:fs";
 import { Session } from "node:inspector/promises";
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { getHeapCodeStatistics, writeHeapSnapshot } from "node:v8";
 
-/** Finalisers run between collections, and background work briefly holds memory and sockets. */
+/**
+ * The number of samples per measurement, of which the lowest is reported. A single sample can be
+ * too high, because finalisers run only between garbage collections, and background work briefly
+ * holds memory and sockets.
+ */
 const SAMPLE_COUNT = 2;
 
 const inspector = new Session();
@@ -29,10 +36,14 @@ async function measure(id, snapshotPath) {
   process.send({ id, result });
 }
 
-/** Compiled code is excluded, because it grows whenever a rare path runs for the first time. */
+/**
+ * Collects garbage, and returns the size of the heap and all buffers. Compiled code is excluded,
+ * because it grows whenever a rare code path runs for the first time.
+ */
 function liveBytes() {
   globalThis.gc();
-  // Read this first. Once V8 allocates again, it may count up to 256 KB of free space as used.
+  // Read the memory usage straight after the collection. As soon as V8 allocates again, it may
+  // count up to 256 KB of free space as used.
   const memory = process.memoryUsage();
   const code = getHeapCodeStatistics();
   const codeBytes = code.code_and_metadata_size + code.bytecode_and_metadata_size;

@@ -40,7 +40,9 @@ export async function debianImage(): Promise<string> {
   return image;
 }
 
-/** The cgroups of this process in the hierarchies that systemd uses to track services. */
+/**
+ * Returns this process's cgroup directories in the hierarchies that systemd uses to track services.
+ */
 function ownCgroups(): string[] {
   const table = readFileSync("/proc/self/cgroup", "utf8");
   const unified = /^0::(.*)/m.exec(table)?.[1] ?? "";
@@ -50,7 +52,10 @@ function ownCgroups(): string[] {
     .filter((path) => existsSync(join(path, "cgroup.procs")));
 }
 
-/** One machine. Commands start in `/mnt`, which is the network's `shared` directory. */
+/**
+ * A container that simulates one machine. Its commands run in `/mnt`, which is the `shared`
+ * directory of the pod network.
+ */
 export class Container {
   readonly name: string;
   readonly address: string;
@@ -58,7 +63,8 @@ export class Container {
   readonly #directory: string;
   readonly #shared: string;
   /**
-   * Each systemd needs its own cgroup subtree, or it would manage the other containers' services.
+   * The container's cgroup directories, quoted for the shell. Each container needs its own cgroup
+   * subtree, because its systemd would otherwise manage the other containers' services.
    */
   readonly #cgroups: string;
   #nspawn: PodProcess | undefined;
@@ -103,14 +109,18 @@ export class Container {
   }
 
   async reboot(): Promise<void> {
-    // The shutdown may kill systemctl before it returns.
+    // Ignore a failure of the command, because the shutdown may kill systemctl before it returns.
     await this.succeeds("systemctl reboot");
     if ((await this.#nspawn?.ended) !== REBOOT_EXIT_CODE) throw new Error(this.#nspawn?.output());
     await this.#removeCgroups();
     await this.boot();
   }
 
-  /** Runs a script as root, and returns its output. @throws with the output if a command fails. */
+  /**
+   * Runs a script as root, and returns its output.
+   *
+   * @throws if a command fails. The error includes the output.
+   */
   run(script: string): Promise<string> {
     const namespaces = [
       `--target=${this.#initPid()}`,

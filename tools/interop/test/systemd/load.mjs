@@ -8,7 +8,7 @@ const TIMEOUT_MS = 20_000;
 
 async function send(address) {
   try {
-    // HAProxy would retry a GET, which would hide the failure.
+    // Use POST, because HAProxy would retry a failed GET and so hide the failure.
     const options = {
       method: "POST",
       headers: { connection: "close" },

@@ -14,10 +14,16 @@ const PROGRAMS =
   id ln ls mkdir mkfifo mv od printenv printf readlink rm sed seq sh sleep sort tail tee test touch
   tr true uname wc xargs yes`.split(/\s+/);
 
-/** Also on the `PATH`, for tests that run only on Linux. Even slim images include these utilities. */
+/**
+ * Additional programs on the `PATH`, for tests that run only on Linux. Even slim container images
+ * include them.
+ */
 const LINUX_PROGRAMS = ["setsid", "timeout"];
 
-/** Disables IPv6. As on macOS, the loopback is named `lo0`, and 127.0.0.2 cannot be bound. */
+/**
+ * A script that disables IPv6 and makes the loopback interface resemble that of macOS: it is named
+ * `lo0`, and 127.0.0.2 cannot be bound.
+ */
 const NETWORK_SETUP = `
   [ ! -d /proc/sys/net/ipv6 ] || echo 1 > /proc/sys/net/ipv6/conf/all/disable_ipv6
   ip link set lo name lo0
@@ -46,7 +52,7 @@ export class MinimalHost {
     for (const path of [this.#project, this.#bin, join(this.#folder, "private")]) {
       mkdirSync(path, { recursive: true });
     }
-    // On macOS, the path of the temporary directory contains a symbolic link.
+    // Imitate macOS, where the path of the temporary directory contains a symbolic link.
     symlinkSync("private", join(this.#folder, "tmp"));
     symlinkSync(process.execPath, join(this.#bin, "node"));
     for (const name of [...PROGRAMS, ...LINUX_PROGRAMS]) {
@@ -59,7 +65,8 @@ export class MinimalHost {
     execFileSync("tar", ["-xf", archive], { cwd: this.#project });
     execFileSync(process.execPath, ["tools/run/prepare.mjs", "--no-build"], {
       cwd: this.#project,
-      // With hard links, `chown` would also change the files in the caller's pnpm store.
+      // Make pnpm copy packages. With hard links, the `chown` below would also change the files in
+      // the caller's pnpm store.
       env: { ...process.env, PATH: this.#bin, npm_config_package_import_method: "copy" },
       stdio: "pipe",
     });
@@ -69,7 +76,8 @@ export class MinimalHost {
   /** Starts a shell command in new network and PID namespaces. Killing it kills all of its descendants. */
   start(command: string): RunningProgram {
     const namespaces = ["--net", "--pid", "--mount-proc", "--kill-child"];
-    // The final `exit` keeps the shell alive as PID 1, where it reaps orphans.
+    // The final `exit` stops the shell from replacing itself with the command. The shell thus
+    // remains PID 1 and reaps orphaned processes.
     const init = ["sh", "-ec", `${NETWORK_SETUP}\n"$@"\nexit`, "sh"];
     const words = [...namespaces, ...init, ...this.#asUser(command)];
     return new RunningProgram("unshare", words, {}, command);

@@ -1,4 +1,7 @@
-/** Tests cross-realm values. Jest loads the packages in a different realm from Node's built-ins. */
+/**
+ * Tests the packages under Jest, which loads them in a different JavaScript realm from Node's
+ * built-in modules. `instanceof` therefore fails for values that Node creates.
+ */
 import { mkdtempSync } from "node:fs";
 import { expect, test } from "@jest/globals";
 import { createTestNetwork } from "@x/serf/testing";

@@ -58,7 +58,10 @@ export class Wine {
   /** Linux path of the working directory. It contains a space, as many Windows paths do. */
   readonly folder = join(this.#prefix, "drive_c", "My Cluster");
 
-  /** Needs Debian's `wine64` and `wine`, and `micromamba`, which gets Node from conda-forge. */
+  /**
+   * Creates the Wine prefix and installs Node for Windows in it. Needs Debian's `wine64` and `wine`
+   * packages, and `micromamba` to download Node from conda-forge.
+   */
   install(): void {
     const node = [
       "--platform=win-64",
