@@ -8,8 +8,8 @@ export interface ListedMember extends Partial<TaggedMember> {
 }
 
 /**
- * Selects the members that are eligible to own keys. All members of the group must give the same
- * values.
+ * Selects the members that are eligible to own keys. All members that share the keys must use the
+ * same values, or they will disagree about who owns each key.
  */
 export interface Selection<Member> {
   /** Select only members whose tags have exactly these values. Requires `@x/serf`. */
@@ -31,8 +31,8 @@ export interface Selection<Member> {
 }
 
 /**
- * Returns the names of the eligible members. Suspect members stay eligible, because `@x/swim` still
- * lists them and `@x/serf` reports them as alive.
+ * Returns the names of the eligible members. Members that are only suspected of having failed stay
+ * eligible, because `@x/swim` still lists them and `@x/serf` reports them as alive.
  */
 export function eligibleMembers<Member extends ListedMember>(
   members: readonly Member[],

@@ -16,7 +16,11 @@ export interface RunningMember<Member extends ListedMember> {
   readonly clock?: Clock;
   readonly ready?: Promise<void>;
   readonly isReady?: boolean;
-  /** @internal See `pause-guard.ts`. */
+  /**
+   * @internal Starts refreshing the member list if a process pause has made it stale. Returns the
+   *   milliseconds since the refresh, 0 while the list is still stale, or `Infinity` if there has
+   *   been no pause. `pause-guard.ts` polls this function.
+   */
   readonly catchUp?: () => number;
   events(options: { readonly signal: AbortSignal }): AsyncIterable<{ readonly kind: string }>;
 }
@@ -34,7 +38,9 @@ export interface FollowShardsOptions<Member = ListedMember> extends Selection<Me
 const DEFAULT_SETTLE_MS = 250;
 const MAX_DEBOUNCE_FACTOR = 4;
 /**
- * The minimum propagation lag. Even without debouncing, lost gossip takes a few rounds to resend.
+ * The lower bound on `lagMs`, the time by which two members' views of ownership are assumed to
+ * differ. Views can differ even without debouncing, because lost gossip takes a few rounds to be
+ * resent.
  */
 const MIN_LAG_MS = 1_000;
 
@@ -49,8 +55,8 @@ const KINDS = {
 
 /**
  * Distributes keys across the live members of a cluster, until the member or the returned object is
- * closed. Keys have no owner until the member is `ready` or, after a pause, until it has heard from
- * its peers.
+ * closed. Keys have no owner until the member is `ready`. After a process pause, they again have no
+ * owner until the member has caught up with its peers.
  *
  * @throws {TypeError | RangeError} if an option is invalid.
  *
@@ -91,8 +97,8 @@ export function followShards<Member extends ListedMember>(
   };
   const follow = async (): Promise<void> => {
     try {
-      const reading = { signal, isBystander: true };
-      for await (const { kind } of member.events(reading)) {
+      const eventOptions = { signal, isBystander: true };
+      for await (const { kind } of member.events(eventOptions)) {
         // Treat an overflow as a membership change, since member events may have been dropped.
         if (!kind.startsWith("member-") && kind !== "overflow") continue;
         debounceTimer?.cancel();

@@ -2,12 +2,12 @@
  * Routes a request to the owner of a key, with redirects and failover.
  *
  * Members learn of membership changes at different times, so the recipient checks that it owns the
- * key. If it lost the key recently, the requester's view is stale, and the recipient redirects it
- * to the new owner. Otherwise the recipient's own view is probably stale, so it waits briefly for
- * the update.
+ * key. If the recipient lost the key recently, the requester's view is stale, so the recipient
+ * responds with a redirect to the new owner. If the recipient has not owned the key recently, its
+ * own view is probably stale, so it waits briefly to become the owner.
  *
- * On the wire, this is a typed query with the payload `[key, question]`. The response is `{ value
- * }`, or `{ owner }` for a redirect.
+ * On the wire, this is a typed query with the payload `[key, question]`. The response is
+ * `{ value }`, or `{ owner }` for a redirect.
  */
 import {
   type AskingSerf,
@@ -22,7 +22,10 @@ import { argumentKinds, checkArgument, checkOptions, shownValue } from "@x/swim/
 import type { Clock } from "@x/swim/node";
 import type { Ownership } from "./ownership.ts";
 
-/** Validators for received values, as in `defineQuery`. */
+/**
+ * Optional validators for the requests and responses that an `OwnerQuery` receives. They work like
+ * the options of `defineQuery`.
+ */
 export interface OwnerQueryOptions<Question, Answer> {
   /** Validates each received request. Default: no validation. */
   readonly parseQuestion?: Parse<Question>;
@@ -33,9 +36,9 @@ export interface OwnerQueryOptions<Question, Answer> {
 /** Options for `OwnerQuery.ask`. */
 export interface AskOwnerOptions {
   /**
-   * The timeout for the whole call in milliseconds. Default 20,000. The default leaves enough time
-   * to detect a failed owner and fail over. If the owner was only paused and resumes just as it is
-   * declared failed, it also has time to catch up.
+   * The timeout for the whole call in milliseconds. Default 20,000, which is long enough to detect
+   * a failed owner and fail over. It is also long enough for an owner that was only paused, and
+   * resumes just as it is declared failed, to catch up and respond.
    */
   readonly timeoutMs?: number;
   /** Cancels the call, which then rejects with `signal.reason`. */
@@ -47,12 +50,15 @@ export interface QueriedShards {
   readonly name: string;
   readonly serf: AskingSerf & Pick<RunningSerf, "events">;
   readonly clock: Clock;
-  /** How far this member's view of the cluster may lag behind a peer's view. */
+  /** How many milliseconds this member's view of the cluster may lag behind a peer's view. */
   readonly lagMs: number;
   ownership(): Ownership;
-  /** Returns the previous ownership if it changed within the last `lagMs`. */
+  /**
+   * Returns the ownership from before the latest change, if that change happened within the last
+   * `lagMs`.
+   */
   recentOwnership(): Ownership | undefined;
-  /** Whether keys have no owner because this member is recovering from a pause. */
+  /** Whether keys have no owner because this member is recovering from a process pause. */
   isCatchingUp(): boolean;
   /**
    * Waits until the condition holds, `limitMs` elapses, the signal aborts or the shards are closed.
@@ -66,12 +72,13 @@ const DEFAULT_TIMEOUT_MS = 20_000;
 /** The delay before retrying after a redirect to a member that is known to have failed. */
 const RETRY_DELAY_MS = 100;
 /**
- * The number of candidate owners considered for failover. If all have failed, the call waits for
- * the ownership to be updated.
+ * How many of a key's top-ranked members are considered when looking for a live owner. If all of
+ * them have failed, the call waits for the ownership to be updated.
  */
 const SUCCESSOR_LIMIT = 8;
 /**
- * How long a request waits for pause recovery, in multiples of `lagMs`. Recovery takes about two.
+ * How long a received request waits for this member to recover from a process pause, as a multiple
+ * of `lagMs`. Recovery takes about 2 × `lagMs`.
  */
 const CATCH_UP_LAGS = 4;
 
@@ -100,7 +107,8 @@ export class OwnerQuery<Question, Answer> {
    * Starts handling requests for the keys that this member owns. Call it before the member can own
    * any key.
    *
-   * @returns a promise that settles in the same way as `DefinedQuery.answer`.
+   * @returns a promise that resolves when the member closes, or rejects when `options.signal`
+   *   aborts.
    */
   async answer(
     respond: (key: string, question: Question) => Answer | Promise<Answer>,
@@ -122,9 +130,10 @@ export class OwnerQuery<Question, Answer> {
   }
 
   /**
-   * Sends a request to the key's owner, bypassing the network if that is the local member. It waits
-   * while the key has no owner, and follows one ownership change. If the owner fails or leaves
-   * before responding, the request fails over to the next owner, so the handler may run twice.
+   * Sends a request to the key's owner, bypassing the network if that is the local member. The call
+   * waits while the key has no owner, and follows one redirect if the key has moved. If the owner
+   * fails or leaves before responding, the request fails over to the next owner, so the handler may
+   * run twice.
    *
    * @throws {SerfError} `no-owner`, or any error from `DefinedQuery.askMember`.
    */
@@ -133,15 +142,15 @@ export class OwnerQuery<Question, Answer> {
     checkOptions("ask", options, { timeoutMs: number, signal: signalKind });
     const { clock, serf } = this.#shards;
     const endMs = clock.nowMs() + (options.timeoutMs || DEFAULT_TIMEOUT_MS);
-    const leftMs = (): number => Math.max(1, endMs - clock.nowMs());
+    const remainingMs = (): number => Math.max(1, endMs - clock.nowMs());
     let owner = this.#shards.ownership().owner(key);
     let wasRedirected = false;
     for (;;) {
-      owner ??= await this.#waitForLiveOwner(key, leftMs(), options.signal);
+      owner ??= await this.#waitForLiveOwner(key, remainingMs(), options.signal);
       let reply: Reply<Answer>;
       try {
-        const asking = { ...options, timeoutMs: leftMs() };
-        reply = await this.#query.askMember(serf, owner, [key, question], asking);
+        const requestOptions = { ...options, timeoutMs: remainingMs() };
+        reply = await this.#query.askMember(serf, owner, [key, question], requestOptions);
       } catch (error) {
         if (!isGone(error) || clock.nowMs() >= endMs) throw error;
         // Fail over to the next owner, and allow another redirect in case the key moves again.
@@ -149,10 +158,10 @@ export class OwnerQuery<Question, Answer> {
         continue;
       }
       if ("value" in reply) return reply.value;
-      // The recipient may learn of a failure seconds after we do, and redirect to the failed
-      // member.
+      // The recipient may learn of a failure seconds after this member does, and so redirect to a
+      // member that has failed. If there is enough time left, wait briefly and retry.
       const isBehind = reply.owner !== null && this.#hasFailed(reply.owner);
-      if (isBehind && leftMs() > 2 * this.#shards.lagMs) {
+      if (isBehind && remainingMs() > 2 * this.#shards.lagMs) {
         await this.#shards.until(() => false, RETRY_DELAY_MS, options.signal);
         owner = undefined;
         continue;

@@ -55,7 +55,8 @@ export class Ownership {
   }
 
   /**
-   * Returns the owner followed by its successors, in order. Use it for replication or retries.
+   * Returns the key's owner, followed by the members that would take over the key, in order. Use it
+   * for replication or retries.
    *
    * @returns up to `count` distinct names.
    * @throws {RangeError} unless `count` is a non-negative integer or `Infinity`.
@@ -79,7 +80,10 @@ export class Ownership {
     return names;
   }
 
-  /** Ties go to the name that sorts first. */
+  /**
+   * Returns the index of the member with the highest score for a key's hash. Ties go to the name
+   * that sorts first.
+   */
   #highestScoreIndex(hash: number): number {
     const masks = this.#masks;
     const factors = this.#factors;

@@ -1,33 +1,37 @@
 /**
  * Suspends key ownership after a process pause, because peers may have taken over the keys.
  *
- * The member detects pauses itself, and the guard polls its `catchUp` function on a timer. After a
- * pause, application code may run before that timer fires, so a key lookup also polls if the last
- * result is too old.
+ * The member detects pauses itself, and `PauseGuard` polls the member's `catchUp` function on a
+ * timer. After a pause, application code may run before that timer fires, so a key lookup also
+ * polls if the last result is too old.
  */
 import { type LongTimer, systemClock } from "@x/swim/internal";
 import type { Clock } from "@x/swim/node";
 
 const POLL_INTERVAL_MS = 250;
 /**
- * A lookup polls again if the last poll is older than this, which is half of the lowest possible
- * pause threshold.
+ * A key lookup polls the member again if the last poll is older than this. The value is half of the
+ * shortest stall that a member can treat as a pause (100 ms), so the first lookup after a pause
+ * always polls.
  */
 const MAX_POLL_AGE_MS = 50;
 /**
- * If the timer has not run for this long, the event loop is blocked and member events may be
- * queued.
+ * If the poll timer has not fired for this long, the event loop is assumed to have been blocked, so
+ * member events may be waiting to be delivered.
  */
 const BLOCKED_MS = 2 * POLL_INTERVAL_MS;
 
 export interface PauseGuardOptions {
   /**
    * The member to poll. `catchUp` returns the milliseconds since the member recovered from its last
-   * pause. If it is absent, the guard is disabled.
+   * pause. If the member has no `catchUp` function, ownership is never suspended.
    */
   readonly member: { readonly catchUp?: () => number };
   readonly clock: Clock;
-  /** How long peers need to learn that this member is back and to release its keys. */
+  /**
+   * How long ownership stays suspended after this member has recovered. Peers need this time to
+   * learn that the member is back, and to release the keys that they took over.
+   */
   readonly lagMs: number;
   /**
    * Called when `isHolding` changes, or when a blocked event loop may have delayed member events.
@@ -39,13 +43,17 @@ export interface PauseGuardOptions {
 export class PauseGuard {
   readonly #options: PauseGuardOptions;
   /**
-   * Reads the wall clock, which keeps running during a system suspend, or a test network's clock.
+   * Returns the current time. It uses the wall clock, because that keeps running while the system
+   * is suspended. On a test network, it uses the network's clock instead.
    */
   readonly #nowMs: () => number;
   #isRunning = false;
   #isHolding = false;
   #polledMs: number;
-  /** When the timer last fired, or when a blocked event loop last triggered `onChange`. */
+  /**
+   * When the poll timer last fired, or when a blocked event loop was last detected, whichever is
+   * later.
+   */
   #refreshedMs: number;
 
   constructor(options: PauseGuardOptions) {
@@ -79,8 +87,8 @@ export class PauseGuard {
   }
 
   /**
-   * Polls if the last result is stale. It runs before every lookup, and usually only reads the
-   * clock.
+   * Polls the member if the last poll is older than `MAX_POLL_AGE_MS`. This runs before every key
+   * lookup, and usually costs only a clock read.
    */
   check(): void {
     if (this.#isRunning && this.#ageOf(this.#polledMs) > MAX_POLL_AGE_MS) this.#poll();

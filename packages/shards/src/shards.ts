@@ -18,7 +18,7 @@ export interface ShardChange {
   lost(key: string): boolean;
 }
 
-/** Options for a call that runs until the shards are closed. */
+/** Options for a long-running call, which otherwise runs until the `Shards` object is closed. */
 export interface Stoppable {
   /** Cancels the call, which then rejects with `signal.reason`. */
   readonly signal?: AbortSignal;
@@ -26,11 +26,11 @@ export interface Stoppable {
 
 /** The member and settings that `followShards` passes to `Shards`. @internal */
 export interface Followed {
-  /** `undefined` for a member of `@x/swim`. */
+  /** The local Serf member, or `undefined` if the member being followed is from `@x/swim`. */
   readonly serf: LocalSerf | undefined;
   readonly service: string | undefined;
   readonly clock: Clock;
-  /** How far this member's view of the cluster may lag behind a peer's view. */
+  /** How many milliseconds this member's view of the cluster may lag behind a peer's view. */
   readonly lagMs: number;
   readonly guard?: Pick<PauseGuard, "check" | "isHolding">;
 }
@@ -44,7 +44,7 @@ const NOBODY = new Ownership([]);
 export class Shards implements Disposable {
   readonly #name: string;
   readonly #closing = new AbortController();
-  /** Called after each ownership change and on `close`. */
+  /** The callbacks to run after each ownership change and on `close`. */
   readonly #listeners = new Set<() => void>();
   readonly #followed: Followed | undefined;
   #ownership = NOBODY;
@@ -71,7 +71,7 @@ export class Shards implements Disposable {
     return this.ownership.members;
   }
 
-  /** Aborts when the shards are closed. */
+  /** A signal that aborts when the shards are closed. */
   get signal(): AbortSignal {
     return this.#closing.signal;
   }
@@ -81,7 +81,10 @@ export class Shards implements Disposable {
     return this.ownership.owner(key);
   }
 
-  /** See {@link Ownership.owners}. */
+  /**
+   * Returns up to `count` names: the key's owner, followed by the members that would take over the
+   * key, in order. See {@link Ownership.owners}.
+   */
   owners(key: string, count: number): string[] {
     return this.ownership.owners(key, count);
   }
@@ -158,7 +161,8 @@ export class Shards implements Disposable {
 
   /**
    * Yields subsequent ownership changes. For a slow consumer, pending changes are merged into one,
-   * so nothing is missed. On `close`, a final change removes all of this member's keys.
+   * so nothing is missed. On `close`, it yields a final change in which this member loses all of
+   * its keys.
    */
   changes(options: Stoppable = {}): AsyncIterableIterator<ShardChange> {
     checkOptions("changes", options, { signal: argumentKinds.signal });
@@ -237,8 +241,8 @@ export class Shards implements Disposable {
   /**
    * Resolves when the condition holds, the shards are closed or the signal aborts.
    *
-   * @param done - aborted synchronously when the wait ends. The caller can abort it to stop
-   *   waiting.
+   * @param done - a controller that is aborted synchronously when the wait ends. The caller can
+   *   also abort it to stop waiting.
    */
   #until(
     condition: () => boolean,
@@ -282,7 +286,8 @@ function hasSameMembers({ members }: Ownership, other: Ownership): boolean {
 }
 
 /**
- * Whether `signal` caused the error. Node's APIs throw an `AbortError` instead of `signal.reason`.
+ * Whether the error was caused by `signal` aborting. Any `AbortError` counts too, because Node.js
+ * APIs throw that instead of `signal.reason`.
  */
 function isAbortOf(signal: AbortSignal, error: unknown): boolean {
   return (

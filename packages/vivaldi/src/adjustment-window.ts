@@ -1,7 +1,8 @@
 /**
  * Computes a coordinate's adjustment term, which corrects for latency that a Euclidean model cannot
- * represent. It is half the mean residual over a sliding window of samples from all peers. The
- * counterpart in HashiCorp Serf is `updateAdjustment` in `coordinate/client.go`.
+ * represent. The adjustment is half the mean residual (measured RTT minus unadjusted distance) over
+ * a sliding window of samples from all peers. The counterpart in HashiCorp Serf is
+ * `updateAdjustment` in `coordinate/client.go`.
  *
  * Source: Lee, Zhang, Sahu, Saha, On Suitability of Euclidean Embedding for Host-based
  * Network Coordinate Systems, ToN 18(1), 2010; coordinates specification §4 step 4.

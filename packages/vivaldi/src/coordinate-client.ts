@@ -153,8 +153,9 @@ export class CoordinateClient {
   }
 
   /**
-   * Sets the coordinate if it is valid, keeping existing samples. With `defence`, the error
-   * estimate is clamped, because an error of 0 would freeze the coordinate.
+   * Sets the local coordinate if it is valid, and keeps the existing RTT samples. If the `defence`
+   * option is set, the error estimate is clamped between `defence.errorMin` and `errorMax`, because
+   * a coordinate with an error of 0 would never move again.
    */
   setCoordinate(coordinate: Coordinate): Outcome {
     const reason = this.#validate(coordinate);
@@ -172,8 +173,9 @@ export class CoordinateClient {
   /**
    * Restores a saved coordinate, so that estimates are useful immediately after a restart. The
    * coordinate is validated, since the file may be corrupt. Its error estimate is raised to at
-   * least `defence.restoredErrorMin`, so that it adapts quickly if the network has changed and
-   * peers give it less weight.
+   * least `defence.restoredErrorMin`, or to `errorMax` without `defence`. In case the network has
+   * changed, the higher error makes the coordinate adapt quickly and makes peers give it less
+   * weight.
    *
    * Source: coordinates specification §10 no. 9.
    */

@@ -17,7 +17,10 @@ export interface Coordinate {
    * dimensionality.
    */
   readonly vector: readonly number[];
-  /** The estimated relative error of this coordinate: 0 is exact, 1.5 is unknown. */
+  /**
+   * The estimated relative error of this coordinate. 0 means exact, and 1.5 (the default initial
+   * value) means that nothing is known yet.
+   */
   readonly error: number;
   /**
    * A correction for non-Euclidean effects, in seconds. It is added to every distance and may be
@@ -123,8 +126,8 @@ export function nanosecondsOfSeconds(seconds: number): number {
 }
 
 /**
- * Converts whole and fractional seconds separately, like Go's `Duration.Seconds`. A single division
- * could differ in the last bit.
+ * Converts nanoseconds to seconds. Whole and fractional seconds are converted separately, as in
+ * Go's `Duration.Seconds`, because a single division could differ from Go's result in the last bit.
  */
 export function secondsOfNanoseconds(nanoseconds: number): number {
   if (nanoseconds < 1e9 && nanoseconds > -1e9) return nanoseconds / 1e9;

@@ -7,11 +7,12 @@
  */
 
 /**
- * The reason why a coordinate or RTT was rejected. No reasons will be added.
+ * The reason why a coordinate or RTT was rejected. Later versions will not add reasons.
  *
  * - `dimension-mismatch`: the vector is missing or has the wrong length;
  * - `not-finite`: a field is missing, non-numeric, NaN or infinite;
- * - `out-of-bounds`: finite, but impossible in a real network (only with a `defence`);
+ * - `out-of-bounds`: the coordinate is finite but impossible in a real network (checked only if the
+ *   `defence` option is set);
  * - `rtt-out-of-range`: the RTT is negative, NaN or above 10 s, most often because the clock was
  *   changed.
  *
@@ -28,5 +29,5 @@ export type Outcome =
   | { readonly kind: "accepted" }
   | { readonly kind: "rejected"; readonly reason: RejectionReason };
 
-/** A shared result object, which avoids an allocation per observation. */
+/** The result for accepted input. One object is shared, to avoid an allocation per observation. */
 export const ACCEPTED: Outcome = Object.freeze({ kind: "accepted" });

@@ -31,8 +31,8 @@ export function isCoordinate(value: unknown, options?: VivaldiOptionsInput): val
 }
 
 /**
- * Returns the reason for rejecting a coordinate, or `undefined` if it is valid. Without a bound,
- * any finite value is accepted, as in HashiCorp Serf.
+ * Returns the reason for rejecting a coordinate, or `undefined` if it is valid. If
+ * `coordinateBoundSeconds` is `undefined`, any finite value is accepted, as in HashiCorp Serf.
  */
 export function validateCoordinate(
   coordinate: Coordinate,

@@ -21,7 +21,7 @@ export interface LatencyFilterOptions {
   readonly handleForgotten: (memberIndex: number) => void;
 }
 
-/** The initial capacity in members. It doubles as needed. */
+/** The number of members that the sample arrays initially have room for. They double as needed. */
 const INITIAL_CAPACITY = 16;
 
 export class LatencyFilter {
@@ -46,7 +46,10 @@ export class LatencyFilter {
     return this.#indexByName.size;
   }
 
-  /** Returns a member's index, allocating one if needed. The index is stable until removal. */
+  /**
+   * Returns a member's array index, allocating one if needed. The member keeps that index until it
+   * is forgotten or evicted.
+   */
   track(memberName: string): number {
     const known = this.#indexByName.get(memberName);
     if (known !== undefined) return known;
@@ -58,7 +61,7 @@ export class LatencyFilter {
     return index;
   }
 
-  /** Adds a sample of a tracked member. @returns the median of its last `size` samples. */
+  /** Adds an RTT sample for a tracked member, and returns the median of its last `size` samples. */
   observe(memberIndex: number, rttSeconds: number): number {
     const size = this.#options.size;
     const first = memberIndex * size;

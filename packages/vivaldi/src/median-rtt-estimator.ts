@@ -1,7 +1,7 @@
 /**
- * A constant-space streaming estimate of the median RTT across all peers. The estimate caps how far
- * one sample can move the coordinate, so a bogus ten-second RTT has little effect on a fast
- * network.
+ * A constant-space streaming estimate of the median RTT across all peers. The update rule uses the
+ * estimate to cap how far one sample can move the coordinate, so that a bogus ten-second RTT has
+ * little effect on a fast network.
  *
  * Each sample nudges the estimate up or down by a fixed ratio, regardless of the sample's size.
  * Unlike a mean, the estimate is therefore robust to a single delayed ack.
@@ -32,12 +32,16 @@ export class MedianRttEstimator {
 }
 
 /**
- * The number of warm-up samples, each of which can double or halve the estimate. The first sample
- * may come from the same rack, while most peers are a hundred times further away.
+ * The number of warm-up samples, each of which can double or halve the estimate. These large steps
+ * correct a bad start: the first sample may come from the same rack, while most peers are a hundred
+ * times further away.
  */
 const EARLY_SAMPLES = 16;
 
-/** The relative step size. About twelve upward steps double the estimate. */
+/**
+ * The fraction by which each sample moves the estimate after the warm-up. About twelve upward steps
+ * double the estimate.
+ */
 const RATIO = 1 / 16;
 
 /** The minimum estimate. Values below a microsecond are timer noise. */

@@ -1,6 +1,7 @@
 /**
- * Stores the latest coordinate and RTT of recently measured peers, for replay. Each peer has only
- * one slot, so frequently measured peers get no extra weight.
+ * Stores the latest coordinate and RTT of each recently measured peer, so that the update rule can
+ * replay them (apply them again). Each peer has only one slot, so frequently measured peers get no
+ * extra weight.
  *
  * Samples are packed into typed arrays, because `refined-update-rule.ts` reads about twenty per
  * observation. The slot layout is `vector…, height, adjustment, error, rtt`.
@@ -11,9 +12,10 @@ import type { Coordinate } from "./coordinate.ts";
 const NO_SLOT = -1;
 
 /**
- * A sample expires after `EXPIRY_ROUNDS * count` observations, so peers that are measured
- * round-robin never expire. Without expiry, stale samples would anchor a member that has moved to
- * its old position.
+ * A sample expires once `EXPIRY_ROUNDS * count` newer observations have been made, where `count` is
+ * the number of stored samples. Peers that are measured round-robin are therefore refreshed before
+ * they expire. Without expiry, stale samples would keep pulling a member that has moved back to its
+ * old position.
  */
 const EXPIRY_ROUNDS = 3;
 
@@ -26,7 +28,7 @@ export class RecentSamples {
   readonly #residuals: Float64Array;
   readonly #memberOfSlot: Int32Array;
   /** The value of `#observations` when each slot was last written. */
-  readonly #heldAt: Float64Array;
+  readonly #storedAt: Float64Array;
   /** Maps a member index to its slot. */
   #slotOfMember: Int32Array = new Int32Array(16).fill(NO_SLOT);
   #count = 0;
@@ -41,7 +43,7 @@ export class RecentSamples {
     this.#dimensionality = dimensionality;
     this.#residuals = new Float64Array(capacity);
     this.#memberOfSlot = new Int32Array(capacity);
-    this.#heldAt = new Float64Array(capacity);
+    this.#storedAt = new Float64Array(capacity);
   }
 
   /** The number of stored samples. */
@@ -58,7 +60,8 @@ export class RecentSamples {
    * Stores a sample, replacing the member's previous sample. If the member is new and all slots are
    * in use, slots are evicted in FIFO order.
    *
-   * @param otherError - stored instead of `other.error`.
+   * @param otherError - the peer's error estimate after clamping, which is stored instead of
+   *   `other.error`.
    * @returns the sample's slot. The caller must then call {@link setResidual}.
    */
   hold(memberIndex: number, other: Coordinate, otherError: number, rttSeconds: number): number {
@@ -72,14 +75,14 @@ export class RecentSamples {
     this.values[base + dimensionality + 1] = other.adjustment;
     this.values[base + dimensionality + 2] = otherError;
     this.values[base + dimensionality + 3] = rttSeconds;
-    this.#heldAt[slot] = ++this.#observations;
+    this.#storedAt[slot] = ++this.#observations;
     return slot;
   }
 
   /** Checks one slot for expiry, cycling through the slots. Call this after each {@link hold}. */
   expire(): void {
     const slot = this.#observations % this.#count;
-    const age = this.#observations - (this.#heldAt[slot] as number);
+    const age = this.#observations - (this.#storedAt[slot] as number);
     if (age > EXPIRY_ROUNDS * this.#count) this.forget(this.#memberOfSlot[slot] as number);
   }
 
@@ -135,13 +138,15 @@ export class RecentSamples {
     }
   }
 
-  /** Sets a sample's residual: the measured RTT minus the raw distance, in seconds. */
+  /**
+   * Sets a sample's residual in seconds: the measured RTT minus the distance without adjustments.
+   */
   setResidual(slot: number, residualSeconds: number): void {
     this.#residualSum += residualSeconds - (this.#residuals[slot] as number);
     this.#residuals[slot] = residualSeconds;
   }
 
-  /** Recomputes the running sum to discard accumulated rounding errors. */
+  /** Recomputes the running sum of the residuals, to discard accumulated rounding errors. */
   recountResiduals(): void {
     let sum = 0;
     for (let slot = 0; slot < this.#count; slot++) sum += this.#residuals[slot] as number;
@@ -158,7 +163,7 @@ export class RecentSamples {
     if (slot !== last) {
       this.values.copyWithin(slot * this.stride, last * this.stride, (last + 1) * this.stride);
       this.#residuals[slot] = this.#residuals[last] as number;
-      this.#heldAt[slot] = this.#heldAt[last] as number;
+      this.#storedAt[slot] = this.#storedAt[last] as number;
       const moved = this.#memberOfSlot[last] as number;
       this.#memberOfSlot[slot] = moved;
       this.#slotOfMember[moved] = slot;
@@ -184,8 +189,8 @@ export class RecentSamples {
   }
 
   #slotFor(memberIndex: number): number {
-    const held = this.#slotOf(memberIndex);
-    if (held !== NO_SLOT) return held;
+    const existing = this.#slotOf(memberIndex);
+    if (existing !== NO_SLOT) return existing;
     if (memberIndex >= this.#slotOfMember.length) this.#grow(memberIndex);
     let slot = this.#count;
     if (slot < this.#capacity) {

@@ -15,7 +15,10 @@ import { RTT_MIN_SECONDS } from "./update-rule.ts";
 import type { Position } from "./position.ts";
 import type { VivaldiOptions } from "./vivaldi-options.ts";
 
-/** A floor on the summed errors, to avoid division by zero (coordinates specification §1, ε). */
+/**
+ * The lower bound on the sum of the local and remote error estimates, which avoids division by zero
+ * (coordinates specification §1, ε).
+ */
 const ERROR_SUM_MIN = 1e-6;
 
 export class ReferenceUpdateRule implements UpdateRule {
@@ -59,12 +62,15 @@ export class ReferenceUpdateRule implements UpdateRule {
   forget(_memberIndex: number): void {}
 
   /**
-   * Keeps the adjustment window, as HashiCorp Serf does. A non-finite residual therefore keeps
-   * causing resets until it leaves the window.
+   * Does nothing, so the adjustment window survives a reset, as in HashiCorp Serf. A non-finite
+   * residual therefore keeps causing resets until it leaves the window.
    */
   handleReset(): void {}
 
-  /** Keeps the adjustment window, so the next observation overwrites the caller's adjustment. */
+  /**
+   * Does nothing, so the adjustment window is kept. The next observation therefore overwrites the
+   * adjustment that was passed to `setCoordinate`.
+   */
   handleCoordinateSet(): void {}
 
   #rawDistanceSeconds(other: Coordinate): number {

@@ -5,7 +5,7 @@
  *
  * Deviation: coordinates are compatible with HashiCorp Serf, but are updated differently:
  *
- * - The gain decreases as the error estimate falls.
+ * - The gain (how far one sample moves the coordinate) decreases as the error estimate falls.
  * - Each step follows the distance gradient, and is split between the vector and the height in a
  *   fixed ratio. In HashiCorp Serf, the change in height is proportional to the current height.
  * - The median RTT caps the size of each step.
@@ -25,8 +25,9 @@ import { MedianRttEstimator } from "./median-rtt-estimator.ts";
 import type { RefinementOptions, VivaldiOptions } from "./vivaldi-options.ts";
 
 /**
- * A floor on the outlier cap, in median RTTs. A member with a low error estimate must still be able
- * to move, because an apparent outlier may mean that its own position is wrong.
+ * The smallest error estimate used when computing the cap on a sample's force. With the default
+ * options, the cap is then at least 0.4 median RTTs. A member with a low error estimate must still
+ * be able to move, because an apparent outlier may mean that its own position is wrong.
  */
 const MIN_OUTLIER_RTTS = 0.4;
 
@@ -42,7 +43,10 @@ export class RefinedUpdateRule implements UpdateRule {
   #replayCursor = 0;
   /** The number of observations since the position was last initialised, reset or set. */
   #observations = 0;
-  /** The adjustment at the time when `#observations` was 0. */
+  /**
+   * The adjustment that the position had when it was last initialised, reset or set.
+   * `#updateAdjustment` blends from this value to the measured adjustment.
+   */
   #adjustmentBefore = 0;
 
   constructor(
@@ -57,7 +61,8 @@ export class RefinedUpdateRule implements UpdateRule {
     this.#random = random;
     this.#samples = new RecentSamples(refinement.memorySize, options.dimensionality);
     this.#direction = new Float64Array(options.dimensionality);
-    // Without `defence`, the floor only prevents division by zero, as in HashiCorp Serf.
+    // Without `defence`, use a tiny minimum error that only prevents division by zero, as HashiCorp
+    // Serf does.
     this.#errorMin = options.defence?.errorMin ?? 1e-6;
   }
 
@@ -107,7 +112,8 @@ export class RefinedUpdateRule implements UpdateRule {
    * Applies `steps` consecutive samples, starting at slot `first`. Only a fresh sample updates the
    * error estimate, because replayed samples say little about the current accuracy.
    *
-   * This is the hot loop (seventeen steps per observation by default), so invariants are hoisted.
+   * This is the hot loop (seventeen steps per observation by default), so loop-invariant values are
+   * computed up front.
    */
   #applySamples(first: number, steps: number, isFresh: boolean): void {
     const position = this.#position;
@@ -124,7 +130,8 @@ export class RefinedUpdateRule implements UpdateRule {
     const outlierRtts = outlierFactor * Math.max(position.error, MIN_OUTLIER_RTTS);
     const bound = Math.min(forceLimitRtts, outlierRtts) * this.#medianRtt.seconds;
     const vectorShare = 1 / (1 + heightShare);
-    // A local copy is faster than an import, unless the modules are bundled.
+    // Reading a local variable in the loop is faster than reading an imported binding, unless the
+    // modules are bundled.
     const coincidence = COINCIDENCE_SECONDS;
     let height = position.height;
     let slot = first;
@@ -149,8 +156,9 @@ export class RefinedUpdateRule implements UpdateRule {
       } else {
         this.#moveInRandomDirection(move);
       }
-      // The step is along the line between the points, so the new distance needs no square root.
-      // Clamp the residual, so that a few outliers cannot dominate the adjustment.
+      // The step moved the vector along the line between the two points, so the new distance is
+      // `|length + along|` and needs no square root. Clamp the residual, so that a few outliers
+      // cannot dominate the adjustment.
       const residual = rtt - otherHeight - (Math.abs(length + along) + height);
       samples.setResidual(slot, residual > bound ? bound : residual < -bound ? -bound : residual);
       slot = slot + 1 < count ? slot + 1 : 0;
@@ -159,13 +167,13 @@ export class RefinedUpdateRule implements UpdateRule {
   }
 
   /**
-   * Returns the base gain plus a boost that grows with the error estimate. The gain is capped at 1
-   * to avoid overshooting the measured distance.
+   * Returns how strongly a sample moves the position: a base gain, plus a boost that grows with the
+   * error estimate. The gain is capped at 1 to avoid overshooting the measured distance.
    */
   #gain(isFresh: boolean): number {
     const { replayGain, gainBoost, settledError } = this.#refinement;
-    const floor = isFresh ? this.#options.positionGain : replayGain;
-    return Math.min(floor + gainBoost * Math.max(this.#position.error - settledError, 0), 1);
+    const baseGain = isFresh ? this.#options.positionGain : replayGain;
+    return Math.min(baseGain + gainBoost * Math.max(this.#position.error - settledError, 0), 1);
   }
 
   #updateError(slot: number): void {

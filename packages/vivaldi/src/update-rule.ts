@@ -13,7 +13,7 @@ export interface UpdateRule {
   forget(memberIndex: number): void;
   /** Called when the position was set back to the origin. */
   handleReset(): void;
-  /** Called when the caller has set the position. */
+  /** Called after the application has set the position with `setCoordinate` or `restore`. */
   handleCoordinateSet(): void;
 }
 

@@ -23,8 +23,9 @@ export interface DefenceOptions {
 }
 
 /**
- * Settings that make coordinates accurate after fewer samples. Without them, there is one step per
- * observation, as in HashiCorp Serf.
+ * Settings that make coordinates accurate after fewer samples. They make each observation also
+ * replay recent samples. Without them, each observation moves the coordinate only once, as in
+ * HashiCorp Serf.
  *
  * Source: sample replay follows Ledlie, Gardner, Seltzer, NSDI 2007 §5. The defaults were tuned on
  * a measured RTT matrix and on simulated multi-region networks (see the package README), and
@@ -32,8 +33,8 @@ export interface DefenceOptions {
  */
 export interface RefinementOptions {
   /**
-   * The number of members whose latest coordinate and RTT are stored, at least 1. The oldest entry
-   * is evicted first. Default 128.
+   * The number of members whose latest coordinate and RTT are stored for replay, at least 1. The
+   * oldest entry is evicted first. Default 128.
    */
   readonly memorySize: number;
   /**
@@ -73,8 +74,8 @@ export interface RefinementOptions {
    */
   readonly forceLimitRtts: number;
   /**
-   * Phases the adjustment in gradually. After this many observations, the computed adjustment is
-   * applied at half its full weight. Default 40.
+   * Controls how gradually the adjustment (a correction added to RTT estimates) is phased in. After
+   * this many observations, the computed adjustment has half its full weight. Default 40.
    */
   readonly adjustmentPrior: number;
   /**
@@ -91,16 +92,16 @@ export interface VivaldiOptions {
    * 8.
    */
   readonly dimensionality: number;
-  /** The initial and maximum error estimate (VivaldiErrorMax). Default 1.5. */
+  /** The initial and maximum error estimate (`VivaldiErrorMax` in HashiCorp Serf). Default 1.5. */
   readonly errorMax: number;
   /**
-   * How strongly one observation changes the error estimate, in `(0, 1]` (VivaldiCE, or c_e in the
-   * Vivaldi paper, SIGCOMM 2004). Default 0.25.
+   * How strongly one observation changes the error estimate, in `(0, 1]` (`VivaldiCE` in HashiCorp
+   * Serf, c_e in the Vivaldi paper, SIGCOMM 2004). Default 0.25.
    */
   readonly errorGain: number;
   /**
-   * How strongly one observation moves the position, in `(0, 1]` (VivaldiCC, or c_c in the Vivaldi
-   * paper). Default 0.25.
+   * How strongly one observation moves the position, in `(0, 1]` (`VivaldiCC` in HashiCorp Serf,
+   * c_c in the Vivaldi paper). Default 0.25.
    */
   readonly positionGain: number;
   /**
@@ -110,13 +111,13 @@ export interface VivaldiOptions {
    */
   readonly adjustmentWindowSize: number;
   /**
-   * The initial and minimum height in seconds (HeightMin). The height models the latency of a
-   * member's access link. Default 0.00001.
+   * The initial and minimum height in seconds (`HeightMin` in HashiCorp Serf). The height models
+   * the latency of a member's access link. Default 0.00001.
    */
   readonly heightMinSeconds: number;
   /**
    * The number of RTT samples kept per member for the median filter, from 1 to 64
-   * (LatencyFilterSize). Default 5.
+   * (`LatencyFilterSize` in HashiCorp Serf). Default 5.
    */
   readonly latencyFilterSize: number;
   /**
@@ -126,7 +127,7 @@ export interface VivaldiOptions {
   readonly latencyFilterEvenMedian: EvenMedian;
   /**
    * Controls gravity, a pull towards the origin that keeps the coordinates from drifting
-   * (GravityRho). A higher value makes the pull weaker. Default 60.
+   * (`GravityRho` in HashiCorp Serf). A higher value makes the pull weaker. Default 60.
    */
   readonly gravityRho: number;
   /**
@@ -142,8 +143,9 @@ export interface VivaldiOptions {
 
 /**
  * Any subset of the options, such as `{ gravityRho: 100 }`. Omitted options take their values from
- * `defaultVivaldiOptions`. The exception is a complete set such as `referenceVivaldiOptions`, in
- * which omitting `defence` or `refinement` disables that feature.
+ * `defaultVivaldiOptions`. The exception is an object that sets every top-level numeric option,
+ * such as `referenceVivaldiOptions`. There, omitting `defence` or `refinement` disables that
+ * feature.
  */
 export interface VivaldiOptionsInput extends Partial<
   Omit<VivaldiOptions, "defence" | "refinement">
@@ -155,7 +157,8 @@ export interface VivaldiOptionsInput extends Partial<
 }
 
 /**
- * The settings used by HashiCorp Serf. Results are bit-for-bit identical, including its weaknesses.
+ * The settings used by HashiCorp Serf. They reproduce its coordinates bit for bit, and so share its
+ * weaknesses.
  *
  * Source: coordinates specification §1. HashiCorp Serf has no `trackedMembersLimit`.
  */
@@ -232,8 +235,8 @@ function overridden<Options extends object>(defaults: Options, given: object): O
 /**
  * Fills in the omitted options and validates the result.
  *
- * @throws {TypeError} if partial options contain an unknown name, since the default would hide the
- *   typo.
+ * @throws {TypeError} if a partial set of options contains an unknown name. Otherwise a misspelt
+ *   option would silently get its default value.
  * @throws {RangeError} if a value is out of range.
  */
 export function resolveVivaldiOptions(given: VivaldiOptionsInput): VivaldiOptions {
@@ -299,6 +302,6 @@ function requireInteger(name: string, value: number, min: number, max: number): 
 function requireWithin(name: string, value: number, min: number, max: number): void {
   // NaN fails both comparisons, so it is rejected too.
   if (value >= min && value <= max) return;
-  const least = min === Number.MIN_VALUE ? "> 0" : `>= ${min}`;
-  throw new RangeError(`${name} must be a number ${least} and <= ${max}, got ${value}`);
+  const lowerBound = min === Number.MIN_VALUE ? "> 0" : `>= ${min}`;
+  throw new RangeError(`${name} must be a number ${lowerBound} and <= ${max}, got ${value}`);
 }

@@ -1,13 +1,13 @@
 /**
  * Encodes and decodes Serf messages: one type byte, then one msgpack record.
  *
- * Encoded messages equal HashiCorp Serf's byte for byte. Decoding accepts every form that HashiCorp
+ * The encoding matches HashiCorp Serf's byte for byte. Decoding accepts every form that HashiCorp
  * Serf accepts and throws only `WireError`. As in HashiCorp Serf, bytes after the first complete
- * value are ignored (a relay forwards them).
+ * value are ignored, except in a relay message, where they are the message to forward.
  *
- * To pass a message on, send the received bytes and do not encode it again, so that fields unknown
- * to this version survive. Decoded payloads are copies: a user may change them without changing the
- * bytes that are passed on.
+ * To forward a message, send the received bytes instead of re-encoding it, so that fields unknown
+ * to this version are preserved. Decoded payloads are copies, so the application can modify them
+ * without affecting the forwarded bytes.
  *
  * Source: Serf specification §2, §3.
  */
@@ -46,15 +46,22 @@ import { pushPullState } from "./push-pull-codec.ts";
 import { serial } from "./session-codec.ts";
 
 /**
- * The maximum number of filters in a query, each of which may need a regular expression. HashiCorp
- * Serf has no limit, but its largest query (9216 bytes) fits only a few hundred real filters.
+ * The maximum number of filters in a query. It bounds the receiver's work, since each filter may be
+ * a regular expression. HashiCorp Serf has no limit, but its largest query (9216 bytes) fits only a
+ * few hundred real filters.
  */
 export const QUERY_FILTER_COUNT_LIMIT = 1024;
 
-/** The maximum number of keys in a key response. A datagram fits fewer than 3,000. */
+/**
+ * The maximum number of keys in a key response. The limit is generous, as fewer than 3,000 keys fit
+ * in a datagram.
+ */
 export const KEY_COUNT_LIMIT = 4096;
 
-/** How many tags a member record may hold. Metadata of 512 bytes has room for 256 empty ones. */
+/**
+ * The maximum number of tags in the member record of a conflict response. The limit is generous, as
+ * a member's 512 bytes of metadata have room for only 256 empty tags.
+ */
 export const TAG_COUNT_LIMIT = 4096;
 
 const uint8 = unsigned(0xff);
@@ -92,7 +99,7 @@ const relayHeader = record<{ readonly target: RelayTarget; readonly node: string
   node: ["DestName", text],
 });
 
-/** Source: Serf specification §3.4. */
+/** The wire format of a user event. Source: Serf specification §3.4. */
 export const userEventFormat: Format<UserEventMessage> = record({
   kind: "user-event",
   lamportTime: ["LTime", unsigned64],
@@ -104,7 +111,10 @@ export const userEventFormat: Format<UserEventMessage> = record({
 
 type MessageOf<Kind> = Extract<SerfMessage, { readonly kind: Kind }>;
 
-/** In the order of the type bytes, from 0. Source: Serf specification §3. */
+/**
+ * The wire format of each message kind. The order of the keys matters, because a kind's index is
+ * its type byte. Source: Serf specification §3.
+ */
 const FORMATS: {
   readonly [Kind in SerfMessage["kind"]]: Pick<Format<MessageOf<Kind>>, "read" | "write">;
 } = {
@@ -173,7 +183,7 @@ const KINDS = Object.keys(FORMATS) as SerfMessage["kind"][];
 /** Message kinds that are only valid inside another message, never as a SWIM user message. */
 const INNER_KINDS = ["push-pull", "conflict-response", "key-request", "key-response"] as const;
 
-/** @returns the result of `decode`, or the `WireError` that it throws. */
+/** Calls `decode` and returns its result. If it throws a `WireError`, returns the error instead. */
 export function attempt<Result>(decode: () => Result): Result | WireError {
   try {
     return decode();
@@ -183,7 +193,10 @@ export function attempt<Result>(decode: () => Result): Result | WireError {
   }
 }
 
-/** What may arrive as a user message of SWIM. Source: Serf specification §3. */
+/**
+ * The messages that may arrive on their own, as the payload of a SWIM user message. Source: Serf
+ * specification §3.
+ */
 export type InboundMessage = Exclude<SerfMessage, { readonly kind: (typeof INNER_KINDS)[number] }>;
 
 /**
@@ -192,10 +205,17 @@ export type InboundMessage = Exclude<SerfMessage, { readonly kind: (typeof INNER
  */
 const GOSSIP_BYTES_LIMIT = 65_536;
 
-/** One writer is shared to save memory, which is safe because encoding is never re-entered. */
+/**
+ * The writer that all calls share to save memory. Sharing is safe because encoding is never
+ * re-entered.
+ */
 const writer = new MsgpackWriter();
 
-/** Encodes a message. @throws {RangeError} if a number does not fit in its field. */
+/**
+ * Encodes a message, including its type byte.
+ *
+ * @throws {RangeError} if a number does not fit in its field.
+ */
 export function encodeSerfMessage(message: SerfMessage): Uint8Array {
   writer.reset();
   writer.writeByte(KINDS.indexOf(message.kind));
@@ -203,7 +223,11 @@ export function encodeSerfMessage(message: SerfMessage): Uint8Array {
   return writer.finish();
 }
 
-/** @throws {WireError} `empty`, `unknown-type`, or an error of the record. */
+/**
+ * Decodes a Serf message of any kind.
+ *
+ * @throws {WireError} `empty`, `unknown-type`, or another code if the message body is malformed.
+ */
 export function decodeSerfMessage(encoded: Uint8Array): SerfMessage {
   return FORMATS[kindOf(encoded)].read(new MsgpackReader(encoded, 1));
 }
@@ -228,12 +252,13 @@ export function decodeInboundMessage(encoded: Uint8Array): InboundMessage {
 }
 
 /**
- * Decodes a message of one kind.
+ * Decodes a message that must be of the given kind.
  *
  * Deviation: for a key request, HashiCorp Serf skips the type byte without a check, and crashes if
  * there is none. Source: Serf specification §20 item 19.
  *
- * @throws {WireError} `misplaced-type` for another kind, or as `decodeSerfMessage`.
+ * @throws {WireError} `misplaced-type` if the message is of another kind, or any error of
+ *   `decodeSerfMessage`.
  */
 export function decodeMessageOf<Kind extends SerfMessage["kind"]>(
   kind: Kind,
@@ -256,11 +281,12 @@ function kindOf(encoded: Uint8Array): SerfMessage["kind"] {
 }
 
 /**
- * There is no length field: everything after the header is the inner message, a view of the bytes.
+ * Decodes a relay message. There is no length field, so everything after the header is the inner
+ * message. The inner message is returned as a view of the input, not a copy.
  *
- * Deviation: HashiCorp Serf forwards everything, also a relay inside a relay, so an attacker can
- * make members forward a packet in a circle. Here a nested relay, an empty inner message and an
- * invalid port are rejected. Source: Serf specification §3.10, §20 item 21.
+ * Deviation: HashiCorp Serf forwards any inner message, even another relay, so an attacker can make
+ * members forward a packet in a loop. Here a nested relay, an empty inner message and an invalid
+ * port are rejected. Source: Serf specification §3.10, §20 item 21.
  */
 function readRelay(reader: MsgpackReader): RelayMessage {
   const { target, node } = relayHeader.read(reader);

@@ -14,12 +14,18 @@ import type { Entries } from "@x/swim/wire/internal";
 import type { LamportTime } from "../serf-event.ts";
 import type { EventId, EventSyncState } from "./session-codec.ts";
 
-/** "`node` is leaving", sent by the member itself or by a force-leave. */
+/**
+ * Announces that `node` is leaving. It is sent by that member itself, or by another member for a
+ * force-leave.
+ */
 export interface LeaveIntentMessage {
   readonly kind: "leave";
   readonly lamportTime: LamportTime;
   readonly node: string;
-  /** Removes the member from the list immediately. Always `false` from versions before 2019. */
+  /**
+   * Whether to also remove the member from member lists immediately. Always `false` from HashiCorp
+   * Serf releases before 2019.
+   */
   readonly prune: boolean;
 }
 
@@ -30,20 +36,21 @@ export interface JoinIntentMessage {
   readonly node: string;
 }
 
-/** A user event in the window of recent ones. */
+/** One of the recent user events that a member includes in a push/pull. */
 export interface RecentUserEvent {
   readonly name: string;
   readonly payload: Uint8Array | undefined;
   /**
-   * The event ID. HashiCorp Serf omits this field and the next two. Our earlier releases send only
-   * the ID.
+   * The event ID. HashiCorp Serf sends none of `serial`, `coalesce` and `ageMs`. Our earlier
+   * releases send only `serial`.
    */
   readonly serial?: EventId | undefined;
   readonly coalesce?: boolean | undefined;
+  /** How many milliseconds ago the sender of the push/pull received the event. */
   readonly ageMs?: number | undefined;
 }
 
-/** All user events of one Lamport time. */
+/** The recent user events in a push/pull that share one Lamport time. */
 export interface RecentUserEvents {
   readonly lamportTime: LamportTime;
   readonly events: readonly RecentUserEvent[] | undefined;
@@ -53,16 +60,25 @@ export interface RecentUserEvents {
 export interface PushPullStateMessage {
   readonly kind: "push-pull";
   readonly lamportTime: LamportTime;
-  /** All members the sender knows, with the time of the last accepted intent about each. */
+  /**
+   * The name of each member that the sender knows, with the Lamport time of the last join or leave
+   * intent that the sender accepted for that member.
+   */
   readonly statusTimes: Entries<LamportTime> | undefined;
   readonly leftMembers: readonly string[] | undefined;
   readonly eventLamportTime: LamportTime;
-  /** The slots of the window, `undefined` if empty. Receivers ignore the position. */
+  /**
+   * The sender's recent user events, in one slot per Lamport time. An empty slot is `undefined`.
+   * Receivers ignore a slot's index in the array.
+   */
   readonly events: readonly (RecentUserEvents | undefined)[] | undefined;
   readonly queryLamportTime: LamportTime;
   /** Our extension: the anti-entropy state for user events. */
   readonly standing?: EventSyncState | undefined;
-  /** Only from our members: the names that the sender has pruned, with the time of each prune. */
+  /**
+   * Our extension: the name of each member that the sender has pruned, with the Lamport time of the
+   * prune.
+   */
   readonly prunedMembers?: Entries<LamportTime> | undefined;
 }
 
@@ -71,7 +87,7 @@ export interface UserEventMessage {
   readonly lamportTime: LamportTime;
   readonly name: string;
   readonly payload: Uint8Array | undefined;
-  /** Receivers may keep only the newest event of this name. */
+  /** Whether receivers may coalesce events with this name, delivering only the newest. */
   readonly coalesce: boolean;
   /**
    * Our extension: the event ID. It is lost if the event passes through a HashiCorp Serf push/pull.
@@ -79,45 +95,72 @@ export interface UserEventMessage {
   readonly serial?: EventId | undefined;
 }
 
-/** Bits of `QueryMessage.flags`. HashiCorp Serf knows only the first two. */
+/** The bits of `QueryMessage.flags`. HashiCorp Serf supports only `ack` and `noBroadcast`. */
 export const QueryFlag = {
   ack: 1,
   noBroadcast: 2,
-  /** See `queries/direct-query.ts`. */
+  /**
+   * Set on a query that is sent straight to a few named members instead of being gossiped
+   * (`queries/direct-query.ts`).
+   */
   direct: 0x100,
-  /** Set on a retry (`queries/reask.ts`) that is sent to many members. */
+  /**
+   * Set on a query retry that is sent to many members (`queries/reask.ts`). It tells the recipients
+   * to add jitter to their responses.
+   */
   askedMany: 0x200,
-  /** Set on a retry that will be followed by another retry if the response is lost again. */
+  /**
+   * Set together with `askedMany` if the requester will retry again. It tells the recipients not to
+   * send a second copy of their response over TCP yet.
+   */
   notLast: 0x400,
 } as const;
 
-/** The maximum size of a direct query or its response: 64 KiB of content plus room for framing. */
+/**
+ * The maximum size of an encoded direct query or its response. These 96 KiB allow for 64 KiB of
+ * content plus framing.
+ */
 export const DIRECT_BYTES_LIMIT = 98_304;
 
 export interface QueryMessage {
   readonly kind: "query";
   readonly lamportTime: LamportTime;
   readonly id: number;
-  /** The requester's raw IP, normally 4 or 16 bytes; `undefined` = nil. */
+  /**
+   * The requester's IP address as raw bytes, normally 4 or 16 of them. `undefined` if the field is
+   * nil.
+   */
   readonly address: Uint8Array | undefined;
   readonly port: number;
-  /** The requester's name; empty from versions before 2020. */
+  /** The requester's name. Empty from HashiCorp Serf releases before 2020. */
   readonly sourceNode: string;
-  /** Still encoded, so that a query with an invalid filter can be forwarded. `undefined` = nil. */
+  /**
+   * The query's filters, or `undefined` if the field is nil. They are left encoded, so that a query
+   * with an invalid filter can still be forwarded.
+   */
   readonly filters: readonly Uint8Array[] | undefined;
-  /** Bits of `QueryFlag`. Unknown bits are kept. */
+  /** A bit set of `QueryFlag` values. Unknown bits are preserved. */
   readonly flags: number;
-  /** How many extra copies of each answer are relayed, 0 to 255. */
+  /** How many extra copies of each response are relayed through other members, from 0 to 255. */
   readonly relayFactor: number;
-  /** Nanoseconds from delivery; a signed 64-bit number on the wire. */
+  /**
+   * The time allowed for responding, in nanoseconds from when the query is delivered. It is a
+   * signed 64-bit integer on the wire.
+   */
   readonly timeoutNs: bigint;
   readonly name: string;
   readonly payload: Uint8Array | undefined;
-  /** The ID of a direct query. Gossiped queries and earlier releases omit it. */
+  /**
+   * The session ID and sequence number that identify a direct query. Gossiped queries and our
+   * earlier releases omit this field.
+   */
   readonly serial?: EventId | undefined;
 }
 
-/** Bits of `QueryResponseMessage.flags`. `direct` confirms support for `QueryFlag.direct`. */
+/**
+ * The bits of `QueryResponseMessage.flags`. A responder sets `direct` to confirm that it recognised
+ * the query as a direct query.
+ */
 export const QueryResponseFlag = { ack: 1, direct: 0x100 } as const;
 
 export interface QueryResponseMessage {
@@ -125,7 +168,7 @@ export interface QueryResponseMessage {
   readonly lamportTime: LamportTime;
   readonly id: number;
   readonly from: string;
-  /** Bits of `QueryResponseFlag`. Unknown bits are kept. */
+  /** A bit set of `QueryResponseFlag` values. Unknown bits are preserved. */
   readonly flags: number;
   readonly payload: Uint8Array | undefined;
 }
@@ -133,14 +176,16 @@ export interface QueryResponseMessage {
 /** Wire values of a member's status. Source: Serf specification §3.8. */
 export const WireStatus = { none: 0, alive: 1, leaving: 2, left: 3, failed: 4 } as const;
 
-/** The holder of a disputed name, as the answering member knows it. */
+/**
+ * A vote in a name conflict: the member that the responder has on record under the disputed name.
+ */
 export interface ConflictMember {
   readonly name: string;
-  /** Raw IP as known to the answering member; `undefined` = nil. */
+  /** The member's IP address as raw bytes, or `undefined` if the field is nil. */
   readonly address: Uint8Array | undefined;
   readonly port: number;
   readonly tags: Entries<string> | undefined;
-  /** One of `WireStatus`. Other numbers are kept. */
+  /** A `WireStatus` value. Unknown values are preserved. */
   readonly status: number;
   readonly protocolMin: number;
   readonly protocolMax: number;
@@ -150,42 +195,50 @@ export interface ConflictMember {
   readonly delegateCurrent: number;
 }
 
-/** Answer to `_serf_conflict`. */
+/** The response to a `_serf_conflict` query, which asks which member holds a disputed name. */
 export interface ConflictResponseMessage {
   readonly kind: "conflict-response";
-  /** `undefined`: the answering member does not know the name. */
+  /** The member that holds the name, or `undefined` if the responder does not know the name. */
   readonly member: ConflictMember | undefined;
 }
 
-/** Payload of the key queries. */
+/** The payload of a query that installs, uses, removes or lists encryption keys. */
 export interface KeyRequestMessage {
   readonly kind: "key-request";
-  /** Raw key of 16, 24 or 32 bytes; empty for a list; `undefined` = nil. */
+  /**
+   * The encryption key as 16, 24 or 32 raw bytes. Empty in a list-keys query, and `undefined` if
+   * the field is nil.
+   */
   readonly key: Uint8Array | undefined;
 }
 
-/** Answer to the key queries. */
+/** The response to a query that installs, uses, removes or lists encryption keys. */
 export interface KeyResponseMessage {
   readonly kind: "key-response";
   readonly result: boolean;
-  /** Free text; empty when there is nothing to say. */
+  /** A human-readable error or warning, or an empty string if there is none. */
   readonly message: string;
   /** The base64 keys in a list-keys response. `undefined` (nil) in all other responses. */
   readonly keys: readonly string[] | undefined;
-  /** Base64 or empty. Always empty from versions before 2020. */
+  /**
+   * The base64 primary key in a list-keys response, and otherwise empty. Always empty from
+   * HashiCorp Serf releases before 2020.
+   */
   readonly primaryKey: string;
 }
 
-/** Asks a member to send `inner` to this address. */
+/** Asks the recipient to forward the message `inner` to the given destination address. */
 export interface RelayMessage {
   readonly kind: "relay";
-  /** Raw IP; `undefined` = nil. */
+  /** The destination's IP address as raw bytes, or `undefined` if the field is nil. */
   readonly address: Uint8Array | undefined;
-  /** Signed on the wire. Only 0 to 65535 is accepted. */
+  /**
+   * The destination's port. It is a signed integer on the wire, but only 0 to 65535 is accepted.
+   */
   readonly port: number;
   /** IPv6 zone, usually empty. */
   readonly zone: string;
-  /** Name of the target; empty from versions before 2020. */
+  /** The name of the destination member. Empty from HashiCorp Serf releases before 2020. */
   readonly node: string;
   /** A complete Serf message, type byte first. It is never empty and never a relay itself. */
   readonly inner: Uint8Array;

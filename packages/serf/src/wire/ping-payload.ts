@@ -1,7 +1,7 @@
 /**
- * The coordinate that each direct ack contains.
+ * Encodes and decodes the network coordinate that a member attaches to the ack of a direct ping.
  *
- * One version byte, then a record of floats that take eight bytes each.
+ * The payload is a version byte followed by a msgpack record of 64-bit floats.
  *
  * Source: Serf specification §16 rule 4.
  */
@@ -9,7 +9,10 @@ import { WireError } from "@x/swim/wire";
 import { float, list, MsgpackReader, MsgpackWriter, record } from "@x/swim/wire/internal";
 import type { Coordinate } from "@x/vivaldi";
 
-/** The only version so far. Source: Serf specification §16 rule 4. */
+/**
+ * The version byte of the ping payload. No other version exists. Source: Serf specification §16
+ * rule 4.
+ */
 const PING_VERSION = 1;
 
 /**
@@ -27,7 +30,7 @@ const coordinateFormat = record<Coordinate>({
 
 const writer = new MsgpackWriter();
 
-/** Encodes the payload of an ack. */
+/** Encodes a coordinate as the payload of a ping's ack. */
 export function encodePingPayload(coordinate: Coordinate): Uint8Array {
   writer.reset();
   writer.writeByte(PING_VERSION);
@@ -36,7 +39,7 @@ export function encodePingPayload(coordinate: Coordinate): Uint8Array {
 }
 
 /**
- * Decodes the payload of an ack. Validating the floats is left to the coordinate client.
+ * Decodes the coordinate in a ping's ack. The values are validated later, by `CoordinateClient`.
  * @throws {WireError} if the version is unknown or the payload is malformed.
  */
 export function decodePingPayload(bytes: Uint8Array): Coordinate {

@@ -1,7 +1,7 @@
 /**
- * The state that two members exchange in a push/pull.
+ * Encodes and decodes the Serf state that two members exchange in a push/pull.
  *
- * Every list may be long, so each has a named limit.
+ * A peer could send arbitrarily long lists, so each list has a length limit.
  *
  * Source: Serf specification §3.3.
  */
@@ -23,13 +23,17 @@ import type { PushPullStateMessage } from "./message.ts";
 import { extra, standing } from "./session-codec.ts";
 
 /**
- * The longest accepted lists of a received state. HashiCorp Serf has no limits. No real cluster
- * comes near them, and a state with all lists at their limit is read in a fraction of a second.
+ * The maximum length of each list in a received push/pull state. HashiCorp Serf has no limits. No
+ * real cluster comes near these values, and a state with every list at its limit is decoded in a
+ * fraction of a second.
  */
 export const pushPullStateLimits = {
-  /** Members with status times, and members that have left. */
+  /** The limit for `statusTimes` and for `leftMembers`. */
   memberCount: 262_144,
-  /** This limit is low because each pruned name is included in every push/pull for a day. */
+  /**
+   * The limit for `prunedMembers`. It is low because each pruned name is included in every
+   * push/pull for a day.
+   */
   prunedCount: 1_024,
   slotCount: SLOT_LIMIT as number,
   eventCount: EVENT_LIMIT as number,
@@ -38,7 +42,8 @@ export const pushPullStateLimits = {
 const { memberCount, prunedCount } = pushPullStateLimits;
 
 /**
- * Validated status times that are decoded lazily, because the map has an entry for every member.
+ * The `statusTimes` map of a push/pull, already validated but decoded only when it is iterated.
+ * Decoding is lazy because the map is large, with an entry for every member.
  */
 class LazyStatusTimes implements Entries<LamportTime> {
   readonly #bytes: Uint8Array;

@@ -1,9 +1,9 @@
 /**
  * The wire format of anti-entropy messages for user events (`events/event-repair.ts`).
  *
- * Each is a SWIM user message: one type byte, then one msgpack record. The digest and request reuse
- * the type bytes of an earlier release's summary and inventory messages. Their field names differ,
- * so each release decodes the other release's messages as empty.
+ * Each is a SWIM user message: one type byte, then one msgpack record. The digest and the request
+ * have the same type bytes as two messages of an earlier release (summary and inventory). The field
+ * names differ, so each release decodes the other release's messages as empty.
  *
  * Deviation: HashiCorp Serf does not support these messages, and they are never sent to it.
  */
@@ -35,12 +35,16 @@ import {
   type DigestMessage,
 } from "./session-codec.ts";
 
-/** The maximum numbers of requested ranges and of events in one message. */
+/** The maximum number of sequence ranges in one request. It also limits the `unknown` list. */
 export const RANGE_LIMIT = 256;
+/** The maximum number of events in one response. */
 export const REPAIR_EVENT_LIMIT = 4_096;
 /** No more events are added to a response once they total this many bytes. */
 export const RESPONSE_BYTES = 1_048_576;
-/** The message size limit, which leaves room for the longest session list alongside the events. */
+/**
+ * The maximum size of an anti-entropy message. It leaves room for `SESSION_LIMIT` session reports
+ * in addition to the events.
+ */
 const MESSAGE_BYTES_LIMIT = 2 * RESPONSE_BYTES;
 
 /** The half-open range [`first`, `end`) of sequence numbers in a sender session. */
@@ -51,8 +55,8 @@ export interface SequenceRange {
 }
 
 /**
- * An anti-entropy request. It lists the sessions that the requester knows in the selected digest
- * buckets, and asks for newer session state and for the events in `wanted`.
+ * An anti-entropy request. It asks for the events in `wanted`, and for reports on any sender
+ * sessions in `buckets` that the responder knows more about than the requester does.
  */
 export interface RepairRequest {
   readonly kind: "question";
@@ -60,18 +64,31 @@ export interface RepairRequest {
   readonly lineage: LineageReport;
   /** Milliseconds since the requester joined its cluster. */
   readonly arrivalAgeMs: number;
-  /** One bit for each bucket. */
+  /** A bit mask of the digest buckets whose sessions should be compared. */
   readonly buckets: number;
+  /**
+   * The sessions in those buckets that the requester knows. `run` is the session ID, and `end` is
+   * one past the highest sequence number that the requester knows of.
+   */
   readonly known: readonly { readonly run: number; readonly end: number }[];
-  /** The requested events. An empty range requests only the session's report. */
+  /**
+   * The requested events. An empty range asks only for the state of that session (a
+   * `SessionReport`).
+   */
   readonly wanted: readonly SequenceRange[];
-  /** Sessions for which the requester needs a start offset. They are reported even if retired. */
+  /**
+   * The IDs of sessions for which the requester needs a start offset, the first sequence number
+   * that it should deliver. The response covers these sessions even if they are no longer active.
+   */
   readonly unknown: readonly number[];
   /**
    * A value echoed in the response, so that the requester can detect late or replayed responses.
    */
   readonly stamp: number;
-  /** Requests the response on the same connection as the request. Earlier releases ignore this. */
+  /**
+   * Whether to send the response on the same connection as the request. Earlier releases ignore
+   * this.
+   */
   readonly wantsReply?: boolean | undefined;
 }
 
@@ -90,8 +107,8 @@ export interface RepairResponse {
 export type RepairMessage = DigestMessage | RepairRequest | RepairResponse;
 
 /**
- * The type bytes, chosen far above HashiCorp Serf's, which start at 0. Earlier releases used 0xe2
- * and 0xe3.
+ * The type bytes of the anti-entropy messages. They are far above HashiCorp Serf's type bytes,
+ * which count up from 0, to avoid collisions. Earlier releases used 0xe2 and 0xe3.
  */
 const TYPES = { summary: 0xe0, question: 0xe1, answer: 0xe4 };
 
@@ -145,8 +162,10 @@ export function isRepairRequest(encoded: Uint8Array): boolean {
 }
 
 /**
- * @returns `undefined` for a message of another type. @throws {WireError} `too-large`, or an error
- *   of the record.
+ * Decodes an anti-entropy message.
+ *
+ * @returns `undefined` if the type byte is not that of an anti-entropy message.
+ * @throws {WireError} `too-large`, or another code if the message body is malformed.
  */
 export function decodeRepairMessage(encoded: Uint8Array): RepairMessage | undefined {
   const kind = KINDS.find((each) => TYPES[each] === encoded[0]);

@@ -20,8 +20,9 @@ import {
 } from "@x/swim/wire/internal";
 import type { LamportTime } from "../serf-event.ts";
 
-/** The maximum numbers of sessions in a list and of clusters in a lineage. */
+/** The maximum number of sender sessions in any list on the wire. */
 export const SESSION_LIMIT = 8_192;
+/** The maximum number of clusters in a member's merge history (`LineageReport`). */
 export const CLUSTER_LIMIT = 64;
 /** The exclusive upper bound of session and cluster IDs, which start at 1. */
 export const ID_SPAN: number = 2 ** 48;
@@ -35,11 +36,17 @@ export const SEQUENCE_SPAN = 0xffff_ffff;
 export interface EventId {
   readonly run: number;
   readonly number: number;
-  /** The sender's `nameHash`, which lets a receiver ask the sender about the session. */
+  /**
+   * The hash of the sender's name (`nameHash`). It lets a receiver identify the sender and ask it
+   * about the session.
+   */
   readonly sender?: number | undefined;
-  /** The cluster in which the session began. Set only on the session's first event. */
+  /** The ID of the cluster in which the session began. Set only on the session's first event. */
   readonly originCluster?: number | undefined;
-  /** Set if the sender has not reached its target cluster yet (`events/local-session.ts`). */
+  /**
+   * Set if the sender had not yet reached the cluster that it was trying to join when it sent the
+   * event (`events/local-session.ts`).
+   */
   readonly isBeforeJoin?: boolean | undefined;
 }
 
@@ -47,36 +54,51 @@ export interface EventId {
 export interface LineageReport {
   readonly cluster: number;
   /**
-   * Set if the sender has not yet synced with a peer that tracks lineage, and will adopt the
-   * responder's lineage.
+   * Set if the sender has not yet exchanged cluster IDs with any peer. Such a sender adopts the
+   * responder's cluster ID and merge history, instead of merging them with its own.
    */
   readonly isNew: boolean;
-  /** The merged clusters and the time since each merge. The original cluster has age `Infinity`. */
+  /**
+   * The ID of each cluster that has merged with the sender's cluster, and the time since that
+   * merge. The sender's original cluster is listed with the age `Infinity`.
+   */
   readonly clusters: readonly { readonly cluster: number; readonly ageMs: number }[];
 }
 
 /** The state of a sender session as seen by one member, the reporter. */
 export interface SessionReport {
   readonly id: number;
-  /** The cluster in which the session began, or 0 if unknown. */
+  /** The ID of the cluster in which the session began, or 0 if unknown. */
   readonly originCluster: number;
-  /** The proposed start offset for a receiver that does not know the session. */
+  /**
+   * The sequence number at which a receiver that does not know the session should start delivering
+   * events (its start offset), as proposed by the reporter.
+   */
   readonly begin: number;
-  /** The reporter's start offset. `next` and `end` are its window (`events/delivery-window.ts`). */
+  /** The sequence number at which the reporter itself started delivering the session's events. */
   readonly first: number;
+  /** The next sequence number that the reporter will deliver (`events/delivery-window.ts`). */
   readonly next: number;
+  /** One past the highest sequence number that the reporter knows to exist. */
   readonly end: number;
   /** Events below this sequence number can no longer be fetched, so the receiver skips them. */
   readonly goneBelow: number;
-  /** The age of the session, or `Infinity` if the reporter knows it only from the snapshot. */
+  /**
+   * Milliseconds since the session began, or `Infinity` if the reporter knows the session only from
+   * its snapshot.
+   */
   readonly beganAgeMs: number;
-  /** The age of the session's last event. `lastTime` is that event's Lamport time. */
+  /** Milliseconds since the session's last event. `lastTime` is that event's Lamport time. */
   readonly lastAgeMs: number;
   readonly lastTime: LamportTime;
-  /** Set if a receiver that is new to the session has missed an unknown number of events. */
+  /**
+   * Set if a receiver that starts at `begin` may have missed events, and the reporter cannot tell
+   * how many.
+   */
   readonly hasUncountedLoss: boolean;
   /**
-   * The age of the event before `begin`, if it was skipped as too old. Earlier releases omit this.
+   * The age in milliseconds of the event just before `begin`, if the reporter excluded that event
+   * as too old for the receiver. Earlier releases omit this.
    */
   readonly skippedAgeMs: number;
 }
@@ -85,7 +107,10 @@ export interface SessionReport {
 export interface DigestMessage {
   readonly kind: "summary";
   readonly from: string;
-  /** The cluster ID. It decodes as 0 from an earlier release's message with the same type byte. */
+  /**
+   * The sender's cluster ID. An earlier release has a different message with the same type byte,
+   * and this field is 0 when such a message is decoded.
+   */
   readonly cluster: number;
   readonly salt: number;
   readonly sums: Uint8Array;
@@ -97,17 +122,23 @@ export interface EventSyncState {
   readonly lineage: LineageReport;
   /** The session reports, which are sent only in the response to a join. */
   readonly runs?: readonly SessionReport[] | undefined;
-  /** The most recent retired sessions, which the digest does not cover. */
+  /**
+   * Reports on the sessions that most recently stopped being active. They are sent separately,
+   * because the digest covers only active sessions.
+   */
   readonly retired: readonly SessionReport[];
 }
 
-/** A record that is written as a list, without the names of its fields. */
+/**
+ * Returns a format that encodes an object as a msgpack array of its values, without the field
+ * names.
+ */
 export function tupleFormat<Value extends object>(fields: {
   readonly [Name in keyof Value]-?: Format<Value[Name]>;
 }): Format<Value> {
   const parts = Object.entries(fields) as [keyof Value & string, Format<unknown>][];
   const described = Object.fromEntries(parts.map(([name, format]) => [name, [name, format]]));
-  // A record can be read from a list in the order of its description.
+  // Reuse the `record` reader, which also accepts an array of values in the order of its fields.
   const named = record<Value>(described as Parameters<typeof record<Value>>[0]);
   return {
     write(writer, value) {
@@ -118,7 +149,10 @@ export function tupleFormat<Value extends object>(fields: {
   };
 }
 
-/** A field that is left out if it has no value. */
+/**
+ * Makes a field optional on the wire. The field is omitted from its record when its value is
+ * `undefined`.
+ */
 export function extra<Value>(format: Format<Value>): Format<Value | undefined> {
   return {
     omits: (value) => value === undefined,

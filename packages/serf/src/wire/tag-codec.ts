@@ -1,5 +1,5 @@
 /**
- * Tags, encoded as the metadata that SWIM announces for each member.
+ * Encodes and decodes a member's tags, which are carried in its SWIM metadata.
  *
  * Source: Serf specification §8.1.
  */
@@ -7,18 +7,29 @@ import { WireError } from "@x/swim/wire";
 import { decodeName, encodeName, MsgpackReader, MsgpackWriter } from "@x/swim/wire/internal";
 import type { Tags } from "../member.ts";
 
-/** Longest metadata in bytes, including the marker. Source: Serf specification §8.1. */
+/**
+ * The maximum size of encoded tags in bytes, including `TAG_MAP_MARKER`. Source: Serf specification
+ * §8.1.
+ */
 export const TAG_BYTES_LIMIT = 512;
 
-/** First byte of metadata that is a map of tags, since protocol version 3. */
+/**
+ * The first byte of the metadata if it contains a map of tags, as it does from protocol version 3.
+ */
 const TAG_MAP_MARKER = 0xff;
 
-/** The first protocol version with tags. Before, the metadata was only the role. */
+/**
+ * The first protocol version that supports tags. In earlier versions, the metadata is only the
+ * value of the `role` tag.
+ */
 const FIRST_VERSION_WITH_TAGS = 3;
 
 const writer = new MsgpackWriter();
 
-/** Encodes tags. The caller compares the length with the limit. Version 2 sends only `role`. */
+/**
+ * Encodes tags as SWIM metadata. Protocol version 2 encodes only the `role` tag. The caller must
+ * check the result against `TAG_BYTES_LIMIT`.
+ */
 export function encodeTags(tags: Tags, protocolVersion: number): Uint8Array {
   if (protocolVersion < FIRST_VERSION_WITH_TAGS) return encodeName(tags["role"] ?? "");
   const entries = Object.entries(tags);
@@ -50,7 +61,7 @@ export function decodeTags(meta: Uint8Array): Tags {
       tags[tag] = reader.readString();
     }
   } catch (error) {
-    // Only the tags after the damage are lost.
+    // Keep the tags that were decoded before the corrupt part.
     if (!(error instanceof WireError)) throw error;
   }
   return tags;
