@@ -3,7 +3,7 @@ import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 
-const folder = fileURLToPath(new URL(".", import.meta.url));
+const directory = fileURLToPath(new URL(".", import.meta.url));
 const copied = { "src/page.html": "index.html", "src/icon.svg": "icon.svg" };
 
 /**
@@ -15,7 +15,7 @@ const copied = { "src/page.html": "index.html", "src/icon.svg": "icon.svg" };
 export async function dashboardFiles(plugins = []) {
   const { build } = await import("esbuild");
   const { outputFiles } = await build({
-    absWorkingDir: folder,
+    absWorkingDir: directory,
     entryPoints: { dashboard: "src/main.ts" },
     outdir: "dist",
     write: false,
@@ -36,15 +36,16 @@ export async function dashboardFiles(plugins = []) {
   });
   const files = Object.fromEntries(outputFiles.map(({ path, text }) => [basename(path), text]));
   for (const [from, to] of Object.entries(copied)) {
-    files[to] = readFileSync(join(folder, from), "utf8");
+    files[to] = readFileSync(join(directory, from), "utf8");
   }
   return { files };
 }
 
 export async function buildDashboard() {
   const { files } = await dashboardFiles();
-  mkdirSync(join(folder, "dist"), { recursive: true });
-  for (const [name, text] of Object.entries(files)) writeFileSync(join(folder, "dist", name), text);
+  mkdirSync(join(directory, "dist"), { recursive: true });
+  for (const [name, text] of Object.entries(files))
+    writeFileSync(join(directory, "dist", name), text);
 }
 
 if (process.argv[1] !== undefined && import.meta.url === pathToFileURL(process.argv[1]).href) {

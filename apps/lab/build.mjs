@@ -4,10 +4,10 @@ import { join } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { build } from "esbuild";
 
-const folder = fileURLToPath(new URL(".", import.meta.url));
+const directory = fileURLToPath(new URL(".", import.meta.url));
 
 const options = {
-  absWorkingDir: folder,
+  absWorkingDir: directory,
   outdir: "dist",
   bundle: true,
   write: false,
@@ -53,11 +53,11 @@ export async function buildLab() {
   const textOf = (ending) => outputFiles.find(({ path }) => path.endsWith(ending))?.text ?? "";
   // Escape closing tags in string literals, which would otherwise end the inline script.
   const script = textOf(".js").replaceAll("</script", "<\\/script");
-  const page = readFileSync(join(folder, "src", "page.html"), "utf8")
+  const page = readFileSync(join(directory, "src", "page.html"), "utf8")
     .replace("<!-- style -->", () => `<style>${textOf(".css")}</style>`)
     .replace("<!-- script -->", () => `<script>${script}</script>`);
-  const path = join(folder, "dist", "lab.html");
-  mkdirSync(join(folder, "dist"), { recursive: true });
+  const path = join(directory, "dist", "lab.html");
+  mkdirSync(join(directory, "dist"), { recursive: true });
   writeFileSync(path, page);
   return path;
 }

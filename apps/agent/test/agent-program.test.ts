@@ -137,14 +137,14 @@ describe("runAgentProgram", () => {
   it("prints flag errors to standard error and other errors to standard output (§2)", async () => {
     const flag = await runExpectingFailure("-bogus");
     const misspelt = await runExpectingFailure("-bnd=127.0.0.1");
-    const faults = await runExpectingFailure("-profile=x", "-log-level=y");
+    const errors = await runExpectingFailure("-profile=x", "-log-level=y");
 
     expect([flag.stderr, flag.stdout]).toEqual([
       "flag provided but not defined: -bogus\n",
       "==> Usage: serf agent [options]\n",
     ]);
     expect(misspelt.stderr).toContain('There is no flag "-bnd". Did you mean "-bind"?\n');
-    expect([faults.stderr, faults.stdout]).toEqual([
+    expect([errors.stderr, errors.stdout]).toEqual([
       "",
       "==> Invalid log level: Y. Valid log levels are: [TRACE DEBUG INFO WARN ERR] (flag -log-level)\n" +
         "==> Unknown profile: x. Valid profiles are: [lan wan local] (flag -profile)\n",

@@ -210,7 +210,7 @@ describe("a reload", () => {
         "consul.d/web-check.hcl",
         `check {\n name = "up"\n service_id = "web"\n ttl = "5s${end}\n}`,
       );
-    const fault = expect.stringMatching(/web-check\.hcl': line 4/) as string;
+    const error = expect.stringMatching(/web-check\.hcl': line 4/) as string;
     writeCheck("");
     const { client, world } = await start({ services: [{ name: "web" }] }, "", [flag]);
     const kinds = async (): Promise<unknown> =>
@@ -225,8 +225,8 @@ describe("a reload", () => {
     expect(await kinds()).not.toContain("broken-definition");
     writeCheck("");
 
-    expect((await client.reload())?.faults).toContainEqual(fault);
-    expect((await validateConfig([flag])).faults).toEqual([fault]);
+    expect((await client.reload())?.faults).toContainEqual(error);
+    expect((await validateConfig([flag])).faults).toEqual([error]);
     expect((await client.services.list()).instances).toMatchObject([{ state: "critical" }]);
   });
 });
@@ -278,7 +278,7 @@ describe("log_format json", () => {
 describe("validateConfig", () => {
   it("reports every error exactly once, with the responsible setting", async () => {
     mkdirSync(join(directory, "folder"));
-    const faulty = {
+    const invalid = {
       profile: "lann",
       bind: "127.0.0.1:99999",
       advertise: "[::1",
@@ -299,16 +299,16 @@ describe("validateConfig", () => {
     };
 
     const { faults } = await validateConfig([
-      `-config-file=${file("a.json", { ...faulty, retry_jion: [] })}`,
+      `-config-file=${file("a.json", { ...invalid, retry_jion: [] })}`,
     ]);
 
     expect(faults[0]).toContain('invalid keys: retry_jion. Did you mean "retry_join"?');
     expect(
       faults
         .slice(1)
-        .map((fault) => /\(key '(\w+)' in /.exec(fault)?.[1] ?? fault)
+        .map((error) => /\(key '(\w+)' in /.exec(error)?.[1] ?? error)
         .sort(),
-    ).toEqual(Object.keys(faulty).sort());
+    ).toEqual(Object.keys(invalid).sort());
   });
 
   it("warns about each listen address that does not belong to this machine", async () => {
@@ -361,7 +361,7 @@ describe("validateConfig", () => {
     const sources = ["file:/etc/seeds", "exec:find-seeds --all", "_serf._tcp.example.com"];
     const named = async (flag: string, entries: string[]): Promise<unknown[]> => {
       const { faults } = await validateConfig(entries.map((entry) => `-${flag}=${entry}`));
-      return faults.map((fault) => /^Invalid join address "(.*)": .*\(flag /.exec(fault)?.[1]);
+      return faults.map((error) => /^Invalid join address "(.*)": .*\(flag /.exec(error)?.[1]);
     };
 
     expect(await named("retry-join", [...good, ...sources, ...bad])).toEqual(bad);
@@ -379,11 +379,11 @@ describe("validateConfig", () => {
     [{ http_addr: "127.0.0.2:7373" }, undefined],
     [{ http_addr: "[::1]:8653", dns_addr: "0.0.0.0" }, undefined],
     [{ http_addr: "127.0.0.1:0", rpc_addr: "127.0.0.1:0" }, undefined],
-  ])("checks for port conflicts in %j", async (config, fault) => {
+  ])("checks for port conflicts in %j", async (config, error) => {
     const { faults } = await validateConfig([`-config-file=${file("a.json", config)}`]);
 
     expect(faults.map((each) => /^(.*?): .* \(key /.exec(each)?.[1] ?? each)).toEqual(
-      fault === undefined ? [] : [fault],
+      error === undefined ? [] : [error],
     );
   });
 

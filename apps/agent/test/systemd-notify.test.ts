@@ -27,8 +27,8 @@ describe("SystemdNotifier", () => {
   it("sends notifications in order to NOTIFY_SOCKET, and unsets the variable", async () => {
     installFakeNotify(`echo "$NOTIFY_SOCKET $*" >>"${directory}/said"`);
     const environment: NodeJS.ProcessEnv = { NOTIFY_SOCKET: "/run/notify" };
-    const onFault = vi.fn<(text: string) => void>();
-    const notifier = new SystemdNotifier(environment, onFault);
+    const onError = vi.fn<(text: string) => void>();
+    const notifier = new SystemdNotifier(environment, onError);
 
     void notifier.notify("ready");
     void notifier.notify("reloading");
@@ -42,28 +42,28 @@ describe("SystemdNotifier", () => {
       "/run/notify STOPPING=1",
     ]);
     expect(environment).toEqual({});
-    expect(onFault).not.toHaveBeenCalled();
+    expect(onError).not.toHaveBeenCalled();
   });
 
   it("reports a failed notification, and still sends later notifications", async () => {
     installFakeNotify(`[ "$1" = READY=1 ] && exit 3; echo "$1" >>"${directory}/said"`);
-    const onFault = vi.fn<(text: string) => void>();
-    const notifier = new SystemdNotifier({ NOTIFY_SOCKET: "/run/notify" }, onFault);
+    const onError = vi.fn<(text: string) => void>();
+    const notifier = new SystemdNotifier({ NOTIFY_SOCKET: "/run/notify" }, onError);
 
     await notifier.notify("ready");
     await notifier.notify("stopping");
 
-    expect(onFault.mock.calls).toEqual([
+    expect(onError.mock.calls).toEqual([
       ["Failed to send READY=1 to systemd: systemd-notify exited with 3"],
     ]);
     expect(notifications()).toEqual(["STOPPING=1"]);
   });
 
   it("does nothing if NOTIFY_SOCKET is unset", async () => {
-    const onFault = vi.fn<(text: string) => void>();
+    const onError = vi.fn<(text: string) => void>();
 
-    await new SystemdNotifier({}, onFault).notify("ready");
+    await new SystemdNotifier({}, onError).notify("ready");
 
-    expect(onFault).not.toHaveBeenCalled();
+    expect(onError).not.toHaveBeenCalled();
   });
 });

@@ -92,12 +92,15 @@ describe.skipIf(process.platform !== "linux")("under a service manager", () => {
     await render.prints(/^<4>.*agent/m);
   });
 
-  it.each([[[]], [["-config-dir=."]]])("validate %j says that it read no file", async (flags) => {
-    const validate = start(["validate", "-bind=127.0.0.1", ...flags]);
+  it.each([[[]], [["-config-dir=."]]])(
+    "validate %j reports that it read no file",
+    async (flags) => {
+      const validate = start(["validate", "-bind=127.0.0.1", ...flags]);
 
-    await validate.prints(/The configuration is valid/);
-    expect(validate.output()).toMatch(/^<4>==> No configuration file was read/);
-  });
+      await validate.prints(/The configuration is valid/);
+      expect(validate.output()).toMatch(/^<4>==> No configuration file was read/);
+    },
+  );
 
   it.each([
     ["-tag=a=b", "-tag=a=b"],

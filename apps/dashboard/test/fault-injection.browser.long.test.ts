@@ -23,7 +23,7 @@ const host = (index: number): string => `ip-10-0-1-${185 + index}`;
 const hostName = (index: number): string => `${host(index)}.eu-west-1.compute.internal`;
 
 describe.skipIf(chromiumPath === undefined)("the dashboard under fault injection", () => {
-  const folder = mkdtempSync(join(tmpdir(), "serf-dashboard-"));
+  const directory = mkdtempSync(join(tmpdir(), "serf-dashboard-"));
   const agents = new AgentGroup();
   const members: AgentProcess[] = [];
   let brokenPath = "";
@@ -51,8 +51,8 @@ describe.skipIf(chromiumPath === undefined)("the dashboard under fault injection
     start(
       0,
       `-http-addr=${httpAddress}`,
-      `-snapshot=${join(folder, "snapshot")}`,
-      `-config-file=${join(folder, "tokens.json")}`,
+      `-snapshot=${join(directory, "snapshot")}`,
+      `-config-file=${join(directory, "tokens.json")}`,
     );
   const openWith = async (token: string): Promise<Page> => {
     const opened = await browser.open(`http://${httpAddress}/ui/`);
@@ -63,7 +63,10 @@ describe.skipIf(chromiumPath === undefined)("the dashboard under fault injection
 
   beforeAll(async () => {
     await new Promise<void>((resolve) => void service.listen(0, "127.0.0.1", resolve));
-    writeFileSync(join(folder, "tokens.json"), '{ "rpc_auth": "all", "http_read_token": "look" }');
+    writeFileSync(
+      join(directory, "tokens.json"),
+      '{ "rpc_auth": "all", "http_read_token": "look" }',
+    );
     httpAddress = `127.0.0.1:${await freePort()}`;
     const { bind } = await startOwn();
     for (let index = 1; index < SERVICES.length; index += 1) await start(index, `-join=${bind}`);
@@ -75,7 +78,7 @@ describe.skipIf(chromiumPath === undefined)("the dashboard under fault injection
     await browser?.close();
     await agents.close();
     service.close();
-    rmSync(folder, { recursive: true });
+    rmSync(directory, { recursive: true });
   });
 
   it("shows services first, and hides the map of a single LAN until requested", async () => {
@@ -215,7 +218,7 @@ describe.skipIf(chromiumPath === undefined)("the dashboard under fault injection
     await closePanel(page);
   });
 
-  it("headlines a service that falls back to failed members", async () => {
+  it("reports in the headline that a service falls back to failed members", async () => {
     await Promise.all([members[5]?.kill(), members[6]?.kill()]);
 
     // Members and services are fetched separately, so either update may arrive first.

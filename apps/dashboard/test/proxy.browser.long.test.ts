@@ -16,7 +16,7 @@ const SHOWN_NAME = "IP-10-0-1-185";
 const hasProxies = ["nginx", "haproxy"].every((name) => programOnPath(name) !== undefined);
 
 describe.skipIf(chromiumPath === undefined || !hasProxies)("the gateway behind a proxy", () => {
-  const folder = mkdtempSync(join(tmpdir(), "serf-proxy-"));
+  const directory = mkdtempSync(join(tmpdir(), "serf-proxy-"));
   const agents = new AgentGroup();
   const proxies: RunningProgram[] = [];
   let agent: AgentProcess;
@@ -25,8 +25,8 @@ describe.skipIf(chromiumPath === undefined || !hasProxies)("the gateway behind a
   let port = 0;
 
   function startProxy(name: string, config: string, flags: readonly string[]): RunningProgram {
-    writeFileSync(join(folder, name), config);
-    const proxy = new RunningProgram(name, [...flags, join(folder, name)]);
+    writeFileSync(join(directory, name), config);
+    const proxy = new RunningProgram(name, [...flags, join(directory, name)]);
     proxies.push(proxy);
     return proxy;
   }
@@ -37,12 +37,12 @@ describe.skipIf(chromiumPath === undefined || !hasProxies)("the gateway behind a
     agent = await agents.start(ourProgram(), { node: NAME, flags });
     startProxy(
       "nginx",
-      `pid ${folder}/pid; daemon off; master_process off; events {}
+      `pid ${directory}/pid; daemon off; master_process off; events {}
        http { access_log off; server { listen 127.0.0.1:${port};
          location / { proxy_pass http://${gateway}; }
          location /serf/ { proxy_pass http://${gateway}/; }
          location = /page { default_type text/html; return 200 "another site"; } } }`,
-      ["-e", "stderr", "-p", folder, "-c"],
+      ["-e", "stderr", "-p", directory, "-c"],
     );
     const args = ["--no-sandbox", "--host-resolver-rules=MAP *.example.com 127.0.0.1"];
     browser = await chromium.launch({ executablePath: chromiumPath ?? "", args });
@@ -52,16 +52,16 @@ describe.skipIf(chromiumPath === undefined || !hasProxies)("the gateway behind a
   afterAll(async () => {
     await browser?.close();
     await Promise.all([agents.close(), ...proxies.map((proxy) => proxy.kill())]);
-    rmSync(folder, { recursive: true, force: true });
+    rmSync(directory, { recursive: true, force: true });
   });
 
   it.each(["/", "/serf/"])("serves a live, working dashboard under %s", async (path) => {
     const page = await browser.newPage();
     const base = `http://ops.example.com:${port}${path}`;
-    const refused: string[] = [];
+    const badUrls: string[] = [];
     page.on("response", (response) => {
       if (response.status() >= 400 || !response.url().startsWith(base))
-        refused.push(response.url());
+        badUrls.push(response.url());
     });
 
     await page.goto(base);
@@ -72,7 +72,7 @@ describe.skipIf(chromiumPath === undefined || !hasProxies)("the gateway behind a
     const send = `fetch("../v1/events", { method: "POST", body: '${body}' }).then((r) => r.status)`;
     expect(await page.evaluate(send)).toBe(202);
     await page.getByText(name).first().waitFor();
-    expect([page.url(), refused]).toEqual([`${base}ui/`, []]);
+    expect([page.url(), badUrls]).toEqual([`${base}ui/`, []]);
     await page.close();
   });
 

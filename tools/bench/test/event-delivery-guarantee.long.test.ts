@@ -10,8 +10,8 @@ import { ourProgram, type Program, referenceProgram } from "../../interop/src/pr
 import { BenchCluster } from "../src/bench-cluster.ts";
 import { streamEvents } from "../src/measure/throughput-during-crash.ts";
 
-const folder = mkdtempSync(join(tmpdir(), "event-promise-"));
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+const directory = mkdtempSync(join(tmpdir(), "event-promise-"));
+afterAll(() => rmSync(directory, { recursive: true, force: true }));
 const reference = referenceProgram();
 const quietMs = 30_000;
 
@@ -20,7 +20,7 @@ async function start(
   config: object = {},
   mixedWith?: Program,
 ): Promise<BenchCluster> {
-  const file = join(mkdtempSync(join(folder, "cluster-")), "agent.json");
+  const file = join(mkdtempSync(join(directory, "cluster-")), "agent.json");
   writeFileSync(file, JSON.stringify({ log_level: "WARN", ...config }));
   const flags = [`-config-file=${file}`];
   const cluster = await BenchCluster.start({
@@ -116,11 +116,11 @@ it("with disable_eager_gossip an event waits for the next round", async () => {
     return times.toSorted((a, b) => a - b)[4] ?? Number.NaN;
   };
 
-  const plainMs = await timeToAll({ disable_eager_gossip: true });
+  const standardMs = await timeToAll({ disable_eager_gossip: true });
 
   // Gossip rounds are 200 ms apart, whereas eager gossip takes a few milliseconds.
-  expect(plainMs).toBeGreaterThan(25);
-  expect(await timeToAll({})).toBeLessThan(plainMs);
+  expect(standardMs).toBeGreaterThan(25);
+  expect(await timeToAll({})).toBeLessThan(standardMs);
 });
 
 it.skipIf(reference === undefined)(

@@ -94,20 +94,27 @@ export const SCENARIO_TIMEOUT_MS = 300_000;
  * @throws if findings remain after the fix.
  */
 export async function runScenario(
-  scene: string,
+  scenario: string,
   by: ScenarioRun["by"],
   setup: Pick<ScenarioRun, "theirs" | "isIpv6"> = {},
 ): Promise<Found> {
   const { executable, words } = ourProgram();
-  const at = Object.keys(expected[scene] ?? {}) as ScenarioRun["at"];
+  const at = Object.keys(expected[scenario] ?? {}) as ScenarioRun["at"];
   const reference = referenceProgram()?.executable ?? "";
-  const order: ScenarioRun = { scene, by, at, ours: [executable, ...words], reference, ...setup };
+  const run: ScenarioRun = {
+    scene: scenario,
+    by,
+    at,
+    ours: [executable, ...words],
+    reference,
+    ...setup,
+  };
   const script = fileURLToPath(new URL("../src/run-doctor-scenario.ts", import.meta.url));
   // A PID namespace ensures that no process outlives the scenario.
-  const own = ["--net", "--pid", "--fork", "--mount-proc", "--kill-child"];
+  const namespaces = ["--net", "--pid", "--fork", "--mount-proc", "--kill-child"];
   const { stdout } = await promisify(execFile)(
     "unshare",
-    [...own, process.execPath, "--import=tsx", script, JSON.stringify(order)],
+    [...namespaces, process.execPath, "--import=tsx", script, JSON.stringify(run)],
     { timeout: SCENARIO_TIMEOUT_MS, killSignal: "SIGKILL" },
   );
   return Object.fromEntries(

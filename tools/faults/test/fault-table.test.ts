@@ -11,7 +11,7 @@ import {
 } from "../src/fault-results.ts";
 import { faultTable } from "../src/fault-table.ts";
 
-const figures = {
+const metrics = {
   falseFailures: 0,
   agreeMs: 900,
   lostPerThousand: 0,
@@ -20,7 +20,7 @@ const figures = {
 };
 
 function run(cluster: string, more: object = {}): Measured {
-  return { cluster, fault: "killed", date: "2026-12-18", figures: { ...figures, ...more } };
+  return { cluster, fault: "killed", date: "2026-12-18", figures: { ...metrics, ...more } };
 }
 
 const results: FaultResults = {
@@ -57,9 +57,9 @@ describe("faultTable", () => {
 
 describe("the results file", () => {
   it("saves measurements so that a later run can resume", () => {
-    const folder = mkdtempSync(join(tmpdir(), "fault-results-"));
+    const directory = mkdtempSync(join(tmpdir(), "fault-results-"));
     try {
-      const file = join(folder, "results.json");
+      const file = join(directory, "results.json");
       expect(readResults(file)).toBeUndefined();
 
       writeResults(file, results);
@@ -69,7 +69,7 @@ describe("the results file", () => {
       expect(countOf(results, "ours", "killed")).toBe(3);
       expect(countOf(results, "mixed", "killed")).toBe(0);
     } finally {
-      rmSync(folder, { recursive: true });
+      rmSync(directory, { recursive: true });
     }
   });
 });

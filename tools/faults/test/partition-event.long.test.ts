@@ -8,15 +8,15 @@ import { afterAll, expect, it } from "vitest";
 import { AgentGroup, allList } from "../../interop/src/agent-process.ts";
 import { ourProgram } from "../../interop/src/programs.ts";
 
-const folder = mkdtempSync(join(tmpdir(), "partition-event-"));
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+const directory = mkdtempSync(join(tmpdir(), "partition-event-"));
+afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
 it("notifies a handler and a stream when a partition starts and when it heals", async () => {
   const group = new AgentGroup();
-  const file = join(folder, "told");
+  const file = join(directory, "told");
   const kinds = "member-partition,member-partition-healed";
   const streamed: string[] = [];
-  const told = (): string => (existsSync(file) ? readFileSync(file, "utf8") : "");
+  const handlerOutput = (): string => (existsSync(file) ? readFileSync(file, "utf8") : "");
   try {
     const handler = `-event-handler=${kinds}=sed "s/^/$SERF_EVENT /" | cut -f 1 | sort >> ${file}`;
     const flags = ["-profile=local"];
@@ -36,8 +36,8 @@ it("notifies a handler and a stream when a partition starts and when it heals", 
 
     const killed = others.slice(0, 2);
     await Promise.all(killed.map((agent) => agent.kill()));
-    await until("the partition is told", () => told() !== "" && streamed.length === 1);
-    expect(told()).toBe("member-partition b\nmember-partition c\n");
+    await until("the partition is told", () => handlerOutput() !== "" && streamed.length === 1);
+    expect(handlerOutput()).toBe("member-partition b\nmember-partition c\n");
 
     // Restart both members together. The healed event fires five seconds after the first member
     // returns, and lists only the members that are back by then.
@@ -46,7 +46,10 @@ it("notifies a handler and a stream when a partition starts and when it heals", 
         group.start(ourProgram(), { node, flags: [...flags, `-join=${first.bind}`], bindPort }),
       ),
     );
-    await until("the healing is told", () => told().includes("healed c") && streamed.length === 2);
+    await until(
+      "the healing is told",
+      () => handlerOutput().includes("healed c") && streamed.length === 2,
+    );
     expect(streamed).toEqual(["member-partition", "member-partition-healed"]);
     await client.close();
   } finally {

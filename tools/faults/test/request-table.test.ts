@@ -13,7 +13,7 @@ function outcome(product: string, failedCount: number, seconds: number): Outcome
   };
 }
 
-it("shows the worst run of each route that a product has, and the most reloads", () => {
+it("shows the worst run for each of a product's routes, and the highest reload count", () => {
   const outcomes = [outcome("ours", 9, 0.5), outcome("ours", 20, 1.25), outcome("Consul", 7, 0.4)];
 
   expect(requestTable(outcomes).map((line) => line.replaceAll(/([ -])\1+/g, "$1"))).toEqual([

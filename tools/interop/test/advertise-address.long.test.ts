@@ -8,7 +8,7 @@ const KEY = "-encrypt=5K9OtfP7efFrNKe5WCQvXvnaXJ5cWP0SvXiwe0kkjM4=";
 
 const canRun = await canRunPods();
 
-function says({ output }: PodProcess, text: string): Promise<void> {
+function waitForOutput({ output }: PodProcess, text: string): Promise<void> {
   return expect.poll(output, { timeout: 30_000 }).toContain(text);
 }
 
@@ -28,8 +28,8 @@ describe.skipIf(!canRun)("an agent", () => {
       "-retry-interval=1s",
     ]);
 
-    await says(plain, "No private IP address found");
-    await says(seed, "EventMemberJoin: b 2001:db8::2");
+    await waitForOutput(plain, "No private IP address found");
+    await waitForOutput(seed, "EventMemberJoin: b 2001:db8::2");
   });
 
   it("starts while its link is down, and joins when the link comes up", async () => {
@@ -48,11 +48,11 @@ describe.skipIf(!canRun)("an agent", () => {
         ...(index === 0 ? ["-iface=eth0"] : []),
       ]),
     ) as [PodProcess, PodProcess];
-    await says(named, "Using interface 'eth0' address '10.77.0.1'");
-    await says(usual, "the join reached only this agent itself");
+    await waitForOutput(named, "Using interface 'eth0' address '10.77.0.1'");
+    await waitForOutput(usual, "the join reached only this agent itself");
     await link("up");
 
-    await says(named, "EventMemberJoin: n1 10.77.0.2");
+    await waitForOutput(named, "EventMemberJoin: n1 10.77.0.2");
   });
 
   it("resolves an SRV name with search domains that were added to resolv.conf after startup", async () => {
@@ -65,10 +65,10 @@ describe.skipIf(!canRun)("an agent", () => {
     (await network.addPod(1)).start(ourProgram(), ["agent", "-node=seed"]);
     const flags = ["-node=late", "-retry-join=_gossip._tcp.serf", "-retry-interval=1s"];
     const late = (await network.addPod(2)).start(ourProgram(), ["agent", ...flags]);
-    await says(late, "Join failed");
+    await waitForOutput(late, "Join failed");
 
     writeFileSync(network.resolverFile, resolvers);
 
-    await says(late, "EventMemberJoin: seed 10.77.0.1");
+    await waitForOutput(late, "EventMemberJoin: seed 10.77.0.1");
   });
 });

@@ -10,16 +10,16 @@ import { ourProgram, type Program, referenceProgram } from "../src/programs.ts";
 
 const ours = ourProgram();
 const reference = referenceProgram();
-const folder = mkdtempSync(join(tmpdir(), "agent-start-"));
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+const directory = mkdtempSync(join(tmpdir(), "agent-start-"));
+afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
 function file(name: string, content: string): string {
-  const path = join(folder, name);
+  const path = join(directory, name);
   writeFileSync(path, content);
   return path;
 }
 
-const missing = join(folder, "missing", "file");
+const missing = join(directory, "missing", "file");
 const [bindPort, rpcPort] = [await freePort(), await freePort()];
 const base = [`-bind=127.0.0.1:${bindPort}`, `-rpc-addr=127.0.0.1:${rpcPort}`, "-node=foo"];
 
@@ -97,7 +97,7 @@ function expectSameLinePrefixes(actual: OutputForm, expected: OutputForm): void 
 describe.skipIf(reference === undefined)("an agent that cannot start", () => {
   it.each(
     startupErrorCases.map(({ words }) => [
-      words.join(" ").replaceAll(folder, "").slice(0, 70),
+      words.join(" ").replaceAll(directory, "").slice(0, 70),
       words,
     ]),
   )("reports the same error as HashiCorp Serf for %s", async (_, words) => {
@@ -174,7 +174,7 @@ describe.each(programs.map((program) => [program.name, program] as const))(
         node: "foo",
         flags: ["-profile=local", `-config-file=${config}`],
       });
-      const marker = join(folder, `marker-${program.name}`);
+      const marker = join(directory, `marker-${program.name}`);
       writeFileSync(
         config,
         JSON.stringify({
@@ -212,16 +212,16 @@ describe.each(programs.map((program) => [program.name, program] as const))(
       await late.sees("Join completed. Synced with 1 initial agents");
       await late.lists({ late: "alive", found: "alive", seed: "alive" });
 
-      const gaveUp = await group.launch(program, {
+      const exhausted = await group.launch(program, {
         node: "hopeless",
         flags: ["-retry-join=127.0.0.1:1", "-retry-interval=1s", "-retry-max=1"],
       });
-      expect(await gaveUp.ends()).toBe(1);
-      expect(gaveUp.output).toContain("maximum retry join attempts made, exiting");
+      expect(await exhausted.ends()).toBe(1);
+      expect(exhausted.output).toContain("maximum retry join attempts made, exiting");
     });
 
     it("restores tags from its file and writes changes to it", async () => {
-      const tagsFile = join(folder, `tags-${program.name}.json`);
+      const tagsFile = join(directory, `tags-${program.name}.json`);
       const flags = ["-profile=local", `-tags-file=${tagsFile}`];
       const first = await group.start(program, { node: "foo", flags });
       await first.command(program, ["tags", "-set", "x=1", "-set", 'y=a"b<c>']);
@@ -270,14 +270,14 @@ describe("improvements over HashiCorp Serf", () => {
     chmodSync(token, 0o600);
     const agent = await group.start(ours, { node: "foo", flags: [`-rpc-auth-file=${token}`] });
 
-    const refused = await agent.command(ours, ["members"]);
+    const rejected = await agent.command(ours, ["members"]);
     const allowed = await agent.command(ours, ["members", `-rpc-auth-file=${token}`]);
     const byEnvironment = await agent.command(ours, ["members"], {
       env: { SERF_RPC_AUTH: "secret" },
     });
 
-    expect(refused.stdout).toBe("Error retrieving members: Authentication required\n");
-    expect(refused.exitCode).toBe(1);
+    expect(rejected.stdout).toBe("Error retrieving members: Authentication required\n");
+    expect(rejected.exitCode).toBe(1);
     expect(allowed.stdout).toContain("foo");
     expect(byEnvironment.exitCode).toBe(0);
   });

@@ -9,7 +9,7 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { ourProgram } from "../src/programs.ts";
 
 describe("the last line after a mistake", () => {
-  const folder = mkdtempSync(join(tmpdir(), "mistakes-"));
+  const directory = mkdtempSync(join(tmpdir(), "mistakes-"));
   let taken = 0;
   let free = 0;
   let other: Server;
@@ -18,11 +18,11 @@ describe("the last line after a mistake", () => {
     [taken, free] = [await freePort(), await freePort()];
     other = createServer();
     await new Promise<void>((resolve) => other.listen(taken, "127.0.0.1", resolve));
-    writeFileSync(join(folder, "typo.json"), '{"node_nme": "one"}');
+    writeFileSync(join(directory, "typo.json"), '{"node_nme": "one"}');
   });
   afterAll(() => {
     other.close();
-    rmSync(folder, { recursive: true, force: true });
+    rmSync(directory, { recursive: true, force: true });
   });
 
   /** Returns a command's last line, with stdout and stderr interleaved as on a terminal. */
@@ -32,7 +32,7 @@ describe("the last line after a mistake", () => {
       execFile(
         "/bin/sh",
         ["-c", '"$@" 2>&1', "sh", executable, ...first, ...words],
-        { cwd: folder },
+        { cwd: directory },
         (_, text) => resolve(text.trimEnd().split("\n").at(-1) ?? ""),
       );
     });
@@ -47,7 +47,7 @@ describe("the last line after a mistake", () => {
     expect(await lastLine(words.split(" "))).toBe(advice);
   });
 
-  it.each(["-bind", "-rpc-addr"])("says what to do if the port of %s is taken", async (flag) => {
+  it.each(["-bind", "-rpc-addr"])("suggests a fix if the port of %s is in use", async (flag) => {
     const others = flag === "-bind" ? "-rpc-addr" : "-bind";
     const words = ["agent", `${flag}=127.0.0.1:${taken}`, `${others}=127.0.0.1:${free}`];
 

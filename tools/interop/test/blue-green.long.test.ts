@@ -77,14 +77,16 @@ describe.skipIf(!(await canRunPods()))(
   "the manual's deployment",
   { concurrent: true, timeout: 120_000 },
   () => {
-    it("replaces blue by green", async ({ expect }) => {
+    it("replaces blue with green", async ({ expect }) => {
       await using site = await Site.start("8080", "8081");
 
-      const said = await site.run(site.web, EXAMPLE);
+      const output = await site.run(site.web, EXAMPLE);
 
-      expect(said).toMatch(/^Registered green\ngreen is passing\n[^]*Deregistered blue\nexit 0\n$/);
-      expect(said).toContain(`Confirmed by ${BALANCER}, web\nWaiting 10s`);
-      expect(said).not.toContain("Warning");
+      expect(output).toMatch(
+        /^Registered green\ngreen is passing\n[^]*Deregistered blue\nexit 0\n$/,
+      );
+      expect(output).toContain(`Confirmed by ${BALANCER}, web\nWaiting 10s`);
+      expect(output).not.toContain("Warning");
       expect(await site.served()).toBe("green");
       await until("the balancer has logged it", () => site.balancerLog().includes("no longer"));
       expect(
@@ -103,9 +105,9 @@ describe.skipIf(!(await canRunPods()))(
     it("keeps blue if green never starts", async ({ expect }) => {
       await using site = await Site.start("8080");
 
-      const said = await site.run(site.web, EXAMPLE);
+      const output = await site.run(site.web, EXAMPLE);
 
-      expect(said).toMatch(/green is critical: .*refused.*\n.*within 30s\nexit 1\n$/i);
+      expect(output).toMatch(/green is critical: .*refused.*\n.*within 30s\nexit 1\n$/i);
       expect(await site.served()).toBe("blue");
       expect(await site.run(site.web, "serf register green.json")).toMatch(/critical.*\nexit 0\n$/);
     });
@@ -116,9 +118,9 @@ describe.skipIf(!(await canRunPods()))(
       await using site = await Site.start("8080", "8081");
       await site.network.switch.shell(`ip link set pod${site.balancer.pid} down`);
 
-      const said = await site.run(site.web, EXAMPLE);
+      const output = await site.run(site.web, EXAMPLE);
 
-      expect(said).toMatch(new RegExp(`Error: no response from ${BALANCER}.*\n.*\nexit 1\n$`));
+      expect(output).toMatch(new RegExp(`Error: no response from ${BALANCER}.*\n.*\nexit 1\n$`));
       expect(await site.run(site.web, "serf services web")).toContain("blue");
       await until("it has failed", async () =>
         (await site.run(site.web, "serf members")).includes("failed"),

@@ -11,17 +11,17 @@ import { releasedProgram } from "../src/released-program.ts";
 import { WebService } from "../src/fake-web-service.ts";
 
 const ours = ourProgram();
-const folder = mkdtempSync(join(tmpdir(), "service-memory-"));
+const directory = mkdtempSync(join(tmpdir(), "service-memory-"));
 const group = new AgentGroup();
 afterEach(() => group.close());
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
 const TOKEN = "s3cret-token";
 const HOST = "ip-10-0-1-185.eu-west-1.compute.internal";
 const soon = { timeout: waitTimeoutMs, interval: 100 };
 
 function fileWith(name: string, content: object | string): string {
-  const path = join(folder, name);
+  const path = join(directory, name);
   writeFileSync(path, typeof content === "string" ? content : JSON.stringify(content));
   return path;
 }
@@ -84,7 +84,7 @@ it("an agent that restarts without its cluster serves the persisted catalogue to
     offering("server", { name: "web", id: "blue", port: web.port }),
   ]);
   const { ports, http, consul, ...lb } = await views();
-  const snapshot = join(folder, "lb.snapshot");
+  const snapshot = join(directory, "lb.snapshot");
   const flags = [...lb.flags, `-snapshot=${snapshot}`, `-retry-join=${server.bind}`];
   const first = await start(ours, "lb", flags);
   await expect
@@ -126,7 +126,7 @@ it.each(["afed908c", "6c579021"])(
       offering("both-ways", { name: "web", id: "blue", port: web.port }),
     ]);
     const { ports, ...lb } = await views();
-    const snapshot = join(folder, `both-ways-${release}.snapshot`);
+    const snapshot = join(directory, `both-ways-${release}.snapshot`);
     const flags = [...lb.flags, `-snapshot=${snapshot}`, `-retry-join=${server.bind}`];
     let agent = await start(last, "lb", flags);
     await expect.poll(() => ports("web"), soon).toEqual([web.port]);
@@ -165,12 +165,12 @@ it("an agent without a persisted catalogue never reports a service as empty befo
   const target = fileWith("web.conf", "as before");
   const render = ["render", "-once", `-template=${template}:${target}`];
   const statuses = async () => {
-    const asked = [
+    const requests = [
       http("/v1/services/web"),
       consul("/v1/health/service/web"),
       consul("/v1/catalog/services"),
     ];
-    return (await Promise.all(asked)).map(({ status }) => status);
+    return (await Promise.all(requests)).map(({ status }) => status);
   };
   await agent.sees("The service list is incomplete");
 
@@ -201,7 +201,7 @@ it("agents of three releases share services, and the current version reads older
   const agent = await start(ours, HOST, [...now.flags, offering("now", ...services)]);
   const kept = (name: string, ...flags: string[]) => [
     `-join=${agent.bind}`,
-    `-snapshot=${join(folder, name)}`,
+    `-snapshot=${join(directory, name)}`,
     ...flags,
   ];
   const [lastFlags, olderFlags] = [
@@ -256,8 +256,8 @@ it.each(["afed908c", "6c579021"])(
     };
     const flags = [
       `-config-file=${fileWith(`${release}.json`, config)}`,
-      `-snapshot=${join(folder, `${release}.snapshot`)}`,
-      `-tags-file=${join(folder, `${release}.tags`)}`,
+      `-snapshot=${join(directory, `${release}.snapshot`)}`,
+      `-tags-file=${join(directory, `${release}.tags`)}`,
     ];
     const options = { node: HOST, token: TOKEN, flags };
     let agent = await group.start(last, {
@@ -275,12 +275,12 @@ it.each(["afed908c", "6c579021"])(
       await agent.kill("SIGTERM");
       agent = await group.start(program, { ...options, bindPort: agent.bindPort });
 
-      const says = async (...words: string[]) => (await agent.command(program, words)).stdout;
+      const outputOf = async (...words: string[]) => (await agent.command(program, words)).stdout;
       await agent.lists({ [HOST]: "alive", lb: "alive" });
       await expect.poll(() => ports("web"), soon).toEqual([8002]);
-      expect(await says("members")).toContain("zone=eu-west-1a");
-      expect(await says("services", "web")).toMatch(/web-8001 .*release 2/);
-      expect(await says("keys", "-list")).toContain(`${otherKey}  [2/2]`);
+      expect(await outputOf("members")).toContain("zone=eu-west-1a");
+      expect(await outputOf("services", "web")).toMatch(/web-8001 .*release 2/);
+      expect(await outputOf("keys", "-list")).toContain(`${otherKey}  [2/2]`);
     }
   },
 );

@@ -15,17 +15,17 @@ import { WebService } from "../src/fake-web-service.ts";
 
 const ours = ourProgram();
 const reference = referenceProgram();
-const folder = mkdtempSync(join(tmpdir(), "catalogue-"));
+const directory = mkdtempSync(join(tmpdir(), "catalogue-"));
 const group = new AgentGroup();
 afterEach(() => group.close());
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
 const TOKEN = "s3cret-token";
 const HOST = "ip-10-0-1-185.eu-west-1.compute.internal";
 const soon = { timeout: waitTimeoutMs, interval: 50 };
 
 function fileWith(name: string, content: object | string): string {
-  const path = join(folder, name);
+  const path = join(directory, name);
   writeFileSync(path, typeof content === "string" ? content : JSON.stringify(content));
   return path;
 }
@@ -108,16 +108,16 @@ it.skipIf(reference === undefined)(
     const [besideOld, besideTheirs] = [await freePort(), await freePort()];
     startBeside(old, "dns", `-dns-addr=127.0.0.1:${besideOld}`);
     startBeside(theirs, "dns", `-dns-addr=127.0.0.1:${besideTheirs}`);
-    const allAnswer = async (name: string, ports: readonly number[]): Promise<void> => {
+    const allResolve = async (name: string, ports: readonly number[]): Promise<void> => {
       for (const dnsPort of [lb.dnsPort, besideOld, besideTheirs]) {
         await expect.poll(() => portsAt(dnsPort, name), soon).toEqual(ports);
       }
     };
 
-    await allAnswer("web.service.serf", [8001, 8002, 8003, 8004]);
-    await allAnswer("_web._v2.service.serf", [8002, 8004]);
+    await allResolve("web.service.serf", [8001, 8002, 8003, 8004]);
+    await allResolve("_web._v2.service.serf", [8002, 8004]);
     const [dry, json, before] = await Promise.all([
-      theirs.command(ours, ["render", "-dry", `-template=${template}:${join(folder, "dry")}`]),
+      theirs.command(ours, ["render", "-dry", `-template=${template}:${join(directory, "dry")}`]),
       lb.agent.command(ours, ["services", "-format=json"]),
       old.command(released, ["services", "web"]),
     ]);
@@ -136,7 +136,7 @@ it.skipIf(reference === undefined)(
 
     await own.command(ours, ["drain", "-id=blue", "-reason=release 2", "-for=1h", "-wait=0s"]);
     await old.command(released, ["drain", "-wait=0s"]);
-    await allAnswer("web.service.serf", [8002, 8004]);
+    await allResolve("web.service.serf", [8002, 8004]);
     expect((await lb.web()).instances[0]).toMatchObject({
       id: "blue",
       reason: "release 2",
@@ -167,7 +167,7 @@ it("servers whose agents are killed keep their traffic while they accept connect
       return start(ours, `web-0${index}`, [joining, `-config-file=${file}`]);
     }),
   ]);
-  const target = join(folder, "web.conf");
+  const target = join(directory, "web.conf");
   const render = startBeside(other, "render", `-template=${template}:${target}`, "-wait=50ms");
   const file = (): string => (existsSync(target) ? readFileSync(target, "utf8") : "");
   await expect.poll(file, soon).toBe(`${working.port} ${dying.port} by lb-02`);

@@ -13,11 +13,11 @@ import { ourProgram, type Program, referenceProgram } from "../src/programs.ts";
 const ours = ourProgram();
 const reference = referenceProgram();
 const key = "6TT/jqsMbQKNl8nFsBPLfA==";
-const folder = mkdtempSync(joinPath(tmpdir(), "cluster-life-"));
-const configFile = joinPath(folder, "agent.json");
+const directory = mkdtempSync(joinPath(tmpdir(), "cluster-life-"));
+const configFile = joinPath(directory, "agent.json");
 // A short reconnect interval keeps the test fast.
 writeFileSync(configFile, JSON.stringify({ reconnect_interval: "2s" }));
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
 interface ClusterMix {
   readonly title: string;

@@ -192,9 +192,9 @@ describe("a drain with load balancer confirmation", { concurrent: true, timeout:
     await using site = await Site.start();
     const old = await site.join(reference ?? ours, "old", "-tag=service.web=8080:passing");
 
-    const said = await old.command(ours, ["drain", "-wait=0s", `-confirm-node=${WEB}`]);
+    const result = await old.command(ours, ["drain", "-wait=0s", `-confirm-node=${WEB}`]);
 
-    expect(said).toMatchObject({
+    expect(result).toMatchObject({
       exitCode: 0,
       stdout: expect.stringContaining(`Confirmed by ${WEB}`),
     });

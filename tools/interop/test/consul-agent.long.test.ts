@@ -124,9 +124,9 @@ describe("in our agent", () => {
       web.agent.signal("SIGCONT");
       await balancer.command(ours, ["join", web.agent.bind]);
 
-      const answer = await api.get(`health/service/web?tag=v2&index=${indexes.at(-1) ?? 0}`);
-      expect(idsIn(answer)).toEqual(["web"]);
-      indexes.push(answer.index);
+      const response = await api.get(`health/service/web?tag=v2&index=${indexes.at(-1) ?? 0}`);
+      expect(idsIn(response)).toEqual(["web"]);
+      indexes.push(response.index);
       await balancer.kill();
     }
 
@@ -172,21 +172,21 @@ describe("in our agent", () => {
     ] = (await lab.startOurs([HOST], { flags })) as [OurMember];
     const [operator, reader] = [new ConsulApi(address, "all"), new ConsulApi(address, "reads")];
     const path = `catalog/services?index=${(await reader.get("catalog/services")).index}`;
-    const answers: Promise<unknown>[] = [];
+    const responses: Promise<unknown>[] = [];
     for (let count = 0; count <= 4_096; count += 1) {
       const socket = connect(Number(address.split(":")[1]), "127.0.0.1");
       await once(socket, "connect");
       socket.write(`GET /v1/${path}&token=reads HTTP/1.0\r\n\r\n`);
-      answers.push(readText(socket).then((text) => text.split("\r\n").at(-1)));
+      responses.push(readText(socket).then((text) => text.split("\r\n").at(-1)));
     }
 
-    const refusal = await Promise.race(answers);
-    expect(refusal).toContain("Too many blocking queries (4096)");
+    const rejection = await Promise.race(responses);
+    expect(rejection).toContain("Too many blocking queries (4096)");
     expect((await reader.get("catalog/nodes")).status).toBe(200);
     await operator.put("agent/service/register", { Name: "web" });
 
-    const others = (await Promise.all(answers)).filter((text) => text !== '{"web":[]}');
-    expect(others).toEqual([refusal]);
+    const others = (await Promise.all(responses)).filter((text) => text !== '{"web":[]}');
+    expect(others).toEqual([rejection]);
   });
 
   it("follows redirects in a registered HTTP check, and rejects script checks", async () => {
@@ -202,11 +202,11 @@ describe("in our agent", () => {
 
     await api.put("agent/service/register", { Name: "web", Check: check });
     const script = { Name: "evil", Check: { Args: ["true"], Interval: "1s" } };
-    const refusal = await api.ask("PUT", "agent/service/register", script);
+    const rejection = await api.ask("PUT", "agent/service/register", script);
 
     await expect.poll(() => api.passing("web"), soon).toEqual(["web"]);
     expect(paths.slice(0, 2)).toEqual(["/health", "/moved"]);
-    expect([refusal.status, refusal.text]).toEqual([400, expect.stringMatching(/script/i)]);
+    expect([rejection.status, rejection.text]).toEqual([400, expect.stringMatching(/script/i)]);
   });
 
   it("uses the configured datacenter in the API and DNS, including in sidecars", async () => {
@@ -282,8 +282,8 @@ describe("serf ui", () => {
       await api.put("agent/service/maintenance/web-1?enable=false");
       await expect.poll(failing, soon).toEqual([]);
 
-      const refusal = await api.ask("PUT", "agent/service/register", registration("db"));
-      expect([refusal.status, refusal.text]).toEqual([400, expect.stringContaining("agent")]);
+      const rejection = await api.ask("PUT", "agent/service/register", registration("db"));
+      expect([rejection.status, rejection.text]).toEqual([400, expect.stringContaining("agent")]);
     },
   );
 });

@@ -124,11 +124,11 @@ it("drops a check's headers on a redirect from HTTPS to HTTP", async () => {
 });
 
 it("reads HCL, and preserves standalone checks across a reload and a crash", async () => {
-  const folder = join(lab.folder, "consul.d");
-  mkdirSync(folder);
+  const directory = join(lab.folder, "consul.d");
+  mkdirSync(directory);
   const write = (port: number): void =>
     writeFileSync(
-      join(folder, "web.hcl"),
+      join(directory, "web.hcl"),
       `datacenter = "dc1"
       service {
         name = "web"
@@ -139,10 +139,10 @@ it("reads HCL, and preserves standalone checks across a reload and a crash", asy
     );
   write(80);
   writeFileSync(
-    join(folder, "mesh.hcl"),
+    join(directory, "mesh.hcl"),
     'service { name = "mesh", connect { sidecar_service {} } }',
   );
-  const flags = [`-config-dir=${folder}`, `-snapshot=${join(lab.folder, "snapshot")}`];
+  const flags = [`-config-dir=${directory}`, `-snapshot=${join(lab.folder, "snapshot")}`];
   const { agent, api } = await startOne(flags);
   const other = new ConsulApi(`[::1]:${await freePort()}`);
   await lab.agents.start(ourProgram(), {

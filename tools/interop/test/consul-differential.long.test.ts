@@ -252,7 +252,7 @@ describe.skipIf(consul === "")("compared with Consul", () => {
     await expectSameReads();
   });
 
-  it("rejects the same requests, and shows every listed difference", async () => {
+  it("rejects the same requests, and every listed difference has been observed", async () => {
     for (const request of MISTAKES) expect(await unlisted("own", ...request)).toEqual([]);
 
     expect(Object.keys(DIFFERENCES).filter((reason) => !seenReasons.has(reason))).toEqual([]);
@@ -267,9 +267,10 @@ describe.skipIf(consul === "")("compared with Consul", () => {
   }
 
   async function expectSameOutput(side: "own" | "other", line: string, expected: RegExp) {
-    const plain = (text: string): string =>
+    const normalise = (text: string): string =>
       text.replace(/^consul\s*\n/m, "").replaceAll(/\b[\da-f]{8}\b/g, "ID");
-    const outputs = async (): Promise<string[]> => (await commandOutputs(side, line)).map(plain);
+    const outputs = async (): Promise<string[]> =>
+      (await commandOutputs(side, line)).map(normalise);
     const matching = expect.stringMatching(expected) as string;
     await expect.poll(outputs, soon).toEqual([matching, matching]);
     const [theirs, ours] = await outputs();

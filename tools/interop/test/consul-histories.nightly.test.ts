@@ -144,7 +144,7 @@ const WATCHED = [
  * The paths whose blocking queries must wake whenever any instance changes, even if their own
  * response stays the same.
  */
-const FOLLOWING = ["catalog/services", "health/state/any", `health/node/${NODE}`];
+const WOKEN_BY_ANY_CHANGE = ["catalog/services", "health/state/any", `health/node/${NODE}`];
 const READS = [
   ...WATCHED,
   "health/service/web?tag=canary",
@@ -217,7 +217,7 @@ describe.skipIf(consul === "")("a random history", () => {
   });
   afterAll(() => lab.close());
 
-  async function answersOf(api: ConsulApi): Promise<Record<string, unknown>> {
+  async function responsesOf(api: ConsulApi): Promise<Record<string, unknown>> {
     const pairs = READS.map(
       async (path) => [path, canonicalResponse(path, await api.get(path))] as const,
     );
@@ -228,10 +228,10 @@ describe.skipIf(consul === "")("a random history", () => {
    * Polls until Consul and our agent return the same responses, and returns those responses.
    * Polling is needed because Consul updates its catalogue asynchronously.
    */
-  async function sameAnswers(requestLog: string): Promise<Record<string, unknown>> {
+  async function matchingResponses(requestLog: string): Promise<Record<string, unknown>> {
     const deadline = performance.now() + soon.timeout;
     for (;;) {
-      const [expected, found] = await Promise.all([answersOf(theirs), answersOf(ours)]);
+      const [expected, found] = await Promise.all([responsesOf(theirs), responsesOf(ours)]);
       if (JSON.stringify(found) === JSON.stringify(expected)) return found;
       if (performance.now() > deadline) expect(found, `After ${requestLog}`).toEqual(expected);
     }
@@ -269,7 +269,7 @@ describe.skipIf(consul === "")("a random history", () => {
     "produces the same responses and wakes the same blocking queries (seed %i)",
     async (seed) => {
       await Promise.all([clear(theirs), clear(ours)]);
-      let before = await sameAnswers("the start");
+      let before = await matchingResponses("the start");
       let requestLog = "";
       for (const [given, body] of fc.sample(write, { seed, numRuns: 25, unbiased: true })) {
         // Avoid a known difference: in our agent, `replace-existing-checks` never ends a drain.
@@ -288,11 +288,12 @@ describe.skipIf(consul === "")("a random history", () => {
           expect(found?.status === 200, `${requestLog}\n${expected?.text} / ${found?.text}`).toBe(
             expected?.status === 200,
           );
-          const after = await sameAnswers(requestLog);
+          const after = await matchingResponses(requestLog);
           const differs = (read: string): boolean =>
             JSON.stringify(after[read]) !== JSON.stringify(before[read]);
           const due = WATCHED.filter(
-            (read) => differs(read) || (differs("agent/services") && FOLLOWING.includes(read)),
+            (read) =>
+              differs(read) || (differs("agent/services") && WOKEN_BY_ANY_CHANGE.includes(read)),
           );
           const missing = (woken: Set<string>) => () => due.filter((read) => !woken.has(read));
           await expect

@@ -138,14 +138,14 @@ describe.skipIf(traefik === "")("Traefik", () => {
   }
 
   /** Sends six requests and returns the distinct response bodies, sorted. */
-  async function answersAt(port: number): Promise<string> {
-    const answers = new Set<string>();
+  async function responsesAt(port: number): Promise<string> {
+    const bodies = new Set<string>();
     for (let count = 0; count < 6; count += 1) {
       const request = get({ host: "127.0.0.1", port, headers: { host: "shop.example.com" } });
       const [response] = (await once(request, "response")) as [NodeJS.ReadableStream];
-      answers.add(await text(response));
+      bodies.add(await text(response));
     }
-    return [...answers].sort().join(" ");
+    return [...bodies].sort().join(" ");
   }
 
   it("follows the new port of an instance whose check stays the same", async () => {
@@ -160,7 +160,7 @@ describe.skipIf(traefik === "")("Traefik", () => {
         Tags: ["traefik.enable=true", "traefik.http.routers.ttl.rule=Host(`shop.example.com`)"],
         Check: { TTL: "1h", Status: "passing" },
       });
-      await expect.poll(() => answersAt(port), soon).toBe(name);
+      await expect.poll(() => responsesAt(port), soon).toBe(name);
     }
 
     await balancer.api.put("agent/service/deregister/ttl-shop");
@@ -188,28 +188,28 @@ describe.skipIf(traefik === "")("Traefik", () => {
     await register(first, "shop-green", "green");
     await register(second, "shop", "far");
     const ports = [await startTraefik("refreshInterval=200ms"), await startTraefik("watch=true")];
-    const bothAnswer = (expected: string): Promise<void> =>
-      expect.poll(() => Promise.all(ports.map(answersAt)), soon).toEqual([expected, expected]);
-    await bothAnswer("blue far green");
+    const bothRespond = (expected: string): Promise<void> =>
+      expect.poll(() => Promise.all(ports.map(responsesAt)), soon).toEqual([expected, expected]);
+    await bothRespond("blue far green");
 
     (servers.get("blue") as WebService).status = 500;
-    await bothAnswer("far green");
+    await bothRespond("far green");
 
     await register(first, "shop", "moved");
-    await bothAnswer("far green moved");
+    await bothRespond("far green moved");
 
     await first.agent.command(ourProgram(), ["drain", "-id=shop-green", "-wait=0s"]);
-    await bothAnswer("far moved");
+    await bothRespond("far moved");
 
     await first.api.put("agent/maintenance?enable=true");
-    await bothAnswer("far");
+    await bothRespond("far");
 
     await first.api.put("agent/maintenance?enable=false");
     await second.agent.kill();
-    await bothAnswer("moved");
+    await bothRespond("moved");
 
     // Only the dead agent's instance remains. It still works, so it serves as the last resort.
     await first.api.put("agent/service/deregister/shop");
-    await bothAnswer("far");
+    await bothRespond("far");
   });
 });

@@ -11,14 +11,14 @@ import type { RunningProgram } from "../src/running-program.ts";
 const KEY = "-encrypt=5K9OtfP7efFrNKe5WCQvXvnaXJ5cWP0SvXiwe0kkjM4=";
 const TIME_LIMIT = { timeout: 180_000 };
 const reference = referenceProgram();
-const folder = mkdtempSync(join(tmpdir(), "poor-networks-"));
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+const directory = mkdtempSync(join(tmpdir(), "poor-networks-"));
+afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
 /**
  * A configuration file with so many instances that the service document is split into several pages
  * when it is relayed.
  */
-const services = join(folder, "services.json");
+const services = join(directory, "services.json");
 const instances = Array.from({ length: 40 }, (_, index) => ({
   name: "web",
   id: `web-${index}`,
@@ -45,7 +45,7 @@ async function trio(network: NetworkNamespace, addressOf: (number: number) => st
       ...serf(program, "agent", KEY, `-node=${nameOf(number)}`, `-bind=${addressOf(number)}:7946`),
       `-rpc-addr=127.0.0.1:${7_370 + number}`,
       "-profile=local",
-      `-event-handler=user=touch ${folder}/$SERF_USER_EVENT-${number}`,
+      `-event-handler=user=touch ${directory}/$SERF_USER_EVENT-${number}`,
       "-event-handler=query:where=echo here",
       ...(number === 2 ? [] : [`-retry-join=${addressOf(2)}`, "-retry-interval=1s"]),
       ...flags,
@@ -97,7 +97,7 @@ describe.skipIf(reference === undefined || !canCreateNamespaces()).concurrent("a
         [1, 2, 3].map((number) => `${name}-${number}`),
       );
       await expect
-        .poll(async () => (await network.run("ls", folder)).split("\n"), {
+        .poll(async () => (await network.run("ls", directory)).split("\n"), {
           timeout: 90_000,
           interval: 500,
         })

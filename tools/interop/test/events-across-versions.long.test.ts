@@ -12,15 +12,15 @@ import { RunningProgram } from "../src/running-program.ts";
 
 const ours = ourProgram();
 const reference = referenceProgram();
-const folder = mkdtempSync(join(tmpdir(), "events-across-versions-"));
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+const directory = mkdtempSync(join(tmpdir(), "events-across-versions-"));
+afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
-const COMPLAINT = /\[ERR\].*|.*received old event.*|.*Lost user events.*/g;
+const LOGGED_PROBLEM = /\[ERR\].*|.*received old event.*|.*Lost user events.*/g;
 /** Connection errors that are expected while a peer is being replaced. */
 const UNREACHABLE = /refused|reset|push\/pull|ping|EOF/i;
 
-function complaintsOf(agents: readonly AgentProcess[]): readonly string[] {
-  const lines = agents.flatMap(({ output }) => output.match(COMPLAINT) ?? []);
+function loggedProblems(agents: readonly AgentProcess[]): readonly string[] {
+  const lines = agents.flatMap(({ output }) => output.match(LOGGED_PROBLEM) ?? []);
   return lines.filter((line) => !UNREACHABLE.test(line));
 }
 
@@ -48,7 +48,7 @@ describe.concurrent("user events", { timeout: 240_000 }, () => {
     async (origin, test) => {
       const group = groupUntil(test.onTestFinished);
       const names = ["web-1", "web-2", "web-3"];
-      const fileOf = (name: string): string => join(folder, `${origin}-${name}.events`);
+      const fileOf = (name: string): string => join(directory, `${origin}-${name}.events`);
       const running = new Map<string, EventRecorder>();
       const all: AgentProcess[] = [];
       const start = async (
@@ -60,7 +60,7 @@ describe.concurrent("user events", { timeout: 240_000 }, () => {
         const flags = [
           handler,
           "-event-handler=query:hello=echo hi$(cat)",
-          `-snapshot=${join(folder, `${origin}-${node}`)}`,
+          `-snapshot=${join(directory, `${origin}-${node}`)}`,
         ];
         if (program === ours)
           for (const { agent } of running.values()) flags.push(`-retry-join=${agent.bind}`);
@@ -74,7 +74,7 @@ describe.concurrent("user events", { timeout: 240_000 }, () => {
        * Sends two events from each agent, and waits until every handler has processed them. An
        * agent can then be killed without losing an event that is still queued.
        */
-      const talk = async (): Promise<void> => {
+      const sendEvents = async (): Promise<void> => {
         for (const { client } of [...running.values(), ...running.values()]) {
           sent.push(`deploy-${sent.length}`);
           await client.userEvent(`deploy-${sent.length - 1}`, undefined, { coalesce: false });
@@ -86,7 +86,7 @@ describe.concurrent("user events", { timeout: 240_000 }, () => {
        * Checks that direct queries work between versions. The versions differ in that only newer
        * agents put sequence numbers on direct queries.
        */
-      const askEachOther = async (): Promise<void> => {
+      const queryEachOther = async (): Promise<void> => {
         for (const { agent } of running.values()) {
           // Skip HashiCorp Serf as the sender, because it always waits for the full timeout.
           if (agent.program === reference) continue;
@@ -103,11 +103,11 @@ describe.concurrent("user events", { timeout: 240_000 }, () => {
       await allList(all, alive);
 
       for (const old of all.slice()) {
-        await talk();
+        await sendEvents();
         running.delete(old.node);
         // HashiCorp Serf buffers snapshot writes, so SIGKILL would make it forget recent events.
         await old.kill(origin === "HashiCorp" ? "SIGTERM" : "SIGKILL");
-        await talk();
+        await sendEvents();
         await start(ours, old.node, { bindPort: old.bindPort });
         // Wait until every agent lists all members as alive, because a query does not wait for a
         // response from a member that its sender lists as failed.
@@ -115,13 +115,13 @@ describe.concurrent("user events", { timeout: 240_000 }, () => {
           Array.from(running.values(), ({ agent }) => agent),
           alive,
         );
-        await askEachOther();
+        await queryEachOther();
       }
-      await talk();
+      await sendEvents();
 
       for (const name of names)
         test.expect(linesOf(fileOf(name)).toSorted()).toEqual(sent.toSorted());
-      test.expect(complaintsOf(all.filter(({ program }) => program !== reference))).toEqual([]);
+      test.expect(loggedProblems(all.filter(({ program }) => program !== reference))).toEqual([]);
     },
   );
 
@@ -152,10 +152,10 @@ describe.concurrent("user events", { timeout: 240_000 }, () => {
 
       for (const recorder of recorders) {
         await recorder.hears("last");
-        const heard = recorder.heard().map(({ name }) => name);
-        test.expect(heard.toSorted()).toEqual([...sent, "last"].toSorted());
+        const received = recorder.heard().map(({ name }) => name);
+        test.expect(received.toSorted()).toEqual([...sent, "last"].toSorted());
       }
-      test.expect(complaintsOf(agents)).toEqual([]);
+      test.expect(loggedProblems(agents)).toEqual([]);
     },
   );
 
@@ -164,7 +164,7 @@ describe.concurrent("user events", { timeout: 240_000 }, () => {
     // Write snapshots for two members of the same cluster. The snapshot of `other` records events
     // from 20 sender sessions, all of which the member `away` has missed.
     const runs = Array.from({ length: 20 }, (_, index) => `# run: ${index + 1} 2 5\n`);
-    const [awayFile, otherFile] = [join(folder, "away"), join(folder, "other")];
+    const [awayFile, otherFile] = [join(directory, "away"), join(directory, "other")];
     writeFileSync(awayFile, "# cluster: 7 0\n");
     writeFileSync(otherFile, `# cluster: 7 0\n${runs.join("")}event-clock: 5\n`);
     const http = `127.0.0.1:${await freePort()}`;

@@ -15,26 +15,26 @@ import { AgentGroup } from "../src/agent-process.ts";
 import { ourProgram, type Program } from "../src/programs.ts";
 import { RunningProgram } from "../src/running-program.ts";
 
-const cliFolder = fileURLToPath(new URL("../../../apps/cli", import.meta.url));
+const cliDirectory = fileURLToPath(new URL("../../../apps/cli", import.meta.url));
 const KEY = "T9jncgl9mbLus+baTTa7q7nPSUrXwbDi2dhbtqir37s=";
 const ours = ourProgram();
 const agents = new AgentGroup();
-let folder = "";
+let directory = "";
 
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), "serf-side-faults-"));
+  directory = mkdtempSync(join(tmpdir(), "serf-side-faults-"));
 });
 afterEach(async () => {
   await agents.close();
-  rmSync(folder, { recursive: true });
+  rmSync(directory, { recursive: true });
 });
 
 /** Copies the build into a temporary installation, and returns the path of its entry script. */
 function install(): string {
   for (const part of ["bin", "dist/bundle"]) {
-    cpSync(join(cliFolder, part), join(folder, "serf", part), { recursive: true });
+    cpSync(join(cliDirectory, part), join(directory, "serf", part), { recursive: true });
   }
-  return join(folder, "serf", "bin", "serf.js");
+  return join(directory, "serf", "bin", "serf.js");
 }
 
 /**
@@ -42,11 +42,11 @@ function install(): string {
  * can execute.
  */
 function asNobody(): Program {
-  const node = join(folder, "node");
+  const node = join(directory, "node");
   copyFileSync(process.execPath, node);
-  chmodSync(folder, 0o755);
-  const account = ["--reuid=65534", "--regid=65534", "--clear-groups"];
-  return { name: "ours", executable: "setpriv", words: [...account, node, install()] };
+  chmodSync(directory, 0o755);
+  const userFlags = ["--reuid=65534", "--regid=65534", "--clear-groups"];
+  return { name: "ours", executable: "setpriv", words: [...userFlags, node, install()] };
 }
 
 /** Sends a query whose tag filter requires the regex engine. Returns the members that ack it. */
@@ -59,12 +59,12 @@ async function filteredAcks(client: RpcClient): Promise<readonly string[]> {
 
 describe.runIf(process.platform === "linux" && process.getuid?.() === 0)("an agent", () => {
   it("survives file descriptor exhaustion while its background tasks are running", async () => {
-    const path = join(folder, "rpc");
+    const path = join(directory, "rpc");
     // Use a network namespace, because mDNS has a fixed port.
     const script = 'ip link set lo up && ulimit -n 64 && exec "$@"';
     const serf = ["-n", "sh", "-c", script, "sh", ours.executable, ...ours.words];
     const member = ["-node=a", "-bind=127.0.0.1", `-rpc-addr=unix:${path}`, "-tag=role=web"];
-    const jobs = ["-discover=x", "-event-handler=user=true", `-snapshot=${folder}/snapshot`];
+    const jobs = ["-discover=x", "-event-handler=user=true", `-snapshot=${directory}/snapshot`];
     const agent = new RunningProgram("unshare", [
       ...serf,
       "agent",
@@ -77,9 +77,9 @@ describe.runIf(process.platform === "linux" && process.getuid?.() === 0)("an age
     await using client = await connectRpc({ address: `unix:${path}` });
 
     const call = () => connect(path).on("error", () => {});
-    const crowd = Array.from({ length: 80 }, call);
+    const sockets = Array.from({ length: 80 }, call);
     // Keep opening connections to use up any descriptors that background tasks release.
-    const latecomers = setInterval(() => crowd.push(call()), 50);
+    const latecomers = setInterval(() => sockets.push(call()), 50);
     onTestFinished(() => clearInterval(latecomers));
     await agent.sees("Failed to collect process metrics: too many open files");
     await agent.sees(/mDNS over ipv4: .*uv_interface_addresses/);
@@ -88,7 +88,7 @@ describe.runIf(process.platform === "linux" && process.getuid?.() === 0)("an age
     await agent.sees("Error invoking script 'true'");
     expect(await filteredAcks(client)).toEqual(["a"]);
     clearInterval(latecomers);
-    for (const socket of crowd) socket.destroy();
+    for (const socket of sockets) socket.destroy();
 
     await until("a new client is served", () =>
       connectRpc({ address: `unix:${path}` }).then(
@@ -100,7 +100,7 @@ describe.runIf(process.platform === "linux" && process.getuid?.() === 0)("an age
   });
 
   it("logs uncaught exceptions and unhandled rejections, and keeps running", async () => {
-    const job = join(folder, "job.cjs");
+    const job = join(directory, "job.cjs");
     writeFileSync(
       job,
       `process.on("SIGUSR2", () => { Promise.reject(new Error("rejected")); throw new Error("thrown"); });`,
@@ -124,7 +124,7 @@ describe.runIf(process.platform === "linux" && process.getuid?.() === 0)("an age
     const agent = await agents.start(program, { node: "a", flags: ["-tag=role=web"] });
     await using client = await connectRpc({ address: agent.rpc });
 
-    rmSync(join(folder, "serf"), { recursive: true });
+    rmSync(join(directory, "serf"), { recursive: true });
 
     expect(await filteredAcks(client)).toEqual(["a"]);
   });
@@ -133,8 +133,8 @@ describe.runIf(process.platform === "linux" && process.getuid?.() === 0)("an age
     const env = { STATE_DIRECTORY: "/var/lib/serf", RUNTIME_DIRECTORY: "/run/serf" };
 
     it("warns at startup if the keyring and tags files are not writable", async () => {
-      writeFileSync(join(folder, "keyring"), JSON.stringify([KEY]));
-      const flags = [`-keyring-file=${folder}/keyring`, `-tags-file=${folder}/tags`];
+      writeFileSync(join(directory, "keyring"), JSON.stringify([KEY]));
+      const flags = [`-keyring-file=${directory}/keyring`, `-tags-file=${directory}/tags`];
 
       const agent = await agents.start(asNobody(), { node: "a", flags, env });
 
@@ -146,7 +146,7 @@ describe.runIf(process.platform === "linux" && process.getuid?.() === 0)("an age
       ["-snapshot=", "Move the file to /var/lib/serf"],
       ["-rpc-addr=unix:", "This service can use unix:/run/serf/serf.sock"],
     ])("suggests a writable path for %s", async (flag, advice) => {
-      const flags = [`${flag}${folder}/file`];
+      const flags = [`${flag}${directory}/file`];
 
       const agent = await agents.launch(asNobody(), { node: "a", flags, env });
 
@@ -157,7 +157,7 @@ describe.runIf(process.platform === "linux" && process.getuid?.() === 0)("an age
 
   it("hides its key when an ordinary user runs it with file capabilities", async () => {
     const program = asNobody();
-    execFileSync("setcap", ["cap_net_bind_service=+ep", join(folder, "node")]);
+    execFileSync("setcap", ["cap_net_bind_service=+ep", join(directory, "node")]);
 
     const agent = await agents.start(program, { node: "a", flags: [`-encrypt=${KEY}`] });
 

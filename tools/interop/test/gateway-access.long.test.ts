@@ -12,7 +12,7 @@ import { curl, RunningProgram } from "../src/running-program.ts";
 const ours = ourProgram();
 const reference = referenceProgram();
 const encrypt = "-encrypt=T9jncgl9mbLus+baTTa7q7nPSUrXwbDi2dhbtqir37s=";
-const folder = mkdtempSync(join(tmpdir(), "serf-access-"));
+const directory = mkdtempSync(join(tmpdir(), "serf-access-"));
 const group = new AgentGroup();
 const commands: RunningProgram[] = [];
 
@@ -20,7 +20,7 @@ afterEach(async () => {
   await Promise.all(commands.splice(0).map((command) => command.kill()));
   await group.close();
 });
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
 /** A process with an HTTP server. */
 interface Gateway {
@@ -47,8 +47,8 @@ async function statusOf(url: string, token: string, ...words: string[]): Promise
 }
 
 function file(name: string, text: string): string {
-  writeFileSync(join(folder, name), text);
-  return join(folder, name);
+  writeFileSync(join(directory, name), text);
+  return join(directory, name);
 }
 
 describe.skipIf(reference === undefined || programOnPath("curl") === undefined)("HTTP", () => {
@@ -80,8 +80,11 @@ describe.skipIf(reference === undefined || programOnPath("curl") === undefined)(
   });
 
   it("reloads the certificate and token, and keeps them if a later reload fails", async () => {
-    const [first, second] = [writeCertificate(folder, "first"), writeCertificate(folder, "second")];
-    const used = writeCertificate(folder, "used");
+    const [first, second] = [
+      writeCertificate(directory, "first"),
+      writeCertificate(directory, "second"),
+    ];
+    const used = writeCertificate(directory, "used");
     const install = (cert: typeof first, key: typeof first, token: string): void => {
       copyFileSync(cert.httpCertFile, used.httpCertFile);
       copyFileSync(key.httpKeyFile, used.httpKeyFile);
@@ -91,7 +94,7 @@ describe.skipIf(reference === undefined || programOnPath("curl") === undefined)(
     const settings = {
       http_cert_file: used.httpCertFile,
       http_key_file: used.httpKeyFile,
-      http_read_token_file: join(folder, "read-token"),
+      http_read_token_file: join(directory, "read-token"),
     };
     const config = `-config-file=${file("https.json", JSON.stringify(settings))}`;
     const flags = Object.entries(settings).map(
@@ -128,7 +131,7 @@ describe.skipIf(reference === undefined || programOnPath("curl") === undefined)(
   });
 
   it("rejects unauthenticated keyring requests if RPC is disabled or uses a Unix socket", async () => {
-    const socket = `-rpc-addr=unix:${join(folder, "rpc.sock")}`;
+    const socket = `-rpc-addr=unix:${join(directory, "rpc.sock")}`;
     const off = `-config-file=${file("off.json", '{"disable_rpc": true}')}`;
     const gateways = [await startAgent(socket), await startUi(socket), await startAgent(off)];
 

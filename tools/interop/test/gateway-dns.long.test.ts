@@ -78,13 +78,13 @@ describe.skipIf(reference === undefined || programOnPath("dig", "bind9-dnsutils"
     });
 
     it("answers the system's resolver", async () => {
-      const folder = mkdtempSync(join(tmpdir(), "serf-resolver-"));
-      writeFileSync(join(folder, "resolv.conf"), "nameserver 127.0.0.1\n");
+      const directory = mkdtempSync(join(tmpdir(), "serf-resolver-"));
+      writeFileSync(join(directory, "resolv.conf"), "nameserver 127.0.0.1\n");
       // Private namespaces let the test bind port 53 and replace /etc/resolv.conf.
       const script = `
       ip link set lo up && ip address add 10.99.0.1/32 dev lo
-      mount --bind "${join(folder, "resolv.conf")}" /etc/resolv.conf
-      "$@" agent -node=db-1 -bind=10.99.0.1:7946 -dns-addr=127.0.0.1:53 -tag=role=db >"${folder}/log" &
+      mount --bind "${join(directory, "resolv.conf")}" /etc/resolv.conf
+      "$@" agent -node=db-1 -bind=10.99.0.1:7946 -dns-addr=127.0.0.1:53 -tag=role=db >"${directory}/log" &
       agent=$!
       for _ in $(seq 200); do getent hosts db-1.node.serf && break; sleep 0.05; done
       getent ahosts db.service.serf | head -1
@@ -105,7 +105,7 @@ describe.skipIf(reference === undefined || programOnPath("dig", "bind9-dnsutils"
           "10.99.0.1 db-1.node.serf\n10.99.0.1 STREAM db.service.serf\n10.99.0.1 db-1.node.serf\n",
         );
       } finally {
-        rmSync(folder, { recursive: true, force: true });
+        rmSync(directory, { recursive: true, force: true });
       }
     });
   },

@@ -14,8 +14,8 @@ import { RunningProgram } from "../src/running-program.ts";
 const ours = ourProgram();
 const reference = referenceProgram();
 const group = new AgentGroup();
-const folder = mkdtempSync(join(tmpdir(), "serf-lists-"));
-const source = join(folder, "web.liquid");
+const directory = mkdtempSync(join(tmpdir(), "serf-lists-"));
+const source = join(directory, "web.liquid");
 const followers: RunningProgram[] = [];
 const HOST = "ip-10-0-1-185.eu-west-1.compute.internal";
 writeFileSync(source, "[{% for s in services.web %}{{ s.port }}{% endfor %}]");
@@ -24,7 +24,7 @@ afterEach(async () => {
   await Promise.all(followers.splice(0).map((program) => program.kill()));
   await group.close();
 });
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
 const text = (file: string): string => (existsSync(file) ? readFileSync(file, "utf8") : "");
 
@@ -53,7 +53,7 @@ async function lookUp(port: number): Promise<string> {
 /** Starts `serf dns` and `serf render` as sidecars of an agent. */
 async function follow(agent: AgentProcess) {
   const port = await freePort();
-  const [target, loaded] = [join(folder, `${port}.conf`), join(folder, `${port}.loaded`)];
+  const [target, loaded] = [join(directory, `${port}.conf`), join(directory, `${port}.loaded`)];
   const rpc = `-rpc-addr=${agent.rpc}`;
   const template = `-template=${source}:${target}:cat ${target} >>${loaded}`;
   const dns = RunningProgram.serf(ours, ["dns", rpc, `-dns-addr=127.0.0.1:${port}`]);
@@ -140,7 +140,7 @@ describe("our agent", () => {
 
   it("serves DNS after ready_timeout, but does not render files while a seed is unreachable", async () => {
     const port = await freePort();
-    const [config, old] = [join(folder, "agent.json"), join(folder, "old.conf")];
+    const [config, old] = [join(directory, "agent.json"), join(directory, "old.conf")];
     writeFileSync(config, JSON.stringify({ ready_timeout: "1s" }));
     writeFileSync(old, "[7]");
     const flags = [`-config-file=${config}`, `-retry-join=127.0.0.1:${await freePort()}`];

@@ -55,7 +55,7 @@ class Stream {
 }
 
 /** Sends requests one after the other over one connection. */
-function askAll(port: number, requests: readonly string[]): Promise<void> {
+function sendAll(port: number, requests: readonly string[]): Promise<void> {
   return new Promise((resolve, reject) => {
     const socket = connect(port, "127.0.0.1");
     sockets.push(socket);
@@ -96,7 +96,7 @@ it("reports every dropped event as a gap, and stays within the memory limit", as
   const streams = Array.from({ length: streamCount }, () => new Stream(port));
   await until("all streams are open", () => streams.every(({ isOpen }) => isOpen));
   await expect(
-    askAll(port, ["GET /v1/events HTTP/1.1\r\nHost: 127.0.0.1\r\n\r\n"]),
+    sendAll(port, ["GET /v1/events HTTP/1.1\r\nHost: 127.0.0.1\r\n\r\n"]),
   ).rejects.toThrow(/200 open streams has been reached/);
   const beforeMib = memoryMib(own.pid);
   const unread = streams.slice(streamCount / 2);
@@ -108,7 +108,7 @@ it("reports every dropped event as a gap, and stays within the memory limit", as
   const requests = Array.from({ length: requestCount / clientCount }, (_, index) =>
     index % (requestCount / eventCount) === 0 ? event : read,
   );
-  await Promise.all(Array.from({ length: clientCount }, () => askAll(port, requests)));
+  await Promise.all(Array.from({ length: clientCount }, () => sendAll(port, requests)));
   const usedMib = memoryMib(own.pid) - beforeMib;
   for (const { socket } of unread) socket.resume();
 

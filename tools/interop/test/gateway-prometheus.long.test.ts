@@ -29,22 +29,22 @@ function grafanaExpressions(job: string, title?: string): readonly string[] {
 describe.skipIf(programOnPath("prometheus") === undefined || programOnPath("curl") === undefined)(
   "Prometheus",
   () => {
-    const folder = mkdtempSync(join(tmpdir(), "serf-prometheus-"));
+    const directory = mkdtempSync(join(tmpdir(), "serf-prometheus-"));
     const group = new AgentGroup();
     let prometheus: RunningProgram | undefined;
     afterAll(async () => {
       await prometheus?.kill("SIGINT");
       await group.close();
-      rmSync(folder, { recursive: true, force: true });
+      rmSync(directory, { recursive: true, force: true });
     });
 
-    it("fires the example alerts when they are due, and only then", async () => {
+    it("fires each example alert exactly when its condition is met", async () => {
       const tests = join(examples, "alerts/serf.rules.test.yml");
 
       expect(await outputOf("promtool", ["test", "rules", tests])).toContain("SUCCESS");
     });
 
-    it("scrapes with the read token, finds a service's instances, and notices a member that dies", async () => {
+    it("scrapes with the read token, discovers a service's instances, and detects a failed member", async () => {
       const names = ["ip-10-0-1-185.eu-west-1.compute.internal", "Web-2.Example.COM", "mortal"];
       const ports = await Promise.all(names.map(() => freePort()));
       const agents: AgentProcess[] = [];
@@ -60,7 +60,7 @@ describe.skipIf(programOnPath("prometheus") === undefined || programOnPath("curl
       }
       const gateway = `http://127.0.0.1:${ports[0]}`;
       writeFileSync(
-        join(folder, "prometheus.yml"),
+        join(directory, "prometheus.yml"),
         `global: { scrape_interval: 1s, scrape_timeout: 1s, evaluation_interval: 1s }
 rule_files: [${join(examples, "alerts/serf.rules.yml")}]
 scrape_configs:
@@ -80,8 +80,8 @@ scrape_configs:
       );
       const web = `127.0.0.1:${await freePort()}`;
       prometheus = new RunningProgram("prometheus", [
-        `--config.file=${join(folder, "prometheus.yml")}`,
-        `--storage.tsdb.path=${join(folder, "data")}`,
+        `--config.file=${join(directory, "prometheus.yml")}`,
+        `--storage.tsdb.path=${join(directory, "data")}`,
         `--web.listen-address=${web}`,
       ]);
       await prometheus.sees("Server is ready");
@@ -125,10 +125,10 @@ scrape_configs:
       const { body } = await curl(`${gateway}/metrics`, "-H", "Authorization: Bearer read");
       const { stderr } = spawnSync("promtool", ["check", "metrics"], { input: body });
       // Ignore promtool's naming warnings, because the metric names must match HashiCorp Serf.
-      const faults = String(stderr).trim().split("\n");
-      expect(faults.filter((line) => !/_total|_count"|snake_case|abbreviated/.test(line))).toEqual(
-        [],
-      );
+      const warnings = String(stderr).trim().split("\n");
+      expect(
+        warnings.filter((line) => !/_total|_count"|snake_case|abbreviated/.test(line)),
+      ).toEqual([]);
       expect(body).not.toContain(UNKNOWN_METRIC_HELP);
     }, 120_000);
   },

@@ -21,10 +21,10 @@ import { ourProgram } from "../src/programs.ts";
 
 const ours = ourProgram();
 const group = new AgentGroup();
-const folder = mkdtempSync(join(tmpdir(), "serf-render-"));
-const source = join(folder, "web.liquid");
-const target = join(folder, "web.conf");
-const reloads = join(folder, "reloads");
+const directory = mkdtempSync(join(tmpdir(), "serf-render-"));
+const source = join(directory, "web.liquid");
+const target = join(directory, "web.conf");
+const reloads = join(directory, "reloads");
 let own: AgentProcess;
 
 beforeAll(async () => {
@@ -36,7 +36,7 @@ beforeAll(async () => {
 });
 afterAll(async () => {
   await group.close();
-  rmSync(folder, { recursive: true, force: true });
+  rmSync(directory, { recursive: true, force: true });
 });
 
 const text = (file: string): string => (existsSync(file) ? readFileSync(file, "utf8") : "");
@@ -73,7 +73,7 @@ it("reloads once when ten members fail at the same moment", { timeout: 120_000 }
 });
 
 it("keeps the old file if validation fails, and preserves the file mode on success", async () => {
-  const source = join(folder, "count.liquid");
+  const source = join(directory, "count.liquid");
   writeFileSync(source, "{% if members.size == 0 %}nobody{% endif %}");
   writeFileSync(target, "old\n");
   chmodSync(target, 0o640);
@@ -86,16 +86,16 @@ it("keeps the old file if validation fails, and preserves the file mode on succe
       `-rpc-addr=${own.rpc}`,
     ]);
 
-  const refused = await render("echo broken >&2; test -s {}");
-  expect([refused.exitCode, text(target)]).toEqual([1, "old\n"]);
-  expect(refused.stderr).toContain("broken");
+  const rejected = await render("echo broken >&2; test -s {}");
+  expect([rejected.exitCode, text(target)]).toEqual([1, "old\n"]);
+  expect(rejected.stderr).toContain("broken");
 
   expect((await render("test -f {}")).exitCode).toBe(0);
   expect([text(target), statSync(target).mode & 0o777]).toEqual(["", 0o640]);
 });
 
 it("reloads the template on SIGHUP, and kills a running command on SIGTERM", async () => {
-  const [edited, pid] = [join(folder, "edited.liquid"), join(folder, "pid")];
+  const [edited, pid] = [join(directory, "edited.liquid"), join(directory, "pid")];
   writeFileSync(edited, "one");
   const command = `grep -q one ${target} || { trap '' TERM; sleep 600 & echo $! >${pid}; wait; }`;
   const template = `-template=${edited}:${target}:${command}`;
@@ -115,10 +115,10 @@ it("reloads the template on SIGHUP, and kills a running command on SIGTERM", asy
 });
 
 it("lets a daemon started by the reload command keep writing output after render exits", async () => {
-  const [go, survived] = [join(folder, "go"), join(folder, "survived")];
+  const [go, survived] = [join(directory, "go"), join(directory, "survived")];
   const wait = `for _ in $(seq 900); do test -e ${go} && break; sleep 0.05; done`;
   const server = `(${wait}; for _ in 1 2 3; do echo line; sleep 0.05; done; echo >${survived}) &`;
-  const template = `-template=${source}:${join(folder, "served")}:${server}`;
+  const template = `-template=${source}:${join(directory, "served")}:${server}`;
 
   const { exitCode } = await own.command(ours, ["render", "-once", template]);
   writeFileSync(go, "");
@@ -135,13 +135,13 @@ it.skipIf(!canCreateNamespaces())(
       const serf = [ours.executable, ...ours.words];
       const flags = ["-node=inside", "-bind=127.0.0.1", "-tag=role=web"];
       await network.start(...serf, "agent", ...flags).sees("Log data will now stream in");
-      await network.shell(`cd ${folder}; mkdir etc; touch real etc/hosts
+      await network.shell(`cd ${directory}; mkdir etc; touch real etc/hosts
       mount --bind etc etc; mount -o remount,ro,bind etc; mount --bind real etc/hosts`);
 
-      const template = `-template=${source}:${join(folder, "etc", "hosts")}`;
+      const template = `-template=${source}:${join(directory, "etc", "hosts")}`;
       await network.run(...serf, "render", "-once", template, "-check=test -s {}");
 
-      expect(text(join(folder, "real"))).toBe("server inside;\n");
+      expect(text(join(directory, "real"))).toBe("server inside;\n");
     } finally {
       await network.close();
     }

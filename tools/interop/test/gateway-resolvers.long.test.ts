@@ -39,10 +39,10 @@ const oddMembers = ["web/2", "app@host", "wéb", "x".repeat(70)].map((name, inde
 );
 
 describe.skipIf(!hasPrograms || !canCreateNamespaces())("DNS for 150 members", () => {
-  const folder = mkdtempSync(join(tmpdir(), "serf-resolvers-"));
+  const directory = mkdtempSync(join(tmpdir(), "serf-resolvers-"));
   const write = (name: string, text: string): string => {
-    writeFileSync(join(folder, name), text);
-    return join(folder, name);
+    writeFileSync(join(directory, name), text);
+    return join(directory, name);
   };
   let rpc: RpcServer;
   let server: NetworkNamespace;
@@ -52,7 +52,7 @@ describe.skipIf(!hasPrograms || !canCreateNamespaces())("DNS for 150 members", (
   beforeAll(async () => {
     const backend = new ScriptedBackend();
     backend.memberList = [...members, ...oddMembers];
-    const unix = { path: join(folder, "rpc"), mode: 0o600 };
+    const unix = { path: join(directory, "rpc"), mode: 0o600 };
     rpc = await startRpcServer({ host: "", port: 0, unix, backend });
     [server, client] = await Promise.all([NetworkNamespace.open(), NetworkNamespace.open()]);
     await server.link(client);
@@ -72,7 +72,7 @@ describe.skipIf(!hasPrograms || !canCreateNamespaces())("DNS for 150 members", (
   });
   afterAll(async () => {
     await Promise.all([server.close(), client.close(), rpc.close()]);
-    rmSync(folder, { recursive: true, force: true });
+    rmSync(directory, { recursive: true, force: true });
   });
 
   it("answers forward and reverse lookups from glibc", async () => {
@@ -101,7 +101,7 @@ describe.skipIf(!hasPrograms || !canCreateNamespaces())("DNS for 150 members", (
   });
 
   it("gives HAProxy a stable subset of servers when the full set does not fit", async () => {
-    const stats = join(folder, "haproxy.sock");
+    const stats = join(directory, "haproxy.sock");
     const config = `global
   stats socket ${stats}
 resolvers serf
@@ -119,7 +119,7 @@ frontend web
   bind 127.0.0.1:80
   default_backend web
 `;
-    const ask = (command: string): Promise<string> =>
+    const haproxyCommand = (command: string): Promise<string> =>
       connect(stats)
         .end(`${command}\n`)
         .toArray()
@@ -128,20 +128,20 @@ frontend web
           () => "",
         );
     const usable = async (): Promise<readonly string[]> =>
-      (await ask("show servers state web"))
+      (await haproxyCommand("show servers state web"))
         .split("\n")
         .map((line) => line.split(" "))
         .filter((cells) => cells[5] === "2")
         .map((cells) => cells[4] ?? "");
-    const questionCount = async (): Promise<number> =>
-      Number(/sent:\s+(\d+)/.exec(await ask("show resolvers"))?.[1] ?? 0);
+    const queryCount = async (): Promise<number> =>
+      Number(/sent:\s+(\d+)/.exec(await haproxyCommand("show resolvers"))?.[1] ?? 0);
     const haproxy = server.start("haproxy", "-db", "-f", write("haproxy.cfg", config));
 
     await until("HAProxy has 80 servers", async () => (await usable()).length >= 80);
-    const before = await questionCount();
+    const before = await queryCount();
     // Wait for about five more rounds of DNS resolution. In each round, HAProxy sends one query for
     // the service and up to three queries per server.
-    await until("five more rounds", async () => (await questionCount()) >= before + 1_500);
+    await until("five more rounds", async () => (await queryCount()) >= before + 1_500);
 
     expect(await usable()).toContain("fd00::");
     expect(haproxy.output).not.toMatch(/going DOWN|is DOWN/);
@@ -158,7 +158,7 @@ frontend web
     const prometheus = server.start(
       "prometheus",
       `--config.file=${write("prometheus.yml", config)}`,
-      `--storage.tsdb.path=${join(folder, "data")}`,
+      `--storage.tsdb.path=${join(directory, "data")}`,
     );
     const targets = (): Promise<string> =>
       server.run("curl", "-s", "127.0.0.1:9090/api/v1/targets").catch(() => "");
@@ -175,14 +175,14 @@ frontend web
 
   it("replies from the queried address, including new addresses and any loopback address", async () => {
     await server.shell("ip address add 203.0.113.2/32 dev lo");
-    const asked = [
+    const targets = [
       [client, "203.0.113.1"],
       [client, "2001:db8:1::1"],
       [client, "203.0.113.2"],
       [server, "127.0.1.1"],
     ] as const;
 
-    for (const [network, address] of asked) {
+    for (const [network, address] of targets) {
       expect(await dig(network, `@${address}`, "+short", "serf", "NS")).toMatch(/^ns\.serf\.$/m);
     }
   });
@@ -200,7 +200,7 @@ frontend web
       ];
       return Number(/rcvd: (\d+)/.exec(await dig(client, ...words))?.[1]);
     };
-    const manyQuestions = `const socket = require("node:dgram").createSocket("udp4");
+    const manyQueries = `const socket = require("node:dgram").createSocket("udp4");
       const packet = Buffer.from("0001000000010000000000000473657266000002" + "0001", "hex");
       socket.bind(0, "198.51.100.2", () => {
         for (let count = 0; count < 200; count += 1) socket.send(packet, 53, "192.0.2.1");
@@ -211,7 +211,7 @@ frontend web
     expect(await size("198.51.100.2")).toSatisfy(
       (bytes: number) => bytes > 1_100 && bytes <= 1_232,
     );
-    expect(await client.run(process.execPath, "-e", manyQuestions)).toBe("truncated\n");
+    expect(await client.run(process.execPath, "-e", manyQueries)).toBe("truncated\n");
     await dns.sees("rate limiting UDP queries from other networks, for example from 198.51.100.2");
     expect(dns.output).toContain("Warning: DNS listens at [::]:53 and has no authentication");
   });

@@ -22,12 +22,12 @@ interface BlockedAgent {
  * coalescing buffer. The handler for event `b` calls the agent, to check that RPC still works.
  */
 async function busyAgent({ onTestFinished }: TestContext): Promise<BlockedAgent> {
-  const folder = mkdtempSync(join(tmpdir(), "handlers-at-stop-"));
-  const [busy, handled] = [join(folder, "busy"), join(folder, "handled")];
+  const directory = mkdtempSync(join(tmpdir(), "handlers-at-stop-"));
+  const [busy, handled] = [join(directory, "busy"), join(directory, "handled")];
   for (const file of [busy, handled]) writeFileSync(file, "");
   const group = new AgentGroup();
   onTestFinished(async () => {
-    rmSync(folder, { recursive: true, force: true });
+    rmSync(directory, { recursive: true, force: true });
     await group.close();
   });
   const serf = [ours.executable, ...ours.words].join(" ");

@@ -15,8 +15,8 @@ import { ourProgram, type Program, referenceProgram } from "../src/programs.ts";
 
 const ours = ourProgram();
 const reference = referenceProgram();
-const folder = mkdtempSync(join(tmpdir(), "handlers-"));
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+const directory = mkdtempSync(join(tmpdir(), "handlers-"));
+afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
 const selfName = `o'wn\t"name" 🦊=,\\`;
 const strangeName = `st"r'a\nn\tge 🐛=,\\t`;
@@ -93,8 +93,11 @@ const payloads = [Buffer.from(`no "newline"\t'here' 🚀`), Buffer.from("a\nb\n\
 /** Triggers every type of event, and returns the recorded handler invocations. */
 async function triggerAllEvents(program: Program): Promise<Run[]> {
   const group = new AgentGroup();
-  const file = join(folder, `runs-${program.name}`);
-  const told = async (what: string, holds: (runs: readonly Run[]) => boolean): Promise<void> =>
+  const file = join(directory, `runs-${program.name}`);
+  const waitForRuns = async (
+    what: string,
+    holds: (runs: readonly Run[]) => boolean,
+  ): Promise<void> =>
     until(`${program.name} is told of ${what}`, () => holds(readRuns(file))).catch(
       (error: unknown) => {
         const runs = JSON.stringify(readRuns(file));
@@ -112,7 +115,7 @@ async function triggerAllEvents(program: Program): Promise<Run[]> {
       ],
     });
     const strangerFlags = ["-profile=local", `-join=${self.bind}`];
-    const config = join(folder, "tags.json");
+    const config = join(directory, "tags.json");
     writeFileSync(config, JSON.stringify({ tags: strangeTags }));
     expect(tags).toHaveLength(5);
     const stranger = await group.start(reference ?? ours, {
@@ -121,23 +124,23 @@ async function triggerAllEvents(program: Program): Promise<Run[]> {
     });
     const guest = await group.start(ours, { node: `guest "2"`, flags: strangerFlags });
     await allList([self], { [selfName]: "alive", [strangeName]: "alive", [`guest "2"`]: "alive" });
-    await told("all joins", (runs) => linesOf(runs, "member-join").length === 3);
+    await waitForRuns("all joins", (runs) => linesOf(runs, "member-join").length === 3);
 
     await using local = await EventRecorder.listen(self);
     await using remote = await EventRecorder.listen(stranger);
     await remote.client.updateTags({ set: { new: "t\ta\ng" }, deleted: ["1num"] });
-    await told("the update", (runs) => linesOf(runs, "member-update").length === 1);
+    await waitForRuns("the update", (runs) => linesOf(runs, "member-update").length === 1);
     await local.client.updateTags({ set: { late: "tag" } });
-    await told("its own update", (runs) => linesOf(runs, "member-update").length === 2);
-    await sendPayloads(local.client, told);
+    await waitForRuns("its own update", (runs) => linesOf(runs, "member-update").length === 2);
+    await sendPayloads(local.client, waitForRuns);
 
     guest.signal("SIGINT");
     await guest.ends();
-    await told("the leave", (runs) => linesOf(runs, "member-leave").length === 1);
+    await waitForRuns("the leave", (runs) => linesOf(runs, "member-leave").length === 1);
     await stranger.kill();
-    await told("the failure", (runs) => linesOf(runs, "member-failed").length === 1);
+    await waitForRuns("the failure", (runs) => linesOf(runs, "member-failed").length === 1);
     await local.client.forceLeave(strangeName, { prune: true });
-    await told("the reap", (runs) => linesOf(runs, "member-reap").length > 0);
+    await waitForRuns("the reap", (runs) => linesOf(runs, "member-reap").length > 0);
     return readRuns(file);
   } finally {
     await group.close();
@@ -146,15 +149,18 @@ async function triggerAllEvents(program: Program): Promise<Run[]> {
 
 async function sendPayloads(
   client: RpcClient,
-  told: (what: string, holds: (runs: readonly Run[]) => boolean) => Promise<void>,
+  waitForRuns: (what: string, holds: (runs: readonly Run[]) => boolean) => Promise<void>,
 ): Promise<void> {
   for (const [index, payload] of payloads.entries()) {
     const name = `${userName}${index}`;
     await client.userEvent(name, payload);
-    await told("an event", (runs) => payloadRun(runs, "SERF_USER_EVENT", name) !== undefined);
-    const answers = client.query({ name, payload, timeoutMs: 1_000 });
-    await told("a query", (runs) => payloadRun(runs, "SERF_QUERY_NAME", name) !== undefined);
-    answers.close();
+    await waitForRuns(
+      "an event",
+      (runs) => payloadRun(runs, "SERF_USER_EVENT", name) !== undefined,
+    );
+    const responses = client.query({ name, payload, timeoutMs: 1_000 });
+    await waitForRuns("a query", (runs) => payloadRun(runs, "SERF_QUERY_NAME", name) !== undefined);
+    responses.close();
   }
 }
 
@@ -252,21 +258,21 @@ describe("handler output and failures", () => {
         ],
       });
       await using recorder = await EventRecorder.listen(agent);
-      const ask = async (name: string): Promise<string[]> => {
+      const responsesTo = async (name: string): Promise<string[]> => {
         const texts: string[] = [];
         const query = { name, payload: Buffer.alloc(700, "x"), timeoutMs: 1_500 };
-        for await (const answer of recorder.client.query(query)) {
-          if (answer.kind === "response") texts.push(Buffer.from(answer.payload).toString());
+        for await (const reply of recorder.client.query(query)) {
+          if (reply.kind === "response") texts.push(Buffer.from(reply.payload).toString());
         }
         return texts;
       };
       const names = ["both", "fail", "silent", "tail", "deaf"];
 
-      const answers = await Promise.all(names.map(ask));
+      const responses = await Promise.all(names.map(responsesTo));
 
       // The agent keeps the last 8 KiB of the `tail` handler's output. That still exceeds the
       // response size limit, so no response is sent.
-      expect(answers).toEqual([["out\nerr\n"], [], [], [], ["heard nothing\n"]]);
+      expect(responses).toEqual([["out\nerr\n"], [], [], [], ["heard nothing\n"]]);
       await agent.sees("response exceeds limit of 1024 bytes");
       await agent.sees("exit status 3");
       expect(agent.exitCode).toBeUndefined();
@@ -277,8 +283,8 @@ describe("handler output and failures", () => {
 
   it.concurrent("a handler that hangs or is killed does not affect the agent or other handlers", async () => {
     const group = new AgentGroup();
-    const stop = join(folder, "stop");
-    const heard = join(folder, "heard");
+    const stop = join(directory, "stop");
+    const heard = join(directory, "heard");
     try {
       const agent = await group.start(ours, {
         node: "foo",

@@ -28,10 +28,10 @@ const services = [
 ];
 
 describe.skipIf(!hasPrograms || !canCreateNamespaces())("instances with host names", () => {
-  const folder = mkdtempSync(join(tmpdir(), "serf-host-names-"));
+  const directory = mkdtempSync(join(tmpdir(), "serf-host-names-"));
   const write = (name: string, text: string): string => {
-    writeFileSync(join(folder, name), text);
-    return join(folder, name);
+    writeFileSync(join(directory, name), text);
+    return join(directory, name);
   };
   let network: NetworkNamespace;
   const addressOf = (name: string): Promise<string | undefined> =>
@@ -72,7 +72,7 @@ describe.skipIf(!hasPrograms || !canCreateNamespaces())("instances with host nam
   });
   afterAll(async () => {
     await network.close();
-    rmSync(folder, { recursive: true, force: true });
+    rmSync(directory, { recursive: true, force: true });
   });
 
   it.each([
@@ -89,7 +89,7 @@ describe.skipIf(!hasPrograms || !canCreateNamespaces())("instances with host nam
     ["haproxy/haproxy.cfg", "haproxy -c -f {}"],
     ["memcached/nutcracker.yml", "nutcracker --test-conf -c {}"],
   ])("do not block updates of %s, even if a name is invalid", async (template, check) => {
-    const out = join(folder, template.replace("/", "-"));
+    const out = join(directory, template.replace("/", "-"));
 
     await render(template, out, check);
 
@@ -97,21 +97,21 @@ describe.skipIf(!hasPrograms || !canCreateNamespaces())("instances with host nam
   });
 
   it.concurrent("get traffic from nginx even if other instances do not resolve", async () => {
-    mkdirSync(join(folder, "conf.d"));
+    mkdirSync(join(directory, "conf.d"));
     const list = write("conf.d/upstream.conf", "upstream web { server 127.0.0.1:9; }");
-    const config = `daemon off; pid ${folder}/nginx.pid; error_log stderr notice;
+    const config = `daemon off; pid ${directory}/nginx.pid; error_log stderr notice;
       events {} http { access_log off; include ${list}; include ${recipes}/nginx/web.conf;
       server { listen 192.0.2.2:9000; return 200 store; } }`;
     const nginx = network.start("nginx", "-c", write("nginx.conf", config));
     await nginx.sees("start worker process ");
 
     try {
-      const reload = `${recipes}/nginx/reload.sh ${folder}`;
+      const reload = `${recipes}/nginx/reload.sh ${directory}`;
       await render("nginx/upstream.conf", `${list}:${reload}`, `${recipes}/nginx/check.sh {}`);
 
-      const ask = (): Promise<string> => network.run("curl", "-s", "127.0.0.1:8080");
-      await until("the instance answers", async () => (await ask()) === "store");
-      expect(readFileSync(join(folder, "web-hosts.servers"), "utf8")).toBe(
+      const request = (): Promise<string> => network.run("curl", "-s", "127.0.0.1:8080");
+      await until("the instance answers", async () => (await request()) === "store");
+      expect(readFileSync(join(directory, "web-hosts.servers"), "utf8")).toBe(
         "server 192.0.2.2:9000 weight=1;\n",
       );
     } finally {

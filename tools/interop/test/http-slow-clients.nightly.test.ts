@@ -42,15 +42,15 @@ describe.skipIf(!canCreateNamespaces())("400 unread responses", () => {
   ])(
     "take less than %i MB: port %i, %s",
     async (limitMb, port, path) => {
-      const folder = mkdtempSync(join(tmpdir(), "serf-unread-"));
+      const directory = mkdtempSync(join(tmpdir(), "serf-unread-"));
       const backend = new ScriptedBackend();
       backend.memberList = Array.from({ length: 500 }, (_, index) => member(`m${index}`, { tags }));
-      const unix = { path: join(folder, "rpc"), mode: 0o600 };
+      const unix = { path: join(directory, "rpc"), mode: 0o600 };
       const rpc = await startRpcServer({ host: "", port: 0, unix, backend });
       const network = await NetworkNamespace.open();
       onTestFinished(async () => {
         await Promise.all([network.close(), rpc.close()]);
-        rmSync(folder, { recursive: true, force: true });
+        rmSync(directory, { recursive: true, force: true });
       });
       // Shrink the TCP buffers so that the kernel cannot absorb entire responses.
       await network.shell(
@@ -59,8 +59,8 @@ describe.skipIf(!canCreateNamespaces())("400 unread responses", () => {
       const flags = [`-rpc-addr=unix:${unix.path}`, "-consul-addr=127.0.0.1:8500"];
       const { pid } = network.start(ours.executable, ...ours.words, "ui", ...flags);
       const url = `127.0.0.1:${port}${path.replace("#", "")}`;
-      const ask = (): Promise<string> => network.shell(`curl -s '${url}' | grep -c m499`);
-      await until("it has the list", () => ask().then(Boolean, () => false));
+      const request = (): Promise<string> => network.shell(`curl -s '${url}' | grep -c m499`);
+      await until("it has the list", () => request().then(Boolean, () => false));
       const peakMb = (): number =>
         Number(/VmHWM:\s+(\d+)/.exec(readFileSync(`/proc/${pid}/status`, "utf8"))?.[1]) / 1_000;
       const before = peakMb();

@@ -15,10 +15,10 @@ import { WebService } from "../src/fake-web-service.ts";
 
 const ours = ourProgram();
 const reference = referenceProgram();
-const folder = mkdtempSync(join(tmpdir(), "instances-"));
+const directory = mkdtempSync(join(tmpdir(), "instances-"));
 const group = new AgentGroup();
 afterEach(() => group.close());
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
 const NODE = "ip-10-0-1-185.eu-west-1.compute.internal";
 const TOKEN = "s3cret-token";
@@ -42,8 +42,8 @@ const NAME_SERVER = `
   server.bind(53, "127.0.0.1", () => console.log("listening"));`;
 
 function fileWith(name: string, value: object): string {
-  writeFileSync(join(folder, name), JSON.stringify(value));
-  return join(folder, name);
+  writeFileSync(join(directory, name), JSON.stringify(value));
+  return join(directory, name);
 }
 
 const secured = fileWith("secured.json", {
@@ -136,7 +136,7 @@ describe("our agent, with a key and a token", () => {
 
   it("accepts heartbeats, and restores instances and drains after a crash", async () => {
     const watcher = await start(ours, "lb-01", []);
-    const flags = [`-join=${watcher.bind}`, `-snapshot=${folder}/snapshot`];
+    const flags = [`-join=${watcher.bind}`, `-snapshot=${directory}/snapshot`];
     const first = await start(ours, NODE, flags);
     const sees = await watch(watcher);
     const checks = [
@@ -181,20 +181,20 @@ describe("our agent, with a key and a token", () => {
   it("lets checks and handlers call the agent over a Unix socket", async () => {
     const call = `cd / && ${[ours.executable, ...ours.words].join(" ")} members`;
     const check = { script: `${call} || exit 2`, interval: "1h", timeout: "30s" };
-    mkdirSync(join(folder, "consul.d"));
+    mkdirSync(join(directory, "consul.d"));
     fileWith("consul.d/self.json", { service: { name: "self", check } });
     fileWith("consul.d/db.json", { service: { name: "db", check: { tcp: "localhost:3306" } } });
     const flags = [
-      `-rpc-addr=unix:${folder}/rpc.sock,mode=0660`,
-      `-config-dir=${folder}/consul.d`,
-      `-event-handler=member-join=${call} > ${folder}/handled`,
+      `-rpc-addr=unix:${directory}/rpc.sock,mode=0660`,
+      `-config-dir=${directory}/consul.d`,
+      `-event-handler=member-join=${call} > ${directory}/handled`,
     ];
 
     const agent = await start(ours, NODE, flags);
 
     await agent.sees(`Service self is passing: "${NODE}`);
     await until("the handler has listed the members", () => {
-      return readFileSync(join(folder, "handled"), { encoding: "utf8", flag: "a+" }).includes(
+      return readFileSync(join(directory, "handled"), { encoding: "utf8", flag: "a+" }).includes(
         "alive",
       );
     });
@@ -206,9 +206,11 @@ describe.skipIf(!canCreateNamespaces())("a DNS server that ignores some names", 
   it("does not delay health checks that use other names", async () => {
     const network = await NetworkNamespace.open();
     onTestFinished(() => network.close());
-    writeFileSync(join(folder, "resolv.conf"), "nameserver 127.0.0.1\nsearch internal\n");
-    writeFileSync(join(folder, "hosts"), "127.0.0.1 listed.example\n");
-    await network.shell(`for f in resolv.conf hosts; do mount --bind ${folder}/$f /etc/$f; done`);
+    writeFileSync(join(directory, "resolv.conf"), "nameserver 127.0.0.1\nsearch internal\n");
+    writeFileSync(join(directory, "hosts"), "127.0.0.1 listed.example\n");
+    await network.shell(
+      `for f in resolv.conf hosts; do mount --bind ${directory}/$f /etc/$f; done`,
+    );
     await network.start(process.execPath, "-e", NAME_SERVER).sees("listening");
     const hosts = [..."abcdefgh"].map((name) => `${name}.silent.example`);
     const services = [...hosts, "localhost", "listed.example", "known"].map((host) => {

@@ -11,30 +11,30 @@ import { cleanEnvironment } from "../src/running-program.ts";
 
 const ours = ourProgram();
 const reference = referenceProgram();
-const folder = mkdtempSync(join(tmpdir(), "key-change-"));
+const directory = mkdtempSync(join(tmpdir(), "key-change-"));
 const group = new AgentGroup();
 const OLD = Buffer.alloc(32, 7).toString("base64");
 const NEW = Buffer.alloc(32, 8).toString("base64");
 const WEB = "ip-10-0-1-185.eu-west-1.compute.internal";
 const STEPS = commandsOf("docs/encryption.md").find((block) => block.includes("-install")) ?? "";
 
-mkdirSync(join(folder, "bin"));
-symlinkSync(join(root, "serf"), join(folder, "bin/serf"));
-writeFileSync(join(folder, "old.key"), OLD);
+mkdirSync(join(directory, "bin"));
+symlinkSync(join(root, "serf"), join(directory, "bin/serf"));
+writeFileSync(join(directory, "old.key"), OLD);
 afterEach(() => group.close());
-afterAll(() => rmSync(folder, { recursive: true }));
+afterAll(() => rmSync(directory, { recursive: true }));
 
 function withKeyring(program: Program, node: string, ...flags: string[]): Promise<AgentProcess> {
-  writeFileSync(join(folder, node), JSON.stringify([OLD]));
-  const keyring = `-keyring-file=${join(folder, node)}`;
+  writeFileSync(join(directory, node), JSON.stringify([OLD]));
+  const keyring = `-keyring-file=${join(directory, node)}`;
   return group.start(program, { node, flags: ["-profile=local", keyring, ...flags] });
 }
 
-const keysOf = (node: string): unknown => JSON.parse(readFileSync(join(folder, node), "utf8"));
+const keysOf = (node: string): unknown => JSON.parse(readFileSync(join(directory, node), "utf8"));
 
 function runSteps(agent: AgentProcess): Promise<{ isDone: boolean; stderr: string }> {
-  const PATH = `${folder}/bin:${process.env["PATH"]}`;
-  const options = { cwd: folder, env: cleanEnvironment({ PATH, SERF_RPC_ADDR: agent.rpc }) };
+  const PATH = `${directory}/bin:${process.env["PATH"]}`;
+  const options = { cwd: directory, env: cleanEnvironment({ PATH, SERF_RPC_ADDR: agent.rpc }) };
   return new Promise((resolve) => {
     execFile("sh", ["-c", STEPS], options, (error, _, stderr) => {
       resolve({ isDone: error === null, stderr });
@@ -63,7 +63,7 @@ describe.skipIf(reference === undefined)("key rotation", () => {
     await allList([theirs, lb], { theirs: "alive", lb: "alive", [WEB]: "alive" });
 
     expect(await runSteps(lb)).toEqual({ isDone: true, stderr: "" });
-    const newKey = readFileSync(join(folder, "new.key"), "utf8").trim();
+    const newKey = readFileSync(join(directory, "new.key"), "utf8").trim();
     expect(["theirs", "lb", WEB].map(keysOf)).toEqual([[newKey], [newKey], [newKey]]);
   });
 

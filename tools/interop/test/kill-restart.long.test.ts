@@ -29,8 +29,8 @@ const verifyEvery = 5;
 const eventPeriodMs = 150;
 
 const seed = Number(process.env["KILL_SEED"] ?? 1);
-const folder = mkdtempSync(join(tmpdir(), "kill-restart-"));
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+const directory = mkdtempSync(join(tmpdir(), "kill-restart-"));
+afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
 /** A seeded linear congruential generator of numbers in [0, 1). */
 function randomNumbers(from: number): () => number {
@@ -72,14 +72,14 @@ class EventFlow {
 class Victim {
   readonly name: string;
   readonly #ports: { readonly bindPort: number; readonly rpcPort: number };
-  readonly #heardFile: string;
+  readonly #receivedFile: string;
   #agent: AgentProcess | undefined;
   killCount = 0;
 
   constructor(name: string, ports: { readonly bindPort: number; readonly rpcPort: number }) {
     this.name = name;
     this.#ports = ports;
-    this.#heardFile = join(folder, `${name}.heard`);
+    this.#receivedFile = join(directory, `${name}.heard`);
   }
 
   async start(flags: readonly string[] = []): Promise<AgentProcess> {
@@ -88,8 +88,8 @@ class Victim {
       ...this.#ports,
       flags: [
         "-profile=local",
-        `-snapshot=${join(folder, `${this.name}.snapshot`)}`,
-        `-event-handler=user:tick=cat >> ${this.#heardFile}`,
+        `-snapshot=${join(directory, `${this.name}.snapshot`)}`,
+        `-event-handler=user:tick=cat >> ${this.#receivedFile}`,
         ...flags,
       ],
     });
@@ -98,8 +98,8 @@ class Victim {
 
   /** Returns the event numbers that the handler has received, in order. */
   heard(): number[] {
-    if (!existsSync(this.#heardFile)) return [];
-    return readFileSync(this.#heardFile, "utf8").split("\n").slice(0, -1).map(Number);
+    if (!existsSync(this.#receivedFile)) return [];
+    return readFileSync(this.#receivedFile, "utf8").split("\n").slice(0, -1).map(Number);
   }
 
   /** Waits until the agent delivers a new event and lists the stable members as alive. */

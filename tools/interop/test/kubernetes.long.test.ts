@@ -13,7 +13,7 @@ const canRun = await canRunPods();
 
 describe.skipIf(!canRun).concurrent("five pods", () => {
   it.for(["IPv4", "IPv6"] as const)(
-    "agree after every kind of restart, and no empty list is rendered (%s)",
+    "converge after every kind of restart, and no empty list is rendered (%s)",
     { timeout: 400_000 },
     async (family, { expect }) => {
       await using network = await PodNetwork.start(family);

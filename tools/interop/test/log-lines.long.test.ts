@@ -12,14 +12,14 @@ import { AgentGroup, type AgentProcess, runCommand } from "../src/agent-process.
 import { ourProgram, type Program, referenceProgram } from "../src/programs.ts";
 
 const programs = [ourProgram(), referenceProgram()].filter((program) => program !== undefined);
-const folder = mkdtempSync(joinPath(tmpdir(), "log-lines-"));
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+const directory = mkdtempSync(joinPath(tmpdir(), "log-lines-"));
+afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
 const firstKey = "6TT/jqsMbQKNl8nFsBPLfA==";
 const secondKey = "HvY8ubRZMgafUOWvrOadwOckVa1wN3QWAo46FVKbVN8=";
 
 function configured(values: Readonly<Record<string, unknown>>): string {
-  const path = joinPath(folder, `${Object.keys(values).join("-")}.json`);
+  const path = joinPath(directory, `${Object.keys(values).join("-")}.json`);
   writeFileSync(path, JSON.stringify(values));
   return `-config-file=${path}`;
 }
@@ -197,8 +197,8 @@ describe.concurrent.each(programs)("the log of $name (agent specification §4)",
 
   it("records restored state, key changes and shutdown", { timeout: 120_000 }, async () => {
     const [tags, keys] = [
-      joinPath(folder, `${program.name}.tags`),
-      joinPath(folder, `${program.name}.keys`),
+      joinPath(directory, `${program.name}.tags`),
+      joinPath(directory, `${program.name}.keys`),
     ];
     writeFileSync(tags, '{"role":"web"}');
     writeFileSync(keys, JSON.stringify([firstKey]));
@@ -236,7 +236,7 @@ describe.concurrent.each(programs)("the log of $name (agent specification §4)",
   });
 
   it("records snapshot errors and rejoin attempts", { timeout: 120_000 }, async () => {
-    const path = joinPath(folder, `${program.name}.snapshot`);
+    const path = joinPath(directory, `${program.name}.snapshot`);
     writeFileSync(path, "rubbish\nclock: x\nleave\nalive: bar 127.0.0.1:2\n");
     await withAgents(program, async (start) => {
       const foo = await start("foo", `-snapshot=${path}`, "-rejoin");

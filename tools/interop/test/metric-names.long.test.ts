@@ -14,7 +14,7 @@ const reference = referenceProgram();
  * The metrics of HashiCorp Serf that our agent lacks. Node's garbage collector does not report
  * individual pauses.
  */
-const missingHere = ["runtime.gc_pause_ns"];
+const unsupportedNames = ["runtime.gc_pause_ns"];
 /**
  * The last metrics that the scenario produces. The test waits for both, because the event from the
  * other agent may be counted in a later metrics interval than the query.
@@ -77,7 +77,9 @@ it.skipIf(reference === undefined)(
     const missing = (): string[] => {
       const here = dumped(ourFoo);
       ourFoo.signal("SIGUSR1");
-      return [...theirs.keys()].filter((name) => !here.has(name) && !missingHere.includes(name));
+      return [...theirs.keys()].filter(
+        (name) => !here.has(name) && !unsupportedNames.includes(name),
+      );
     };
     await expect.poll(missing, { timeout: waitTimeoutMs, interval: 500 }).toEqual([]);
     const here = dumped(ourFoo);

@@ -13,9 +13,9 @@ import { ourProgram, type Program, referenceProgram } from "../src/programs.ts";
 
 const ours = ourProgram();
 const reference = referenceProgram();
-const folder = mkdtempSync(join(tmpdir(), "mixed-recovery-"));
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
-const config = join(folder, "agent.json");
+const directory = mkdtempSync(join(tmpdir(), "mixed-recovery-"));
+afterAll(() => rmSync(directory, { recursive: true, force: true }));
+const config = join(directory, "agent.json");
 // A short reconnect interval finds restarted members quickly.
 writeFileSync(config, JSON.stringify({ reconnect_interval: "1s" }));
 const flags = ["-profile=local", "-log-level=debug", `-config-file=${config}`];
@@ -34,17 +34,17 @@ const sides: readonly Sides[] =
         { side: "the HashiCorp side", actor: reference, other: ours },
       ];
 
-async function inGroup(tell: (group: AgentGroup) => Promise<void>): Promise<void> {
+async function inGroup(run: (group: AgentGroup) => Promise<void>): Promise<void> {
   const group = new AgentGroup();
   try {
-    await tell(group);
+    await run(group);
   } finally {
     await group.close();
   }
 }
 
 /** Sends a user event, and waits until an event handler has appended its payload to `file`. */
-async function tell(agent: AgentProcess, payload: string, file: string): Promise<void> {
+async function sendEvent(agent: AgentProcess, payload: string, file: string): Promise<void> {
   const { exitCode } = await agent.command(agent.program, [
     "event",
     "-coalesce=false",
@@ -124,7 +124,7 @@ describe.skipIf(reference === undefined).concurrent("in a mixed cluster", () => 
           const mate = await group.start(actor, { node: "mate", flags });
           const joined = [...flags, `-join=${mate.bind}`];
           const peer = await group.start(other, { node: "peer", flags: joined });
-          const file = join(folder, `${side.replaceAll(/\W/g, "")}.snapshot`);
+          const file = join(directory, `${side.replaceAll(/\W/g, "")}.snapshot`);
           const heard = (part: number): string => `${file}.heard-${part}`;
           const own = (part: number): string[] => [
             ...flags,
@@ -137,8 +137,8 @@ describe.skipIf(reference === undefined).concurrent("in a mixed cluster", () => 
             flags: [...own(1), `-join=${peer.bind}`],
           });
           await allList([mate, peer, three], all);
-          await tell(mate, "first", heard(1));
-          await tell(peer, "second", heard(1));
+          await sendEvent(mate, "first", heard(1));
+          await sendEvent(peer, "second", heard(1));
 
           // Use SIGTERM, because HashiCorp Serf may not flush its last snapshot line until it
           // exits.
@@ -149,8 +149,8 @@ describe.skipIf(reference === undefined).concurrent("in a mixed cluster", () => 
           const back = await group.start(actor, { node: "walker", flags: own(2), ...ports });
 
           await allList([mate, peer, back], all);
-          await tell(peer, "third", heard(2));
-          await tell(mate, "fourth", heard(2));
+          await sendEvent(peer, "third", heard(2));
+          await sendEvent(mate, "fourth", heard(2));
           expect(readFileSync(heard(1), "utf8")).toBe("first\nsecond\n");
           expect(readFileSync(heard(2), "utf8")).toBe("third\nfourth\n");
         }),

@@ -26,7 +26,7 @@ function programOf(name: Name): Program {
   return name.startsWith("our") ? ours : (reference ?? ours);
 }
 
-interface Answers {
+interface QueryReplies {
   readonly acks: readonly string[];
   readonly responses: readonly string[];
 }
@@ -68,26 +68,26 @@ class MixedCluster {
   }
 
   /** Retries a query until enough members respond, because a busy machine may miss the deadline. */
-  async ask(name: Name, query: RpcQuery, members: number): Promise<Answers> {
-    let answers = await this.#ask(name, query);
+  async ask(name: Name, query: RpcQuery, members: number): Promise<QueryReplies> {
+    let replies = await this.#queryOnce(name, query);
     await until(`${members} members answer ${name}`, async () => {
-      if (answers.acks.length >= members && answers.responses.length >= members) return true;
-      answers = await this.#ask(name, query);
+      if (replies.acks.length >= members && replies.responses.length >= members) return true;
+      replies = await this.#queryOnce(name, query);
       return false;
     });
-    return answers;
+    return replies;
   }
 
   /** Collects and sorts all acks and responses that arrive before the query's deadline. */
-  async #ask(name: Name, query: RpcQuery): Promise<Answers> {
-    const answers: RpcAnswer[] = [];
-    for await (const answer of this.recorder(name).client.query(query)) answers.push(answer);
+  async #queryOnce(name: Name, query: RpcQuery): Promise<QueryReplies> {
+    const replies: RpcAnswer[] = [];
+    for await (const reply of this.recorder(name).client.query(query)) replies.push(reply);
     return {
-      acks: answers.flatMap((answer) => (answer.kind === "ack" ? [answer.from] : [])).sort(),
-      responses: answers
-        .flatMap((answer) =>
-          answer.kind === "response"
-            ? [`${answer.from}: ${Buffer.from(answer.payload).toString()}`]
+      acks: replies.flatMap((reply) => (reply.kind === "ack" ? [reply.from] : [])).sort(),
+      responses: replies
+        .flatMap((reply) =>
+          reply.kind === "response"
+            ? [`${reply.from}: ${Buffer.from(reply.payload).toString()}`]
             : [],
         )
         .sort(),
@@ -204,9 +204,9 @@ describe.skipIf(reference === undefined)("a mixed cluster", () => {
     async ({ actor }) => {
       const query = { name: "load", payload, ack: true, timeoutMs: 4_000 };
 
-      const answers = await cluster.ask(actor, query, 4);
+      const replies = await cluster.ask(actor, query, 4);
 
-      expect(answers).toEqual({ acks: [...names], responses: all });
+      expect(replies).toEqual({ acks: [...names], responses: all });
     },
   );
 
@@ -215,9 +215,9 @@ describe.skipIf(reference === undefined)("a mixed cluster", () => {
     async ({ actor }) => {
       const query = { name: "load", payload, ack: true, relayFactor: 3, timeoutMs: 4_000 };
 
-      const answers = await cluster.ask(actor, query, 4);
+      const replies = await cluster.ask(actor, query, 4);
 
-      expect(answers).toEqual({ acks: [...names], responses: all });
+      expect(replies).toEqual({ acks: [...names], responses: all });
       const agent = cluster.agent(actor);
       // The metric for duplicate responses proves that the relayed copies arrived.
       let polls = 0;
@@ -234,12 +234,12 @@ describe.skipIf(reference === undefined)("a mixed cluster", () => {
       const filterNodes = [actor, other, "nobody"];
       const query = { name: "load", payload, ack: true, filterNodes, timeoutMs: 3_000 };
 
-      const answers = await cluster.ask(actor, query, 2);
+      const replies = await cluster.ask(actor, query, 2);
 
-      const asked = [actor, other].sort();
-      expect(answers).toEqual({
-        acks: asked,
-        responses: asked.map((name) => `${name}: ${name} hears hello\n`),
+      const targets = [actor, other].sort();
+      expect(replies).toEqual({
+        acks: targets,
+        responses: targets.map((name) => `${name}: ${name} hears hello\n`),
       });
     },
   );
@@ -248,12 +248,12 @@ describe.skipIf(reference === undefined)("a mixed cluster", () => {
     const role = actor.startsWith("our") ? "d[a-c]" : "^w.b$";
     const query = { name: "load", payload, ack: true, filterTags: { role }, timeoutMs: 3_000 };
 
-    const answers = await cluster.ask(actor, query, 2);
+    const replies = await cluster.ask(actor, query, 2);
 
-    const asked = [other, other.replace("-a", "-b")];
-    expect(answers).toEqual({
-      acks: asked,
-      responses: asked.map((name) => `${name}: ${name} hears hello\n`),
+    const targets = [other, other.replace("-a", "-b")];
+    expect(replies).toEqual({
+      acks: targets,
+      responses: targets.map((name) => `${name}: ${name} hears hello\n`),
     });
   });
 
@@ -341,8 +341,8 @@ describe.skipIf(reference === undefined)("keys of a mixed cluster", () => {
         for (const one of cluster.agents.values()) {
           await lists(one, keyTwo);
         }
-        const refused = await agent.command(agent.program, ["keys", "-remove", keyTwo]);
-        expect(refused.exitCode).toBe(1);
+        const rejected = await agent.command(agent.program, ["keys", "-remove", keyTwo]);
+        expect(rejected.exitCode).toBe(1);
         await cluster.recorder(actor).client.userEvent("after", Buffer.from("rotation"));
         for (const recorder of cluster.recorders.values()) await recorder.hears("after");
         const late = await cluster.group.start(programOf(other), {

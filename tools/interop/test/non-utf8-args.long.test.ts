@@ -13,11 +13,11 @@ import { ourProgram, type Program, referenceProgram } from "../src/programs.ts";
 
 const ours = ourProgram();
 const reference = referenceProgram() ?? ours;
-const folder = mkdtempSync(join(tmpdir(), "typed-bytes-"));
+const directory = mkdtempSync(join(tmpdir(), "typed-bytes-"));
 const agents = new AgentGroup();
 afterAll(async () => {
   await agents.close();
-  rmSync(folder, { recursive: true, force: true });
+  rmSync(directory, { recursive: true, force: true });
 });
 
 /** `é` in Latin-1. Node cannot pass this raw byte as an argument, so the test uses a shell. */
@@ -46,17 +46,17 @@ describe.skipIf(process.platform !== "linux")("bytes that are not valid UTF-8", 
   ])(
     "are preserved in payloads, tags and responses (CLI: %s, agent: %s)",
     async (_cli, _agent, program, agentProgram) => {
-      const received = join(folder, `${program.name}-${agentProgram.name}`);
+      const received = join(directory, `${program.name}-${agentProgram.name}`);
       const flags = [`-event-handler=user:x=cat > ${received}`, "-event-handler=query:q=cat"];
       const agent = await agents.start(agentProgram, { node: "a", flags });
 
       await typed(program, agent.rpc, ["event", "-coalesce=false", "x", `caf${accent}`]);
       await typed(program, agent.rpc, ["tags", "-set", `drink=caf${accent}`]);
       const members = await typed(program, agent.rpc, ["members"]);
-      const answers = await typed(program, agent.rpc, ["query", "-timeout=1s", "q", accent]);
+      const responses = await typed(program, agent.rpc, ["query", "-timeout=1s", "q", accent]);
 
       expect(members).toContain(`drink=caf${accent}\n`);
-      expect(answers).toContain(`Response from 'a': ${accent}\n`);
+      expect(responses).toContain(`Response from 'a': ${accent}\n`);
       await until(
         "the handler's file",
         () => existsSync(received) && readFileSync(received).length > 0,

@@ -73,7 +73,7 @@ describe("an RPC client", () => {
     await expectFreed(async (onWarning) => (await followServices(client, { onWarning })).close());
   });
 
-  it("leaves nothing behind in the signal that it was connected with", async () => {
+  it("leaves no listeners or state on its AbortSignal after it is closed", async () => {
     const address = await startServer();
     const { signal } = new AbortController();
     const stateAfterUse = async (): Promise<string> => {

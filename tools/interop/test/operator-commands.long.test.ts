@@ -10,11 +10,11 @@ import { WebService } from "../src/fake-web-service.ts";
 
 const ours = ourProgram();
 const reference = referenceProgram();
-const folder = mkdtempSync(join(tmpdir(), "operating-"));
-const path = join(folder, "agent.json");
+const directory = mkdtempSync(join(tmpdir(), "operating-"));
+const path = join(directory, "agent.json");
 const group = new AgentGroup();
 afterEach(() => group.close());
-afterAll(() => rmSync(folder, { recursive: true }));
+afterAll(() => rmSync(directory, { recursive: true }));
 
 const node = "ip-10-0-1-185.eu-west-1.compute.internal";
 const write = (config: object): void => writeFileSync(path, JSON.stringify(config));
@@ -27,15 +27,15 @@ describe("an operator", () => {
 
     write({ encrypt_key: key, profile: "lann", tgas: {} });
     const invalid = await runCommand(ours, ["validate", `-config-file=${path}`]);
-    const refused = await agent.command(ours, ["reload"]);
+    const rejected = await agent.command(ours, ["reload"]);
     write({ encrypt_key: key, tags: { version: "2" }, rpc_auth: "token" });
     const valid = await runCommand(ours, ["validate", `-config-file=${path}`]);
     const reloaded = await agent.command(ours, ["reload"]);
     const again = await agent.command(ours, ["reload", "-format=json"]);
     const config = await agent.command(ours, ["config", "-format=json"]);
 
-    expect([invalid.exitCode, refused.exitCode]).toEqual([1, 1]);
-    for (const { stdout } of [invalid, refused])
+    expect([invalid.exitCode, rejected.exitCode]).toEqual([1, 1]);
+    for (const { stdout } of [invalid, rejected])
       expect(stdout).toMatch(/tgas[^]*Unknown profile: lann/);
     expect(valid).toMatchObject({ exitCode: 0, stdout: "The configuration is valid.\n" });
     expect(reloaded).toMatchObject({
@@ -118,10 +118,10 @@ describe.skipIf(reference === undefined)("an operator of a mixed cluster", () =>
     const joining = `-join=${agent.bind}`;
     const plain = await group.start(theirs, { node: "plain", flags: [joining] });
     const handler = `-event-handler=query:serf.version=${theirs.executable} version`;
-    const telling = await group.start(theirs, { node: "telling", flags: [joining, handler] });
+    const withHandler = await group.start(theirs, { node: "telling", flags: [joining, handler] });
     for (const each of [agent, plain])
       await each.lists({ [node]: "alive", plain: "alive", telling: "alive" });
-    await telling.sees("Received event: member-");
+    await withHandler.sees("Received event: member-");
     const [ownVersion, theirVersion] = await Promise.all(
       [ours, theirs].map(
         async (program) => /\d\S+/.exec((await runCommand(program, ["version"])).stdout)?.[0],

@@ -7,7 +7,7 @@ import { fileURLToPath } from "node:url";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 
 const root = fileURLToPath(new URL("../../../", import.meta.url));
-const folder = mkdtempSync(join(tmpdir(), "packages-alone-"));
+const directory = mkdtempSync(join(tmpdir(), "packages-alone-"));
 const tarballs = new Map<string, string>();
 
 interface Manifest {
@@ -20,7 +20,7 @@ interface Manifest {
 /** Builds a tarball as publishing would, replacing `workspace:` ranges with versions. */
 function pack(name: string): void {
   const source = join(root, "packages", name);
-  const staged = join(folder, "staged", name);
+  const staged = join(directory, "staged", name);
   mkdirSync(staged, { recursive: true });
   execFileSync("cp", ["-r", "dist", "src", "README.md", "package.json", staged], { cwd: source });
   const manifest = JSON.parse(readFileSync(join(staged, "package.json"), "utf8")) as Manifest;
@@ -31,18 +31,18 @@ function pack(name: string): void {
     }
   }
   writeFileSync(join(staged, "package.json"), JSON.stringify(manifest));
-  const output = execFileSync("npm", ["pack", "--json", "--pack-destination", folder], {
+  const output = execFileSync("npm", ["pack", "--json", "--pack-destination", directory], {
     cwd: staged,
     encoding: "utf8",
     stdio: ["ignore", "pipe", "ignore"],
   });
   const [{ filename }] = JSON.parse(output) as [{ filename: string }];
-  tarballs.set(name, join(folder, filename));
+  tarballs.set(name, join(directory, filename));
 }
 
 /** Installs the tarballs into an empty directory, and returns the first README example's output. */
 function runReadme(name: string, needs: readonly string[]): string {
-  const place = join(folder, `alone-${name}`);
+  const place = join(directory, `alone-${name}`);
   mkdirSync(place);
   writeFileSync(join(place, "package.json"), '{"private": true, "type": "module"}');
   const files = [name, ...needs].map((needed) => tarballs.get(needed) ?? "");
@@ -69,7 +69,7 @@ describe("packages installed from tarballs into an empty directory", () => {
   beforeAll(() => {
     for (const name of ["vivaldi", "gossip-broadcast", "swim", "services", "serf"]) pack(name);
   }, 120_000);
-  afterAll(() => rmSync(folder, { recursive: true, force: true }));
+  afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
   it("@x/vivaldi runs its README example without other packages", () => {
     expect(runReadme("vivaldi", [])).toMatch(/london \d+ ms, tokyo \d+ ms/);

@@ -25,9 +25,9 @@ if [ "$*" = "reload haproxy" ]; then exec kill -USR2 "$(cat /var/lib/haproxy.pid
 for word; do case $word in enable | --*) ;; *) echo "$word" >> /var/lib/units ;; esac; done`;
 
 /** Returns a script that simulates installing the Debian package. */
-function installation(folder: string): string {
-  return `mkdir ${folder}; cp -a /etc ${folder}/etc; mount --bind ${folder}/etc /etc
-    mkdir ${folder}/lib; mount --bind ${folder}/lib /var/lib; mkdir /var/lib/haproxy
+function installation(directory: string): string {
+  return `mkdir ${directory}; cp -a /etc ${directory}/etc; mount --bind ${directory}/etc /etc
+    mkdir ${directory}/lib; mount --bind ${directory}/lib /var/lib; mkdir /var/lib/haproxy
     sed -i /^serf:/d /etc/passwd /etc/group
     echo serf:x:61946:61946::/:/bin/false >> /etc/passwd; echo serf:x:61946: >> /etc/group
     rm -rf /etc/serf; install -d -g serf -m 750 /etc/serf; mkdir -p /etc/systemd/system /etc/haproxy
@@ -38,13 +38,13 @@ function installation(folder: string): string {
 class Machine {
   readonly pod: Pod;
   readonly #name: string;
-  readonly #folder: string;
+  readonly #directory: string;
   readonly #outputs: (() => string)[] = [];
 
-  constructor(pod: Pod, name: string, folder: string) {
+  constructor(pod: Pod, name: string, directory: string) {
     this.pod = pod;
     this.#name = name;
-    this.#folder = folder;
+    this.#directory = directory;
   }
 
   /** The combined output of the machine's processes. */
@@ -83,7 +83,7 @@ class Machine {
   }
 
   get #preamble(): string {
-    return `export PATH=${this.#folder}/bin:$PATH SERF_RPC_ADDR= SERF_RPC_AUTH=; cd ${this.#folder}`;
+    return `export PATH=${this.#directory}/bin:$PATH SERF_RPC_ADDR= SERF_RPC_AUTH=; cd ${this.#directory}`;
   }
 }
 

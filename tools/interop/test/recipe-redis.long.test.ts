@@ -15,7 +15,7 @@ import {
 import { compareWithSentinel } from "./redis/comparison.ts";
 import { crash, redisPartition, plannedSwitch, powerOutage, quickRestart } from "./redis/faults.ts";
 
-const UNIT_FOLDER = "/etc/systemd/system/redis-server.service.d";
+const UNIT_DIRECTORY = "/etc/systemd/system/redis-server.service.d";
 
 describe.skipIf(!(await canRunRedis()))("the Redis recipe", { timeout: 2 * FAILOVER_MS }, () => {
   let group: RedisGroup;
@@ -45,21 +45,23 @@ describe.skipIf(!(await canRunRedis()))("the Redis recipe", { timeout: 2 * FAILO
     expect(await third.ask("get older")).toBe("data");
     for (const machine of group.machines) {
       expect(await machine.shell("cat /etc/redis/redis.conf")).toMatch(/^appendfsync always$/m);
-      expect(await machine.shell(`ls ${UNIT_FOLDER} || true`)).toBe("");
+      expect(await machine.shell(`ls ${UNIT_DIRECTORY} || true`)).toBe("");
     }
   });
 
   it("removes the earlier recipe's systemd hooks with the documented upgrade steps", async () => {
     const [first] = group.machines as [RedisMachine];
     const steps = commandsOf("docs/upgrading.md").find((block) => block.includes("before-start"));
-    await first.shell(`mkdir -p ${UNIT_FOLDER}; cd /etc/serf-redis
+    await first.shell(`mkdir -p ${UNIT_DIRECTORY}; cd /etc/serf-redis
       touch before-start.sh after-stop.sh
-      printf '[Service]\\nExecStartPre=+%s/before-start.sh\\n' $PWD > ${UNIT_FOLDER}/serf.conf
+      printf '[Service]\\nExecStartPre=+%s/before-start.sh\\n' $PWD > ${UNIT_DIRECTORY}/serf.conf
       redis-cli config set appendfsync everysec; redis-cli config rewrite`);
 
     await first.shell(steps ?? "false");
 
-    expect(await first.shell(`ls ${UNIT_FOLDER} /etc/serf-redis`)).not.toMatch(/serf\.conf|start/);
+    expect(await first.shell(`ls ${UNIT_DIRECTORY} /etc/serf-redis`)).not.toMatch(
+      /serf\.conf|start/,
+    );
     expect(await first.shell("cat /etc/redis/redis.conf")).toMatch(/^appendfsync always$/m);
     expect(await group.healthyPrimary()).toBe(first);
   });
@@ -76,12 +78,12 @@ describe.skipIf(!(await canRunRedis()))("the Redis recipe", { timeout: 2 * FAILO
 it.skipIf(!(await canRunRedis()))(
   "fails the health check while Redis is loading its data",
   async () => {
-    const folder = mkdtempSync(join(tmpdir(), "redis-loading-"));
+    const directory = mkdtempSync(join(tmpdir(), "redis-loading-"));
     const network = await NetworkNamespace.open();
-    onTestFinished(() => network.close().then(() => rmSync(folder, { recursive: true })));
-    cpSync(join(recipes, "redis"), folder, { recursive: true });
-    writeFileSync(join(folder, "password"), "pw");
-    const options = `--dir ${folder} --requirepass pw --enable-debug-command yes --key-load-delay 3000`;
+    onTestFinished(() => network.close().then(() => rmSync(directory, { recursive: true })));
+    cpSync(join(recipes, "redis"), directory, { recursive: true });
+    writeFileSync(join(directory, "password"), "pw");
+    const options = `--dir ${directory} --requirepass pw --enable-debug-command yes --key-load-delay 3000`;
     await network
       .start(
         "redis-server",
@@ -95,7 +97,7 @@ it.skipIf(!(await canRunRedis()))(
 
     network.start(...cli, "debug", "reload");
 
-    const check = (): Promise<string> => network.shell(`${folder}/check.sh redis || echo $?`);
+    const check = (): Promise<string> => network.shell(`${directory}/check.sh redis || echo $?`);
     await expect.poll(check, { timeout: FAILOVER_MS }).toBe("Redis is loading its data\n2\n");
   },
 );

@@ -26,8 +26,8 @@ const ours = ourProgram();
 const reference = referenceProgram();
 const programs = reference === undefined ? [ours] : [ours, reference];
 const run = promisify(execFile);
-const folder = mkdtempSync(join(tmpdir(), "recipe-servers-"));
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+const directory = mkdtempSync(join(tmpdir(), "recipe-servers-"));
+afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
 /** Starts a `serf` command as a sidecar of an agent. The command runs until the test ends. */
 function startSerf(servers: ServerGroup, agent: AgentProcess, words: readonly string[]): void {
@@ -69,7 +69,7 @@ describe.skipIf(haproxy === undefined || nginx === undefined)("HAProxy and nginx
   const group = new AgentGroup();
   const proxies = new ServerGroup();
   const webServers = new Map<string, WebService>();
-  const reloads = join(folder, "reloads");
+  const reloads = join(directory, "reloads");
   const proxyPorts: number[] = [];
   let agents: AgentProcess[] = [];
 
@@ -90,15 +90,15 @@ describe.skipIf(haproxy === undefined || nginx === undefined)("HAProxy and nginx
   }
 
   /** Sends 12 requests to each proxy, and returns the names of the backends that responded. */
-  async function answering(): Promise<string[]> {
-    const answers = proxyPorts.map(async (port) => {
+  async function respondingBackends(): Promise<string[]> {
+    const responses = proxyPorts.map(async (port) => {
       const names = new Set<string>();
       for (let count = 0; count < 12; count += 1) {
         names.add(await bodyOf(port));
       }
       return [...names].sort().join();
     });
-    return Promise.all(answers);
+    return Promise.all(responses);
   }
 
   beforeAll(async () => {
@@ -112,7 +112,7 @@ describe.skipIf(haproxy === undefined || nginx === undefined)("HAProxy and nginx
     writeFileSync(reloads, "");
     proxyPorts.push(await freePort(), await freePort());
 
-    const balance = join(folder, "haproxy.cfg");
+    const balance = join(directory, "haproxy.cfg");
     const balanceTemplate = adapted(
       "haproxy/haproxy.cfg.liquid",
       {
@@ -134,20 +134,20 @@ describe.skipIf(haproxy === undefined || nginx === undefined)("HAProxy and nginx
     };
     await follow(`-template=${balanceTemplate}:${balance}:${reload}`, check);
 
-    const upstream = join(folder, "upstream.conf");
+    const upstream = join(directory, "upstream.conf");
     const template = `-template=${recipes}/nginx/upstream.conf.liquid:${upstream}`;
     await agent.command(ours, ["render", "-once", template]);
-    mkdirSync(join(folder, "logs"), { recursive: true });
-    const config = join(folder, "nginx.conf");
+    mkdirSync(join(directory, "logs"), { recursive: true });
+    const config = join(directory, "nginx.conf");
     const listen = { "listen 8080": `listen 127.0.0.1:${proxyPorts[1]}` };
-    const server = adapted("nginx/web.conf", listen, join(folder, "web.conf"));
+    const server = adapted("nginx/web.conf", listen, join(directory, "web.conf"));
     writeFileSync(
       config,
-      `pid ${folder}/nginx.pid; error_log ${folder}/nginx.log; events {}
+      `pid ${directory}/nginx.pid; error_log ${directory}/nginx.log; events {}
        http { access_log off; include ${upstream}; include ${server}; }`,
     );
-    proxies.start(nginx, ["-p", folder, "-c", config, "-g", "daemon off;"]);
-    const nginxReload = `echo nginx >> ${reloads}; ${nginx} -p ${folder} -c ${config} -s reload`;
+    proxies.start(nginx, ["-p", directory, "-c", config, "-g", "daemon off;"]);
+    const nginxReload = `echo nginx >> ${reloads}; ${nginx} -p ${directory} -c ${config} -s reload`;
     await follow(`${template}:${nginxReload}`, `-check=${NGINX_CHECK}`);
   });
   afterAll(async () => {
@@ -156,16 +156,16 @@ describe.skipIf(haproxy === undefined || nginx === undefined)("HAProxy and nginx
     for (const name of webServers.keys()) stopWeb(name);
   });
 
-  it("keep answering while servers come, leave, die and drain, with one reload for a burst", async () => {
+  it("keep serving while backends join, leave, fail and drain, and reload once per burst", async () => {
     const all = (names: string) => async (): Promise<boolean> =>
-      (await answering().catch(() => [])).join(" ") === `${names} ${names}`;
+      (await respondingBackends().catch(() => [])).join(" ") === `${names} ${names}`;
     await until("both use three servers", all("web-1,web-2,web-3"));
     const failures: string[] = [];
     let isOver = false;
-    const asking = (async () => {
+    const requesting = (async () => {
       while (!isOver) {
-        const answers = await answering().catch((error: unknown) => [String(error)]);
-        failures.push(...answers.filter((answer) => !/^(web-\d,?)+$/.test(answer)));
+        const responses = await respondingBackends().catch((error: unknown) => [String(error)]);
+        failures.push(...responses.filter((response) => !/^(web-\d,?)+$/.test(response)));
       }
     })();
 
@@ -183,7 +183,7 @@ describe.skipIf(haproxy === undefined || nginx === undefined)("HAProxy and nginx
     // of retries.
     const only = (names: string) => async (): Promise<boolean> => {
       const counts = ["haproxy.cfg", "upstream.conf"].map(
-        (file) => readFileSync(join(folder, file), "utf8").match(/^ {2}server /gm)?.length,
+        (file) => readFileSync(join(directory, file), "utf8").match(/^ {2}server /gm)?.length,
       );
       return counts.every((count) => count === names.split(",").length) && all(names)();
     };
@@ -200,7 +200,7 @@ describe.skipIf(haproxy === undefined || nginx === undefined)("HAProxy and nginx
     await until("both use the one that is neither drained nor broken", only("web-1"));
 
     isOver = true;
-    await asking;
+    await requesting;
     expect(failures).toEqual([]);
   }, 120_000);
 
@@ -216,7 +216,7 @@ describe.skipIf(haproxy === undefined || nginx === undefined)("HAProxy and nginx
 
     const expected = proxyPorts.map((each) => `127.0.0.1:${each}`);
     await until("both have asked it", async () => {
-      await answering().catch(() => []);
+      await respondingBackends().catch(() => []);
       return expected.every((host) => hosts.includes(host));
     });
 
@@ -227,10 +227,10 @@ describe.skipIf(haproxy === undefined || nginx === undefined)("HAProxy and nginx
   it.each([`${haproxy} -c -f {}`, NGINX_CHECK])(
     "keep their configuration if the rendered file is invalid: %s",
     async (check) => {
-      const target = join(folder, "kept.cfg");
+      const target = join(directory, "kept.cfg");
       const before = "# as it was\n";
       writeFileSync(target, before);
-      const broken = join(folder, "broken.liquid");
+      const broken = join(directory, "broken.liquid");
       writeFileSync(broken, "backend web\n  no such word {{ members.size }}\n");
 
       const { exitCode } = await (agents[0] as AgentProcess).command(ours, [
@@ -253,12 +253,12 @@ const nutcracker = programOnPath("nutcracker", "nutcracker");
 function memcachedCall(port: number, lines: string, end: string): Promise<string> {
   return new Promise((resolve, reject) => {
     const socket = connect(port, "127.0.0.1", () => socket.write(lines));
-    let answer = "";
+    let response = "";
     socket.on("error", reject);
-    socket.on("close", () => resolve(answer));
+    socket.on("close", () => resolve(response));
     socket.on("data", (chunk: Buffer) => {
-      answer += chunk.toString();
-      if (answer.endsWith(end)) socket.end();
+      response += chunk.toString();
+      if (response.endsWith(end)) socket.end();
     });
   });
 }
@@ -268,7 +268,7 @@ describe.skipIf(memcached === undefined || nutcracker === undefined)("memcached"
   const servers = new ServerGroup();
   afterAll(async () => {
     servers.close();
-    const pid = join(folder, "nutcracker.pid");
+    const pid = join(directory, "nutcracker.pid");
     if (existsSync(pid)) process.kill(Number(readFileSync(pid, "utf8")));
     await group.close();
   });
@@ -293,16 +293,16 @@ describe.skipIf(memcached === undefined || nutcracker === undefined)("memcached"
     const template = adapted(
       "memcached/nutcracker.yml.liquid",
       { "127.0.0.1:22121": `127.0.0.1:${port}` },
-      join(folder, "nutcracker.yml.liquid"),
+      join(directory, "nutcracker.yml.liquid"),
     );
-    const config = join(folder, "nutcracker.yml");
-    const pid = join(folder, "nutcracker.pid");
-    const restart = join(folder, "restart.sh");
+    const config = join(directory, "nutcracker.yml");
+    const pid = join(directory, "nutcracker.pid");
+    const restart = join(directory, "restart.sh");
     writeFileSync(
       restart,
       `[ ! -f ${pid} ] || kill $(cat ${pid})
        while [ -f ${pid} ]; do sleep 0.1; done
-       exec ${nutcracker} -d -c ${config} -p ${pid} -s ${await freePort()} -o ${folder}/nutcracker.log\n`,
+       exec ${nutcracker} -d -c ${config} -p ${pid} -s ${await freePort()} -o ${directory}/nutcracker.log\n`,
     );
     startSerf(servers, agent, [
       "render",
@@ -342,7 +342,7 @@ describe.skipIf(haproxy === undefined || nginx === undefined || nutcracker === u
 
     it("render valid configurations for IPv6 addresses and unusual member names", async () => {
       const names = ["web/2", "app@host", "wéb", "c2:", "a b\n#"];
-      const config = join(folder, "two-services.json");
+      const config = join(directory, "two-services.json");
       writeFileSync(
         config,
         '{"services":[{"name":"web","port":80},{"name":"cache","port":11211}]}',
@@ -361,11 +361,11 @@ describe.skipIf(haproxy === undefined || nginx === undefined || nutcracker === u
         );
         agents.push(await group.start(ours, { node, flags, bindPort, rpcPort, isBare: true }));
       }
-      const nginxConfig = join(folder, "names.conf");
-      const includes = `include ${folder}/names.out; include ${recipes}/nginx/web.conf;`;
+      const nginxConfig = join(directory, "names.conf");
+      const includes = `include ${directory}/names.out; include ${recipes}/nginx/web.conf;`;
       writeFileSync(
         nginxConfig,
-        `pid ${folder}/names.pid; events {} http { access_log off; ${includes} }`,
+        `pid ${directory}/names.pid; events {} http { access_log off; ${includes} }`,
       );
 
       for (const [template, command, line] of [
@@ -373,7 +373,7 @@ describe.skipIf(haproxy === undefined || nginx === undefined || nutcracker === u
         ["nginx/upstream.conf", `${nginx} -t -e stderr -c ${nginxConfig} #`, / \[::1\]:80;$/gm],
         ["memcached/nutcracker.yml", `${nutcracker} --test-conf -c`, /"::1:11211:1 /g],
       ] as const) {
-        const out = join(folder, "names.out");
+        const out = join(directory, "names.out");
         const words = [
           "render",
           "-once",
@@ -420,7 +420,7 @@ describe.skipIf(dig === undefined || dnsmasq === undefined || prometheus === und
       const config = adapted(
         "dns/dnsmasq.conf",
         { "#8653": `#${serfPort}` },
-        join(folder, "dnsmasq.conf"),
+        join(directory, "dnsmasq.conf"),
       );
       servers.start(dnsmasq ?? "", [
         "--keep-in-foreground",
@@ -431,28 +431,28 @@ describe.skipIf(dig === undefined || dnsmasq === undefined || prometheus === und
         `--port=${port}`,
         `--conf-file=${config}`,
         "--user=root",
-        `--pid-file=${folder}/dnsmasq.pid`,
+        `--pid-file=${directory}/dnsmasq.pid`,
       ]);
-      const ask = async (...words: string[]): Promise<string[]> => {
-        const question = ["+short", "+tries=1", "+time=2", "@127.0.0.1", "-p", String(port)];
-        const { stdout } = await run(dig ?? "", [...question, ...words]).catch(() => ({
+      const lookUp = async (...words: string[]): Promise<string[]> => {
+        const digFlags = ["+short", "+tries=1", "+time=2", "@127.0.0.1", "-p", String(port)];
+        const { stdout } = await run(dig ?? "", [...digFlags, ...words]).catch(() => ({
           stdout: "",
         }));
         return stdout.trim().split("\n").sort();
       };
 
       await until("web-3 has an address", async () => {
-        return (await ask("web-3.node.serf")).join() === "127.0.0.1";
+        return (await lookUp("web-3.node.serf")).join() === "127.0.0.1";
       });
       const targets = (names: readonly string[]): string[] =>
         names.map((name) => `1 1 80 ${name}.node.serf.`);
-      expect(await ask("SRV", "web.service.serf")).toEqual(targets(["web-1", "web-2", "web-3"]));
+      expect(await lookUp("SRV", "web.service.serf")).toEqual(targets(["web-1", "web-2", "web-3"]));
 
       await agents[2]?.kill();
 
       await until("web-3 is gone", async () => {
-        const answers = await ask("SRV", "web.service.serf");
-        return answers.join() === targets(["web-1", "web-2"]).join();
+        const responses = await lookUp("SRV", "web.service.serf");
+        return responses.join() === targets(["web-1", "web-2"]).join();
       });
     });
 
@@ -460,18 +460,18 @@ describe.skipIf(dig === undefined || dnsmasq === undefined || prometheus === und
       const [agent] = agents;
       if (agent === undefined) throw new Error("no agent");
       const [uiPort, port] = [await freePort(), await freePort()];
-      const token = join(folder, "serf-read-token");
+      const token = join(directory, "serf-read-token");
       writeFileSync(token, "only-reads\n");
       const flags = [`-http-addr=127.0.0.1:${uiPort}`, `-http-read-token-file=${token}`];
       startSerf(servers, agent, ["ui", ...flags]);
       const config = adapted(
         "prometheus/prometheus.yml",
-        { "127.0.0.1:8373": `127.0.0.1:${uiPort}`, "10s": "1s", "/etc/prometheus": folder },
-        join(folder, "prometheus.yml"),
+        { "127.0.0.1:8373": `127.0.0.1:${uiPort}`, "10s": "1s", "/etc/prometheus": directory },
+        join(directory, "prometheus.yml"),
       );
       servers.start(prometheus ?? "", [
         `--config.file=${config}`,
-        `--storage.tsdb.path=${folder}/prometheus`,
+        `--storage.tsdb.path=${directory}/prometheus`,
         `--web.listen-address=127.0.0.1:${port}`,
       ]);
       const scraped = async (): Promise<string> => {

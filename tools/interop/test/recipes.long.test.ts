@@ -24,8 +24,8 @@ const reference = referenceProgram();
 const programs = reference === undefined ? [ours] : [ours, reference];
 const jq = programOnPath("jq");
 const run = promisify(execFile);
-const folder = mkdtempSync(join(tmpdir(), "recipes-"));
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+const directory = mkdtempSync(join(tmpdir(), "recipes-"));
+afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
 /** Returns the item at `index`, and throws if there is none. */
 function nth<T>(list: readonly T[], index: number): T {
@@ -46,14 +46,14 @@ async function tagValues(agent: AgentProcess, key: string): Promise<Record<strin
 describe.skipIf(jq === undefined)("recipes for a cluster of five, one of which dies", () => {
   const group = new AgentGroup();
   const names = ["web-1", "web-2", "web-3", "web-4", "web-5"];
-  const log = join(folder, "installed");
+  const log = join(directory, "installed");
   let agents: AgentProcess[] = [];
 
   let web: WebService;
 
   beforeAll(async () => {
     web = await WebService.start("web");
-    const install = join(folder, "install.sh");
+    const install = join(directory, "install.sh");
     writeFileSync(log, "");
     writeFileSync(
       install,
@@ -132,7 +132,7 @@ describe.skipIf(jq === undefined)("recipes for a cluster of five, one of which d
     4 * waitTimeoutMs,
   );
 
-  it("lists the living replicas, nearest first", async () => {
+  it("lists the replicas that are alive, nearest first", async () => {
     const agent = nth(agents, 2);
     // Wait for coordinates, which the agent learns only from timely acks to its own probes.
     await using client = await connectRpc({ address: agent.rpc, authKey: agent.token });

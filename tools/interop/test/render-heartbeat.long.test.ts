@@ -10,14 +10,14 @@ import { RunningProgram } from "../src/running-program.ts";
 
 it("serf render -heartbeat reuses its RPC connection", async () => {
   const [ours, group] = [ourProgram(), new AgentGroup()];
-  const folder = mkdtempSync(join(tmpdir(), "render-heartbeat-"));
-  onTestFinished(() => group.close().then(() => rmSync(folder, { recursive: true })));
+  const directory = mkdtempSync(join(tmpdir(), "render-heartbeat-"));
+  onTestFinished(() => group.close().then(() => rmSync(directory, { recursive: true })));
   const services = [{ name: "render", check: { ttl: "1s" } }];
-  writeFileSync(join(folder, "agent.json"), JSON.stringify({ services }));
-  writeFileSync(join(folder, "in"), "{{ members.size }}");
-  const flags = [`-config-file=${folder}/agent.json`];
+  writeFileSync(join(directory, "agent.json"), JSON.stringify({ services }));
+  writeFileSync(join(directory, "in"), "{{ members.size }}");
+  const flags = [`-config-file=${directory}/agent.json`];
   const agent = await group.start(ours, { node: "lb", flags });
-  const words = ["-heartbeat=render", `-template=${folder}/in:${folder}/out`];
+  const words = ["-heartbeat=render", `-template=${directory}/in:${directory}/out`];
   agent.companions.push(RunningProgram.serf(ours, ["render", `-rpc-addr=${agent.rpc}`, ...words]));
   // The TTL expires between heartbeats, so the agent logs a state change for each heartbeat.
   const reports = (): string[] => agent.output.split(/render.* is passing/);

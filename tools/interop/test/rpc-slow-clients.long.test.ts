@@ -89,16 +89,16 @@ it.skipIf(process.platform !== "linux")(
   "keeps memory bounded and stays responsive when 100 of 200 clients stop reading",
   async () => {
     const group = new AgentGroup();
-    const crowd: CountingClient[] = [];
+    const clients: CountingClient[] = [];
     try {
       const agent = await group.start(ourProgram(), { node: "served" });
       for (let index = 0; index < clientCount; index += 1) {
-        crowd.push(new CountingClient(agent.rpcPort, index % 2 === 1));
+        clients.push(new CountingClient(agent.rpcPort, index % 2 === 1));
       }
-      await until("every stream is granted", () => crowd.every((client) => client.isSubscribed));
+      await until("every stream is granted", () => clients.every((client) => client.isSubscribed));
       const beforeBytes = residentBytes(agent.pid);
       await using sender = await connectRpc({ address: agent.rpc });
-      await using asker = await connectRpc({ address: agent.rpc });
+      await using prober = await connectRpc({ address: agent.rpc });
       let highestBytes = beforeBytes;
       let slowestMs = 0;
       let sentCount = 0;
@@ -111,31 +111,31 @@ it.skipIf(process.platform !== "linux")(
         }
       };
       let isDone = false;
-      const askAll = async (): Promise<void> => {
+      const probeLatency = async (): Promise<void> => {
         while (!isDone) {
           const startedMs = performance.now();
-          const members = await asker.members();
+          const members = await prober.members();
           slowestMs = Math.max(slowestMs, performance.now() - startedMs);
           expect(members).toHaveLength(1);
           highestBytes = Math.max(highestBytes, residentBytes(agent.pid));
           await new Promise((resolve) => setTimeout(resolve, 50));
         }
       };
-      const asking = askAll();
+      const probing = probeLatency();
       await Promise.all(Array.from({ length: sendWindow }, sendAll)).finally(() => {
         isDone = true;
       });
-      await asking;
+      await probing;
 
       const growthMiB = Math.ceil((highestBytes - beforeBytes) / 1024 / 1024);
-      const figures = `${Math.ceil(beforeBytes / 1024 / 1024)} MiB before, ${growthMiB} MiB more at most, slowest answer ${Math.ceil(slowestMs)} ms`;
-      console.log(`rpc-crowd: ${figures}`);
+      const summary = `${Math.ceil(beforeBytes / 1024 / 1024)} MiB before, ${growthMiB} MiB more at most, slowest answer ${Math.ceil(slowestMs)} ms`;
+      console.log(`rpc-crowd: ${summary}`);
       expect(highestBytes - beforeBytes).toBeLessThan(growthLimitBytes);
       expect(highestBytes).toBeLessThan(residentLimitBytes);
       expect(slowestMs).toBeLessThan(latencyLimitMs);
       // Each client that keeps reading must receive more than the 512 records that fit in a
       // stream's queue.
-      const readers = crowd.filter((_, index) => index % 2 === 0);
+      const readers = clients.filter((_, index) => index % 2 === 0);
       await until("the readers have been sent plenty", () =>
         readers.every((client) => client.readBytes > 512 * payloadBytes),
       );
@@ -143,7 +143,7 @@ it.skipIf(process.platform !== "linux")(
       expect(await late.members()).toHaveLength(1);
       expect(agent.exitCode).toBeUndefined();
     } finally {
-      for (const client of crowd) client.end();
+      for (const client of clients) client.end();
       await group.close();
     }
   },

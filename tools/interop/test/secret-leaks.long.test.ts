@@ -22,12 +22,12 @@ const secret = (name: string): string => `${MARK}${name}`;
 const [FULL, READ, SERVICES] = [secret("Full"), secret("Read"), secret("Services")];
 
 const ours = ourProgram();
-const folder = mkdtempSync(join(tmpdir(), "serf-secrets-"));
+const directory = mkdtempSync(join(tmpdir(), "serf-secrets-"));
 const group = new AgentGroup();
 
 function configFlag(name: string, settings: object): string {
-  writeFileSync(join(folder, name), JSON.stringify(settings));
-  return `-config-file=${join(folder, name)}`;
+  writeFileSync(join(directory, name), JSON.stringify(settings));
+  return `-config-file=${join(directory, name)}`;
 }
 
 /**
@@ -60,7 +60,7 @@ async function plantedSettings(): Promise<object> {
 }
 
 /** Returns a response's headers and body. For an event stream, it reads only the first chunk. */
-async function answerText(url: string, token?: string): Promise<string> {
+async function responseText(url: string, token?: string): Promise<string> {
   const headers = token === undefined ? {} : { authorization: `Bearer ${token}` };
   const response = await fetch(url, { headers });
   const head = `${url}: ${response.status} ${[...response.headers].join(" ")}`;
@@ -107,7 +107,7 @@ describe("a secret in a setting", () => {
     const agent = await group.start(ours, { node: "own", flags });
     rpcFlags = [`-rpc-addr=${agent.rpc}`, `-rpc-auth=${FULL}`];
     rpcAddress = agent.rpc;
-    const tokenFile = join(folder, "services-token");
+    const tokenFile = join(directory, "services-token");
     writeFileSync(tokenFile, `${SERVICES}\n`);
     const uiFlags = [...addresses, `-http-read-token=${READ}`, `-services-token-file=${tokenFile}`];
     await agent.sees("Join failed");
@@ -117,14 +117,14 @@ describe("a secret in a setting", () => {
     consulBases.agent = await agent.sees(/Consul API: (http:\S+)/);
     consulBases.ui = await ui.sees(/Consul's API at (http:\S+)/);
     await until("a handler has run", async () =>
-      (await answerText(`${bases.agent}metrics`, FULL)).includes(secret("Handler")),
+      (await responseText(`${bases.agent}metrics`, FULL)).includes(secret("Handler")),
     );
   }, 2 * waitTimeoutMs);
 
   afterAll(async () => {
     await ui?.kill();
     await group.close();
-    rmSync(folder, { recursive: true, force: true });
+    rmSync(directory, { recursive: true, force: true });
   });
 
   it.each(["agent", "ui"] as const)(
@@ -134,7 +134,11 @@ describe("a secret in a setting", () => {
       urls.push(...CONSUL_PATHS.map((path) => `${consulBases[place]}v1/${path}`));
 
       const texts = await Promise.all(
-        urls.flatMap((url) => [answerText(url), answerText(url, READ), answerText(url, SERVICES)]),
+        urls.flatMap((url) => [
+          responseText(url),
+          responseText(url, READ),
+          responseText(url, SERVICES),
+        ]),
       );
 
       expect(texts.filter((text) => text.includes(MARK))).toEqual([]);
@@ -171,7 +175,7 @@ describe("a secret in a setting", () => {
   it("remains visible to the full token in diagnostic endpoints", async () => {
     const paths = ["v1/agent", "v1/status", "v1/doctor"];
 
-    const texts = await Promise.all(paths.map((path) => answerText(bases.agent + path, FULL)));
+    const texts = await Promise.all(paths.map((path) => responseText(bases.agent + path, FULL)));
 
     expect(texts).toEqual(
       ["Filtered", "Join", "Error"].map((name) => expect.stringContaining(secret(name))),
@@ -187,7 +191,7 @@ describe("a secret in a setting", () => {
   });
 
   it("is not printed by serf validate if the setting is invalid", async () => {
-    const faulty = {
+    const invalid = {
       encrypt_key: [secret("Key")],
       rpc_auth: 4_815_162_342,
       http_read_token: { token: READ },
@@ -202,7 +206,7 @@ describe("a secret in a setting", () => {
       ],
     };
 
-    const { stdout } = await runCommand(ours, ["validate", configFlag("faulty.json", faulty)]);
+    const { stdout } = await runCommand(ours, ["validate", configFlag("faulty.json", invalid)]);
 
     expect(stdout).not.toMatch(new RegExp(`${MARK}|4815162342`));
     expect(stdout.match(/expected type 'string'|Invalid service/g)).toHaveLength(10);

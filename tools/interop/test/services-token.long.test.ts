@@ -17,16 +17,16 @@ const [FULL, READ, SERVICES] = ["the-full-token", "only-reads", "für-dienste"];
 const KEY = Buffer.alloc(32, 7).toString("base64");
 const ours = ourProgram();
 const reference = referenceProgram();
-const folder = mkdtempSync(join(tmpdir(), "services-token-"));
+const directory = mkdtempSync(join(tmpdir(), "services-token-"));
 const group = new AgentGroup();
 const ADDRESSES = ["-http-addr=[::1]:0", "-consul-addr=127.0.0.1:0"];
 
 function file(name: string, content: object | string): string {
   writeFileSync(
-    join(folder, name),
+    join(directory, name),
     typeof content === "string" ? content : JSON.stringify(content),
   );
-  return join(folder, name);
+  return join(directory, name);
 }
 
 const secrets = `-config-file=${file("secrets.json", { encrypt_key: KEY, rpc_auth: FULL })}`;
@@ -57,7 +57,7 @@ async function allowedChanges(base: string): Promise<string[]> {
 
 afterAll(async () => {
   await group.close();
-  rmSync(folder, { recursive: true });
+  rmSync(directory, { recursive: true });
 });
 
 describe("the services token", () => {
@@ -180,7 +180,7 @@ describe("the services token", () => {
       await using client = await connectRpc({ address: agent.rpc, authKey: SERVICES });
       await until("all have joined", async () => (await client.members()).length === 6);
 
-      const answers = ["serf.check", "serf.instance", "serf.document"].map(async (name) => {
+      const responders = ["serf.check", "serf.instance", "serf.document"].map(async (name) => {
         const { stdout } = await serf(ours, "query", "-timeout=3s", name, "any text");
         return Array.from(
           stdout.matchAll(/Response from '(.*)': any text/g),
@@ -188,7 +188,7 @@ describe("the services token", () => {
         ).sort();
       });
 
-      expect(await Promise.all(answers)).toEqual([
+      expect(await Promise.all(responders)).toEqual([
         ["named", "program", "reference"],
         ["program", "reference"],
         ["program", "reference"],
@@ -251,14 +251,17 @@ describe("the services token", () => {
       { rpc_auth: FULL, http_read_token: SERVICES, http_addr: "127.0.0.1:0" },
       "must differ from the RPC token and the read token",
     ],
-  ])("is rejected at startup when combined with %j", async (settings, fault) => {
+  ])("is rejected at startup when combined with %j", async (settings, message) => {
     const path = file("faulty.json", { ...settings, services_token: SERVICES });
     const flags = [`-config-file=${path}`, "-bind=127.0.0.1:0", "-rpc-addr=127.0.0.1:0"];
 
     for (const command of ["validate", "agent"]) {
       const { exitCode, stdout } = await runCommand(ours, [command, ...flags]);
 
-      expect({ exitCode, stdout }).toEqual({ exitCode: 1, stdout: expect.stringContaining(fault) });
+      expect({ exitCode, stdout }).toEqual({
+        exitCode: 1,
+        stdout: expect.stringContaining(message),
+      });
     }
   });
 });
@@ -309,7 +312,7 @@ describe("the three tokens", () => {
   });
 
   it("the RPC token can access keys and trigger handlers over RPC and HTTP, and stop the agent", async () => {
-    const handled = join(folder, "handled");
+    const handled = join(directory, "handled");
     const { agent, base } = await start({ event_handlers: [`user=cat >> ${handled}`] });
     const headers = headersOf(FULL);
     const newKey = Buffer.alloc(32, 8).toString("base64");

@@ -15,8 +15,8 @@ import { WebService } from "../src/fake-web-service.ts";
 const ours = ourProgram();
 const reference = referenceProgram();
 const openssl = programOnPath("openssl");
-const folder = mkdtempSync(join(tmpdir(), "services-"));
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+const directory = mkdtempSync(join(tmpdir(), "services-"));
+afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
 const NODE = "ip-10-0-1-185.eu-west-1.compute.internal";
 
@@ -29,7 +29,7 @@ describe.each(reference === undefined ? [ours] : [ours, reference])(
   "a member on IPv6 (agent: $name)",
   (program: Program) => {
     const group = new AgentGroup();
-    const own = join(folder, program.name);
+    const own = join(directory, program.name);
     const [file, updates] = [join(own, "services.json"), join(own, "updates")];
     let web: WebService;
     let agent: AgentProcess;
@@ -140,10 +140,10 @@ describe.each(reference === undefined ? [ours] : [ours, reference])(
 
     it("drains one service or all, waits, and ends the drain", async () => {
       const startMs = performance.now();
-      const said = await serf(agent, "drain", "-service=web", "-reason=new disk", "-wait=1s");
+      const output = await serf(agent, "drain", "-service=web", "-reason=new disk", "-wait=1s");
 
       expect(performance.now() - startMs).toBeGreaterThan(1_000);
-      expect(said.includes("Warning: the drain will be lost")).toBe(program !== ours);
+      expect(output.includes("Warning: the drain will be lost")).toBe(program !== ours);
       await sees("serf.drain.web", "new disk");
       expect(await serf(watcher, "services", "web")).toMatch(
         program === ours
@@ -212,7 +212,7 @@ describe.each(reference === undefined ? [ours] : [ours, reference])(
       ]);
     });
 
-    it("is critical when serf check is stopped", async () => {
+    it("marks the services as critical when serf check is stopped", async () => {
       expect(await checker.kill("SIGTERM")).toBe(0);
 
       await seesWeb("critical");
@@ -245,13 +245,13 @@ describe("the start of an agent with services", () => {
   it.skipIf(openssl === undefined)(
     "verifies the certificate in an HTTPS check unless tls_skip_verify is set",
     async () => {
-      const pem = join(folder, "both.pem");
+      const pem = join(directory, "both.pem");
       const request = "req -x509 -newkey ed25519 -nodes -subj /CN=web -days 1".split(" ");
       execFileSync(openssl ?? "", [...request, "-keyout", pem, "-out", pem], { stdio: "ignore" });
       const [key, port] = [readFileSync(pem), await freePort()];
       const server = createServer({ key, cert: key }, (_, response) => response.end());
-      const askedNames: unknown[] = [];
-      server.on("secureConnection", ({ servername }) => askedNames.push(servername));
+      const serverNames: unknown[] = [];
+      server.on("secureConnection", ({ servername }) => serverNames.push(servername));
       await new Promise<void>((resolve) => server.listen(port, "127.0.0.1", resolve));
       const check = { http: `https://127.0.0.1:${port}/`, timeout: "9s" };
       const services = [
@@ -259,17 +259,17 @@ describe("the start of an agent with services", () => {
         { name: "named", port, check: { ...check, tls_server_name: "web", tls_skip_verify: true } },
         { name: "lax", port, check: { ...check, tls_skip_verify: true } },
       ];
-      writeFileSync(join(folder, "https.json"), JSON.stringify({ services }));
+      writeFileSync(join(directory, "https.json"), JSON.stringify({ services }));
 
       const agent = await group.start(ours, {
         node: NODE,
-        flags: [`-config-file=${folder}/https.json`],
+        flags: [`-config-file=${directory}/https.json`],
       });
       server.close();
 
       await agent.sees(/Service strict is critical: .*self-signed certificate/);
       await agent.sees("Service lax is passing");
-      expect(askedNames).toContain("web");
+      expect(serverNames).toContain("web");
     },
   );
 });

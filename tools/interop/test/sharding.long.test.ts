@@ -19,7 +19,7 @@ function agents(): AgentGroup {
   return group;
 }
 
-it("the limiter moves only the keys of a process that is killed, and fails no request", async () => {
+it("the rate limiter reassigns only the keys of a killed process, and fails no request", async () => {
   const seed = await agents().start(reference ?? ours, { node: "agent" });
   const servers = new ServerGroup();
   onTestFinished(() => servers.close());
@@ -52,22 +52,25 @@ it.skipIf(reference === undefined).for(["the reference", "e206de5"])(
   { timeout: 120_000 },
   async (name) => {
     const program = name === "e206de5" ? await releasedProgram(name) : (reference ?? ours);
-    const folder = mkdtempSync(join(tmpdir(), "direct-query-"));
-    onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
+    const directory = mkdtempSync(join(tmpdir(), "direct-query-"));
+    onTestFinished(() => rmSync(directory, { recursive: true, force: true }));
     const group = agents();
-    const asker = await group.start(ours, { node: "asker" });
-    const flags = [`-join=${asker.bind}`, "-event-handler=query=wc -c"];
-    const options = { node: "other", flags: [...flags, `-snapshot=${join(folder, "snapshot")}`] };
+    const sender = await group.start(ours, { node: "asker" });
+    const flags = [`-join=${sender.bind}`, "-event-handler=query=wc -c"];
+    const options = {
+      node: "other",
+      flags: [...flags, `-snapshot=${join(directory, "snapshot")}`],
+    };
     const other = await group.start(program, options);
-    await asker.lists({ asker: "alive", other: "alive" });
-    const ask = async (payload: string): Promise<string> =>
-      (await asker.command(ours, ["query", "-node=other", "-timeout=5s", "size", payload])).stdout;
+    await sender.lists({ asker: "alive", other: "alive" });
+    const query = async (payload: string): Promise<string> =>
+      (await sender.command(ours, ["query", "-node=other", "-timeout=5s", "size", payload])).stdout;
 
-    expect(await ask("x".repeat(30_000))).toContain("Response from 'other': 30001");
+    expect(await query("x".repeat(30_000))).toContain("Response from 'other': 30001");
     await other.kill("SIGTERM");
     await group.start(program, { ...options, bindPort: other.bindPort });
-    await asker.lists({ asker: "alive", other: "alive" });
+    await sender.lists({ asker: "alive", other: "alive" });
 
-    expect(await ask("x")).toContain("Response from 'other': 2");
+    expect(await query("x")).toContain("Response from 'other': 2");
   },
 );

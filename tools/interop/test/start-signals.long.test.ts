@@ -10,13 +10,13 @@ import { ourProgram } from "../src/programs.ts";
 import { cleanEnvironment, RunningProgram } from "../src/running-program.ts";
 
 const ours = ourProgram();
-const folder = mkdtempSync(join(tmpdir(), "serf-start-"));
+const directory = mkdtempSync(join(tmpdir(), "serf-start-"));
 const group = new AgentGroup();
 const soon = { timeout: waitTimeoutMs };
 const AGENT = [...ours.words, "agent", "-node=new", "-bind=127.0.0.1:0", "-rpc-addr=127.0.0.1:0"];
 
 afterEach(() => group.close());
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
 it.skipIf(process.platform !== "linux")(
   "a SIGHUP during startup is deferred until the agent is running",
@@ -42,7 +42,7 @@ it.skipIf(process.platform !== "linux")(
 
 /** Starts an agent with a fake `systemd-notify` that records each notification. */
 function startUnderSystemd(settings: object): { agent: RunningProgram; told: () => string[] } {
-  const place = mkdtempSync(join(folder, "unit-"));
+  const place = mkdtempSync(join(directory, "unit-"));
   const [record, config] = [join(place, "told"), join(place, "a.json")];
   writeFileSync(record, "");
   writeFileSync(config, JSON.stringify(settings));
@@ -59,7 +59,7 @@ function startUnderSystemd(settings: object): { agent: RunningProgram; told: () 
 }
 
 it("extends systemd's timeout, and sends READY=1 only after retry_join succeeds", async () => {
-  const seeds = join(folder, "seeds");
+  const seeds = join(directory, "seeds");
   const settings = { retry_join: [`file:${seeds}`], retry_interval: "1s", ready_timeout: "10m" };
   const { agent, told } = startUnderSystemd(settings);
   await agent.sees("Join failed");

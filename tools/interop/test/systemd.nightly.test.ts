@@ -179,7 +179,7 @@ describe.skipIf(!canRun)("the production guide under systemd", { timeout: 480_00
     expect(await web1.run(`${SERF} drain -off`)).toContain("Ended the drain");
   });
 
-  it("keeps a group's copy of a token through a load balancer's reboot, and resets the original", async () => {
+  it("resets a token file's group on reboot, but keeps a group-readable copy usable", async () => {
     await lb2.run(`groupadd deploy; useradd -G deploy ci; chgrp deploy /etc/serf/services-token
       ${manual("-g deploy")}`);
 

@@ -126,10 +126,10 @@ describe("the serf-rpc package against our agent", () => {
   it("responds to a query from another member", async () => {
     const { heard, seq } = await listen("query");
 
-    const asking = mate.command(ours, ["query", "-format=json", "-timeout=5s", "load", "now"]);
+    const querying = mate.command(ours, ["query", "-format=json", "-timeout=5s", "load", "now"]);
     await until("the query is heard", () => heard.length > 0);
     await call("respond", { ID: heard[0]?.["ID"], Payload: "pong" });
-    const { stdout } = await asking;
+    const { stdout } = await querying;
 
     expect(heard[0]).toMatchObject({ Event: "query", Name: "load" });
     expect(JSON.parse(stdout)).toMatchObject({ Responses: { served: "pong" } });

@@ -19,9 +19,9 @@ class Shell {
   readonly #process: ChildProcessByStdio<Writable, Readable, null>;
   #output = "";
 
-  constructor(serf: string, folder: string) {
+  constructor(serf: string, directory: string) {
     this.#process = spawn("bash", ["--norc"], {
-      cwd: folder,
+      cwd: directory,
       env: {
         ...process.env,
         ...(traefik && { PATH: process.env["PATH"] + delimiter + dirname(traefik) }),
@@ -97,12 +97,12 @@ describe.each([
     isPossible: traefik !== undefined,
   },
 ])("$page", ({ page, start, files, isPossible }) => {
-  const folder = mkdtempSync(join(tmpdir(), "tour-"));
+  const directory = mkdtempSync(join(tmpdir(), "tour-"));
   const { executable, words } = ourProgram();
-  const shell = new Shell([executable, ...words].map((word) => `'${word}'`).join(" "), folder);
+  const shell = new Shell([executable, ...words].map((word) => `'${word}'`).join(" "), directory);
   afterAll(() => {
     shell.close();
-    rmSync(folder, { recursive: true, force: true });
+    rmSync(directory, { recursive: true, force: true });
   });
 
   it.skipIf(!isPossible)(
@@ -112,15 +112,15 @@ describe.each([
       for (const file of files) {
         const text = await ports.in(readFileSync(join(root, dirname(page), file), "utf8"));
         writeFileSync(
-          join(folder, file),
+          join(directory, file),
           text.replace(/(?<key>bind |address: "):/, "$<key>127.0.0.1:"),
         );
       }
       const text = await ports.in(readFileSync(join(root, page), "utf8"));
-      const promised = steps(text.slice(text.indexOf(start)));
-      expect(promised.length).toBeGreaterThan(5);
+      const documented = steps(text.slice(text.indexOf(start)));
+      expect(documented.length).toBeGreaterThan(5);
 
-      for (const { commands, output } of promised) {
+      for (const { commands, output } of documented) {
         // Wait only where the page has a `sleep`. The commands must work without other pauses,
         // because a user may paste them all at once.
         const [first = "", last] = commands.split(/^sleep \d+\n/m);
@@ -128,7 +128,7 @@ describe.each([
         if (last !== undefined) {
           for (const [, log = ""] of first.matchAll(/ > ([\w-]+\.log) &/g)) {
             await until(`${log} streams`, () =>
-              textOf(join(folder, log)).includes("Log data will now stream in"),
+              textOf(join(directory, log)).includes("Log data will now stream in"),
             );
           }
           const before = shown;

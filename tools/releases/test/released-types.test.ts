@@ -67,7 +67,7 @@ describe("the API compatibility check", () => {
     "SwimReport: has lost a kind",
     "Keyring: gives programs something that they do not expect",
     "NetworkList: has another constructor",
-  ])("detects a deliberate breaking change: %s", (fault) => {
-    expect(broken.filter(isInvented).join("\n")).toContain(`@x/swim ${fault}`);
+  ])("detects a deliberate breaking change: %s", (message) => {
+    expect(broken.filter(isInvented).join("\n")).toContain(`@x/swim ${message}`);
   });
 });

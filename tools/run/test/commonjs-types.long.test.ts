@@ -21,7 +21,7 @@ interface Manifest {
 }
 
 const libraries = packageFolders(["packages", "apps"])
-  .map((folder) => ({ folder, ...(manifestOf(folder) as unknown as Manifest) }))
+  .map((directory) => ({ folder: directory, ...(manifestOf(directory) as unknown as Manifest) }))
   .filter((library) => library.private !== true && library.exports !== undefined);
 
 const entriesOf = ({ exports = {} }: Manifest) =>

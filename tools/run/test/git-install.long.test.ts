@@ -27,8 +27,8 @@ const { dependencies } = JSON.parse(readFileSync(join(root, "package.json"), "ut
  * Tests the tarball that npm builds for a git install. `npm run test:install` runs a real install.
  */
 describe("an installation from the git URL", () => {
-  const folder = mkdtempSync(join(tmpdir(), "serf-git-install-"));
-  const installed = join(folder, "node_modules", "serf-ts");
+  const directory = mkdtempSync(join(tmpdir(), "serf-git-install-"));
+  const installed = join(directory, "node_modules", "serf-ts");
   const bundles = join(installed, "apps", "cli", "dist", "bundle");
   const isRoot = process.getuid?.() === 0;
   const nobody = 65_534;
@@ -37,20 +37,20 @@ describe("an installation from the git URL", () => {
     void execFileSync("tar", ["-xzf", packed, "--strip-components=1", "-C", installed]);
 
   beforeAll(() => {
-    const words = ["pack", "--silent", "--pack-destination", folder];
+    const words = ["pack", "--silent", "--pack-destination", directory];
     const name = execFileSync("npm", words, { cwd: root, encoding: "utf8" }).trim();
     mkdirSync(installed, { recursive: true });
-    packed = join(folder, name);
+    packed = join(directory, name);
     unpack();
     for (const needed of Object.keys(dependencies)) {
-      const link = join(folder, "node_modules", needed);
+      const link = join(directory, "node_modules", needed);
       mkdirSync(dirname(link), { recursive: true });
       symlinkSync(join(root, "node_modules", needed), link);
     }
   });
   afterAll(() => {
     chmodSync(installed, 0o755);
-    rmSync(folder, { recursive: true, force: true });
+    rmSync(directory, { recursive: true, force: true });
   });
 
   const versionOf = (caches: string): string =>
@@ -60,19 +60,19 @@ describe("an installation from the git URL", () => {
       env: { ...process.env, XDG_CACHE_HOME: caches, NODE_DISABLE_COMPILE_CACHE: "1" },
     });
   const versionText = /^\d+\.\d+\.\d+\nAgent Protocol: 5/;
-  const emptyFolder = (name: string): string => {
-    mkdirSync(join(folder, name));
-    return join(folder, name);
+  const emptyDirectory = (name: string): string => {
+    mkdirSync(join(directory, name));
+    return join(directory, name);
   };
   /** Simulates a directory that belongs to another user. */
-  const giveAway = (path: string): void => {
+  const makeForeign = (path: string): void => {
     if (isRoot) chownSync(path, nobody, nobody);
     else chmodSync(path, 0o555);
   };
 
   it("stores the bundles in a private cache when another user owns the installation", () => {
-    giveAway(installed);
-    const caches = emptyFolder("caches");
+    makeForeign(installed);
+    const caches = emptyDirectory("caches");
 
     expect(versionOf(caches)).toMatch(versionText);
     expect(statSync(join(caches, "serf-ts")).mode & 0o777).toBe(0o700);
@@ -81,8 +81,8 @@ describe("an installation from the git URL", () => {
   });
 
   it("does not write to another user's cache directory", () => {
-    const caches = emptyFolder("shared");
-    giveAway(caches);
+    const caches = emptyDirectory("shared");
+    makeForeign(caches);
 
     expect(versionOf(caches)).toMatch(versionText);
     expect(readdirSync(caches)).toEqual([]);
@@ -91,8 +91,8 @@ describe("an installation from the git URL", () => {
   it.each(["", "serf-ts"])(
     "does not run cached code if the cache subdirectory %j is world-writable",
     (open) => {
-      const caches = emptyFolder(`open-${open}`);
-      cpSync(join(folder, "caches"), caches, { recursive: true });
+      const caches = emptyDirectory(`open-${open}`);
+      cpSync(join(directory, "caches"), caches, { recursive: true });
       const [planted = ""] = readdirSync(join(caches, "serf-ts"));
       writeFileSync(join(caches, "serf-ts", planted, "serf.cjs"), 'console.log("planted")');
       expect(versionOf(caches)).toBe("planted\n");
@@ -104,15 +104,15 @@ describe("an installation from the git URL", () => {
   );
 
   it("does not reuse cached bundles after an upgrade", () => {
-    const caches = emptyFolder("upgraded");
-    cpSync(join(folder, "caches"), caches, { recursive: true });
+    const caches = emptyDirectory("upgraded");
+    cpSync(join(directory, "caches"), caches, { recursive: true });
     const [old = ""] = readdirSync(join(caches, "serf-ts"));
     writeFileSync(join(caches, "serf-ts", old, "serf.cjs"), 'console.log("old")');
     expect(versionOf(caches)).toBe("old\n");
 
     chmodSync(installed, 0o755);
     unpack();
-    giveAway(installed);
+    makeForeign(installed);
 
     expect(versionOf(caches)).toMatch(versionText);
   });
@@ -121,7 +121,7 @@ describe("an installation from the git URL", () => {
     if (isRoot) chownSync(installed, 0, 0);
     else chmodSync(installed, 0o755);
 
-    expect(versionOf(emptyFolder("unused"))).toMatch(versionText);
+    expect(versionOf(emptyDirectory("unused"))).toMatch(versionText);
     expect(readdirSync(bundles)).toContain("agent.cjs");
     expect(readFileSync(join(bundles, "gateway.cjs"), "latin1")).toContain('"dashboard.js"');
     expect(statSync(bundles).mode & 0o777).toBe(0o755);

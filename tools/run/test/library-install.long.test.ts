@@ -6,10 +6,10 @@ import { promisify } from "node:util";
 import { describe, expect, it } from "vitest";
 
 const root = fileURLToPath(new URL("../../../", import.meta.url));
-const folder = join(root, "examples", "node-program");
+const directory = join(root, "examples", "node-program");
 
 describe("the examples in docs/library.md", () => {
-  const programs = readdirSync(folder).filter((name) => !name.startsWith("."));
+  const programs = readdirSync(directory).filter((name) => !name.startsWith("."));
 
   it("include or link to every file in examples/node-program", () => {
     const page = readFileSync(join(root, "docs", "library.md"), "utf8");
@@ -17,7 +17,7 @@ describe("the examples in docs/library.md", () => {
     const unlinked = programs.filter((name) => !page.includes(`/node-program/${name})`));
 
     expect(shown.toSorted()).toEqual(
-      unlinked.map((name) => readFileSync(join(folder, name), "utf8")).toSorted(),
+      unlinked.map((name) => readFileSync(join(directory, name), "utf8")).toSorted(),
     );
   });
 

@@ -8,20 +8,20 @@ import { expect, it, onTestFinished } from "vitest";
 const script = fileURLToPath(new URL("../pack.mjs", import.meta.url));
 
 it("packs tarballs with third-party notices, and preserves other files in the target directory", () => {
-  const folder = mkdtempSync(join(tmpdir(), "serf-pack-test-"));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
-  writeFileSync(join(folder, "notes.txt"), "keep me");
-  writeFileSync(join(folder, "other-1.0.0.tgz"), "not ours");
+  const directory = mkdtempSync(join(tmpdir(), "serf-pack-test-"));
+  onTestFinished(() => rmSync(directory, { recursive: true }));
+  writeFileSync(join(directory, "notes.txt"), "keep me");
+  writeFileSync(join(directory, "other-1.0.0.tgz"), "not ours");
 
-  execFileSync(process.execPath, [script, folder], { stdio: "pipe" });
+  execFileSync(process.execPath, [script, directory], { stdio: "pipe" });
 
-  expect(readFileSync(join(folder, "notes.txt"), "utf8")).toBe("keep me");
-  expect(readFileSync(join(folder, "other-1.0.0.tgz"), "utf8")).toBe("not ours");
-  expect(readdirSync(folder)).toContainEqual(expect.stringMatching(/^x-swim-.*\.tgz$/));
+  expect(readFileSync(join(directory, "notes.txt"), "utf8")).toBe("keep me");
+  expect(readFileSync(join(directory, "other-1.0.0.tgz"), "utf8")).toBe("not ours");
+  expect(readdirSync(directory)).toContainEqual(expect.stringMatching(/^x-swim-.*\.tgz$/));
   const notices = (name: RegExp, path: string): string => {
-    const file = readdirSync(folder).find((each) => name.test(each)) ?? "";
+    const file = readdirSync(directory).find((each) => name.test(each)) ?? "";
     const words = ["-xzOf", file, `package/${path}/THIRD-PARTY-NOTICES.txt`];
-    return execFileSync("tar", words, { cwd: folder, encoding: "utf8" });
+    return execFileSync("tar", words, { cwd: directory, encoding: "utf8" });
   };
   for (const program of [/^x-serf-cli-/, /^x-agent-app-/]) {
     const text = notices(program, "dist/bundle");

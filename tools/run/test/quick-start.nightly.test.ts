@@ -13,11 +13,11 @@ import { MinimalHost } from "./support/minimal-host.ts";
 const START_TIMEOUT_MS = 10 * 60_000;
 const TEST_TIMEOUT_MS = 40 * 60_000;
 
-const folder = mkdtempSync(join(tmpdir(), "quick-start-"));
-const host = new MinimalHost(folder);
+const directory = mkdtempSync(join(tmpdir(), "quick-start-"));
+const host = new MinimalHost(directory);
 
 beforeAll(() => host.install(), START_TIMEOUT_MS);
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
 /** Waits for a command to exit with code 0, and returns its output. */
 async function succeeds(command: RunningProgram, withinMs?: number): Promise<string> {

@@ -9,14 +9,14 @@ interface Manifest {
   readonly scripts?: Readonly<Record<string, string>>;
   readonly dependencies?: Readonly<Record<string, string>>;
 }
-const manifestOf = (folder: string): Manifest =>
-  JSON.parse(readFileSync(join(root, folder, "package.json"), "utf8")) as Manifest;
+const manifestOf = (directory: string): Manifest =>
+  JSON.parse(readFileSync(join(root, directory, "package.json"), "utf8")) as Manifest;
 
 /** Collects the third-party dependencies of these packages and of their workspace dependencies. */
-function dependenciesOf(...folders: readonly string[]): Record<string, string> {
+function dependenciesOf(...directories: readonly string[]): Record<string, string> {
   const found: Record<string, string> = {};
-  for (const folder of folders) {
-    for (const [name, range] of Object.entries(manifestOf(folder).dependencies ?? {})) {
+  for (const directory of directories) {
+    for (const [name, range] of Object.entries(manifestOf(directory).dependencies ?? {})) {
       if (!range.startsWith("workspace:")) found[name] = range;
       else Object.assign(found, dependenciesOf(name.replace("@x/", "packages/")));
     }
@@ -47,7 +47,7 @@ describe("a release", () => {
       readonly fixed: readonly (readonly string[])[];
     };
     const published = packageFolders(["packages", "apps"])
-      .map((folder) => manifestOf(folder))
+      .map((directory) => manifestOf(directory))
       .filter((manifest) => manifest.private !== true)
       .map((manifest) => manifest.name);
 

@@ -108,7 +108,7 @@ describe("a Windows agent in a cluster with a Linux agent", { timeout: 240_000 }
 
   afterAll(() => linux.kill());
 
-  it("joins, and takes commands on a named pipe", async () => {
+  it("joins, and accepts commands on a named pipe", async () => {
     await eventually(() => onLinux("members")).toMatch(/WIN-DESKTOP-7 .* alive/);
     expect(await onWindows("members")).toMatch(/linux .* alive/);
   });
@@ -190,7 +190,7 @@ describe("a Windows agent in a cluster with a Linux agent", { timeout: 240_000 }
     await eventually(() => onLinux("members")).toContain("role=büro");
   });
 
-  it("leaves, and has written its snapshot", async () => {
+  it("leaves and writes its snapshot", async () => {
     await onWindows("leave");
 
     expect(await agent.ends()).toBe(0);

@@ -13,14 +13,14 @@ import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
 import { packageFolders, root } from "../workspace.mjs";
 
-function emptyFolder(): string {
-  const folder = mkdtempSync(join(tmpdir(), "serf workspace-"));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
-  return folder;
+function emptyDirectory(): string {
+  const directory = mkdtempSync(join(tmpdir(), "serf workspace-"));
+  onTestFinished(() => rmSync(directory, { recursive: true }));
+  return directory;
 }
 
 it("packageFolders ignores .DS_Store and directories without a package.json", () => {
-  const checkout = emptyFolder();
+  const checkout = emptyDirectory();
   mkdirSync(join(checkout, "packages/swim"), { recursive: true });
   mkdirSync(join(checkout, "packages/removed/dist"), { recursive: true });
   writeFileSync(join(checkout, "packages/swim/package.json"), "{}");
@@ -30,17 +30,17 @@ it("packageFolders ignores .DS_Store and directories without a package.json", ()
 });
 
 it("isMain recognises a script started through a symlinked directory", () => {
-  const folder = emptyFolder();
+  const directory = emptyDirectory();
   const workspace = JSON.stringify(new URL("../workspace.mjs", import.meta.url));
-  mkdirSync(join(folder, "real"));
+  mkdirSync(join(directory, "real"));
   writeFileSync(
-    join(folder, "real/script.mjs"),
+    join(directory, "real/script.mjs"),
     `import { isMain } from ${workspace};
     console.log(JSON.stringify([isMain(import.meta.url), isMain(${workspace})]));`,
   );
-  symlinkSync(join(folder, "real"), join(folder, "link"), "junction");
+  symlinkSync(join(directory, "real"), join(directory, "link"), "junction");
 
-  const output = execFileSync(process.execPath, [join(folder, "link/script.mjs")]);
+  const output = execFileSync(process.execPath, [join(directory, "link/script.mjs")]);
 
   expect(String(output).trim()).toBe("[true,false]");
 });

@@ -3,7 +3,7 @@ import { commandTable } from "@x/cli";
 import { expect, it } from "vitest";
 import { manPage, roff } from "../src/man-page.ts";
 
-it("has every command and every flag", async () => {
+it("the man page lists every command and flag", async () => {
   const commands = await Promise.all(commandTable.map((entry) => entry.load()));
   const flags = [...agentFlags, ...commands.flatMap((command) => command.flags)];
 

@@ -145,7 +145,7 @@ function printed(example: Uint8Array | readonly string[]): string {
     .replaceAll(/.{64}(?=.)/g, "$&\n");
 }
 
-it("shows the bytes that the codecs write", () => {
+it("the documented examples match the bytes that the codecs write", () => {
   const page = readFileSync(
     new URL("../../../docs/reference/wire-extensions.md", import.meta.url),
     "utf8",

@@ -8,13 +8,13 @@ import { packageFolders, root } from "../../run/workspace.mjs";
  * import from a higher layer. Files directly in `src` are exempt from this rule. Import cycles are
  * forbidden everywhere, even if they involve only types.
  */
-interface FolderOrder {
+interface Layers {
   readonly folders: readonly string[];
   /** Known violations, as `from -> to`. Do not add any. */
   readonly exceptions?: readonly string[];
 }
 
-const PACKAGES: Readonly<Record<string, FolderOrder>> = {
+const PACKAGES: Readonly<Record<string, Layers>> = {
   "packages/swim": {
     folders: [
       "wire",
@@ -145,7 +145,7 @@ function importsOf(name: string): ReadonlyMap<string, readonly string[]> {
  * Returns the directory that determines a file's layer. Returns an empty string for files that
  * belong to no layer, namely those directly in `src` or under `compat/`.
  */
-function folderOf(path: string): string {
+function layerOf(path: string): string {
   return dirname(path) === "." || isCompat(path) ? "" : posix.dirname(path);
 }
 
@@ -182,7 +182,9 @@ describe.each(Object.entries(PACKAGES))(
     const imports = importsOf(name);
 
     it("match the layer table", () => {
-      const found = new Set([...imports.keys()].map(folderOf).filter((folder) => folder !== ""));
+      const found = new Set(
+        [...imports.keys()].map(layerOf).filter((directory) => directory !== ""),
+      );
 
       expect([...found].toSorted()).toEqual(folders.toSorted());
     });
@@ -191,8 +193,8 @@ describe.each(Object.entries(PACKAGES))(
       const backwards = new Set<string>();
       for (const [file, targets] of imports) {
         // An entry point may re-export from any layer.
-        const from = /(^|\/)(index|internal)\.ts$/.test(file) ? "" : folderOf(file);
-        for (const to of targets.map(folderOf)) {
+        const from = /(^|\/)(index|internal)\.ts$/.test(file) ? "" : layerOf(file);
+        for (const to of targets.map(layerOf)) {
           if (from === "" || to === "") continue;
           if (folders.indexOf(to) > folders.indexOf(from)) backwards.add(`${from} -> ${to}`);
         }

@@ -4,7 +4,7 @@ import { describe, expect, it } from "vitest";
 import { packageFolders, root } from "../../run/workspace.mjs";
 import { files } from "./project-files.ts";
 
-const packages = packageFolders(["packages"]).map((folder) => basename(folder));
+const packages = packageFolders(["packages"]).map((directory) => basename(directory));
 
 function read(path: string): string {
   return readFileSync(join(root, path), "utf8");
@@ -156,7 +156,7 @@ describe("sources", () => {
 });
 
 describe("comments and pages", () => {
-  it("name only source files that exist", () => {
+  it("mention only source files that exist", () => {
     // The docs abbreviate `packages/swim/src/core/` to `swim/core/`.
     const known = files("*.ts", "*.tsx").flatMap((path) => [
       `/${path}`,
@@ -175,7 +175,7 @@ describe("comments and pages", () => {
 });
 
 describe("changesets", () => {
-  it("name only packages and apps that exist", () => {
+  it("refer only to packages and apps that exist", () => {
     const published = files("packages/*/package.json", "apps/*/package.json").map(
       (path) => (JSON.parse(read(path)) as { name: string }).name,
     );

@@ -5,8 +5,8 @@ import { describe, expect, it } from "vitest";
 import { packageFolders } from "../../run/workspace.mjs";
 
 const root = fileURLToPath(new URL("../../../", import.meta.url));
-const folder = join(root, ".github/workflows");
-const names = readdirSync(folder)
+const workflowsDirectory = join(root, ".github/workflows");
+const names = readdirSync(workflowsDirectory)
   .filter((name) => !name.startsWith("."))
   .sort();
 const { scripts } = JSON.parse(readFileSync(join(root, "package.json"), "utf8")) as {
@@ -23,7 +23,7 @@ describe("workflows", () => {
   });
 
   it.each(names)("%s declares permissions, pins actions and uses only existing scripts", (name) => {
-    const text = readFileSync(join(folder, name), "utf8");
+    const text = readFileSync(join(workflowsDirectory, name), "utf8");
     const actions = [...text.matchAll(/uses: (\S+)/g)].map((match) => match[1] ?? "");
     const called = [...text.matchAll(/\b(?:npm run|pnpm) (?:--silent )?([\w:]+)/g)]
       .map((match) => match[1] ?? "")
@@ -48,13 +48,15 @@ describe("workflows", () => {
       .map((name) => join(root, name, "test"))
       .filter((directory) => existsSync(directory))
       .flatMap((directory) => readdirSync(directory, { recursive: true, encoding: "utf8" }));
-    const filters = readFileSync(join(folder, "nightly.yml"), "utf8").match(/[\w.-]+\.nightly/g);
+    const filters = readFileSync(join(workflowsDirectory, "nightly.yml"), "utf8").match(
+      /[\w.-]+\.nightly/g,
+    );
 
     expect(filters?.filter((name) => !testFiles.some((path) => path.includes(name)))).toEqual([]);
   });
 
   it("test the supported Node versions in CI", () => {
-    const text = readFileSync(join(folder, "ci.yml"), "utf8");
+    const text = readFileSync(join(workflowsDirectory, "ci.yml"), "utf8");
     const { engines } = JSON.parse(
       readFileSync(join(root, "packages/swim/package.json"), "utf8"),
     ) as { readonly engines: { readonly node: string } };
@@ -64,7 +66,7 @@ describe("workflows", () => {
   });
 
   it("grant no write permission to release jobs that run npm dependencies", () => {
-    const text = readFileSync(join(folder, "release.yml"), "utf8");
+    const text = readFileSync(join(workflowsDirectory, "release.yml"), "utf8");
     const jobs = text.split(/^ {2}(?=[\w-]+:$)/m).slice(1);
     const publishing = jobs.filter((job) => /id-token: write/.test(job));
 

@@ -189,12 +189,12 @@ describe("the status summary", () => {
     [3, 5, false],
     [4, 4, true],
     [7, 1, true],
-  ])("with %i failed and %i alive members warns of a partition: %s", (failed, alive, isSaid) => {
+  ])("with %i failed and %i alive members warns of a partition: %s", (failed, alive, warns) => {
     const model = modelOf(
       ...Array.from({ length: failed }, () => failedWith("billing")),
       ...Array.from({ length: alive }, () => passing),
     );
 
-    expect(caveatsOf(model).join().includes("may be partitioned")).toBe(isSaid);
+    expect(caveatsOf(model).join().includes("may be partitioned")).toBe(warns);
   });
 });

@@ -108,8 +108,10 @@ describe("an incident in the timeline", () => {
     [["install"], "installed"],
     [["install", "use", "refused"], "installed; not changed, see the log"],
   ] as const)("combines the key operations %j into one entry", (steps, verb) => {
-    const told = steps.map((step, index) => ({ kind: "key", atMs: index * 5_000, step }) as const);
+    const keyEvents = steps.map(
+      (step, index) => ({ kind: "key", atMs: index * 5_000, step }) as const,
+    );
 
-    expect(texts(told)).toEqual([`Encryption key ${verb}`]);
+    expect(texts(keyEvents)).toEqual([`Encryption key ${verb}`]);
   });
 });

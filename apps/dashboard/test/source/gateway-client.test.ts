@@ -17,10 +17,10 @@ describe("GatewayClient", () => {
     const client = await clientOf(({ socket }, response) => {
       response.writeHead(status).write('{"members":', () => socket.end());
     });
-    const fault = { status: 0, message: "The agent is not responding. Is it still running?" };
+    const error = { status: 0, message: "The agent is not responding. Is it still running?" };
 
-    await expect(client.json("GET", "v1/members")).rejects.toMatchObject(fault);
-    await expect(client.stream("GET", "v1/events", {}, () => {})).rejects.toMatchObject(fault);
+    await expect(client.json("GET", "v1/members")).rejects.toMatchObject(error);
+    await expect(client.stream("GET", "v1/events", {}, () => {})).rejects.toMatchObject(error);
   });
 
   it("gives a readable error if a proxy responds with HTML", async () => {

@@ -17,8 +17,8 @@ describe("gateway record parsing", () => {
     [{ ready: false, reason: "no seed answers", doubt: "" }, "no seed answers"],
     [{ ready: true, reason: "", doubt: "no seed answers" }, "no seed answers"],
     [{ ready: true, reason: "", doubt: "" }, ""],
-  ])("reads why the member list may be incomplete: %j", (status, doubt) => {
-    expect(readStatus(status).doubt).toBe(doubt);
+  ])("reads why the member list may be incomplete: %j", (status, reason) => {
+    expect(readStatus(status).doubt).toBe(reason);
   });
 
   it("ignores unknown kinds of event", () => {

@@ -14,8 +14,12 @@ class RecordingObserver implements SourceObserver {
   /** Waits for the next connection state of the given kind, and discards the states before it. */
   async next(kind: Connection["kind"]): Promise<Connection> {
     for (;;) {
-      for (let told = this.connections.shift(); told !== undefined; told = this.connections.shift())
-        if (told.kind === kind) return told;
+      for (
+        let state = this.connections.shift();
+        state !== undefined;
+        state = this.connections.shift()
+      )
+        if (state.kind === kind) return state;
       await new Promise<void>((resolve) => {
         this.#changed = resolve;
       });

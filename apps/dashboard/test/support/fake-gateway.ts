@@ -61,9 +61,9 @@ export class FakeGateway {
       }
       const isStream = method === "GET" && (path === "/v1/events" || path === "/v1/logs");
       if (isStream) return this.#openStream(path, response);
-      const answer = this.#answer(path);
-      response.writeHead(answer === undefined ? 404 : 200, { "content-type": "application/json" });
-      response.end(JSON.stringify(answer ?? { detail: "not in this test" }));
+      const body = this.#bodyFor(path);
+      response.writeHead(body === undefined ? 404 : 200, { "content-type": "application/json" });
+      response.end(JSON.stringify(body ?? { detail: "not in this test" }));
     });
   }
 
@@ -73,11 +73,11 @@ export class FakeGateway {
    * @param key - the required bearer token, or an empty string to disable authentication.
    */
   static async start(members: readonly FakeMember[], key = ""): Promise<FakeGateway> {
-    const crowd = new FakeGateway(members, key);
+    const gateway = new FakeGateway(members, key);
     await new Promise<void>((resolve) => {
-      crowd.#server.listen(0, "127.0.0.1", resolve);
+      gateway.#server.listen(0, "127.0.0.1", resolve);
     });
-    return crowd;
+    return gateway;
   }
 
   get url(): string {
@@ -145,7 +145,7 @@ export class FakeGateway {
     response.end(files[name]);
   }
 
-  #answer(path: string): unknown {
+  #bodyFor(path: string): unknown {
     if (path === "/v1/members") return { members: this.members.map((each) => this.#listed(each)) };
     if (path === "/v1/agent") {
       return {

@@ -7,13 +7,13 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import type { Page } from "playwright-core";
 
-const folder = fileURLToPath(new URL("../../../../docs/images/", import.meta.url));
+const directory = fileURLToPath(new URL("../../../../docs/images/", import.meta.url));
 
 export async function takeScreenshot(page: Page, name: string): Promise<void> {
   if (process.env["DASHBOARD_PICTURES"] !== "1") return;
-  mkdirSync(folder, { recursive: true });
+  mkdirSync(directory, { recursive: true });
   await page.evaluate("document.activeElement.blur()");
   // Wait for the map's animation to finish.
   await page.waitForTimeout(2_500);
-  await page.screenshot({ path: join(folder, name) });
+  await page.screenshot({ path: join(directory, name) });
 }

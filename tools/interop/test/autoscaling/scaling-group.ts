@@ -27,17 +27,17 @@ const [CLEANING = ""] = commandsOf(RECIPE);
 const DEPLOYMENT = commandsOf("docs/services.md").find((text) => text.includes("green.json")) ?? "";
 const GROUP = ".eu-west-1.compute.internal";
 
-const folder = mkdtempSync(join(tmpdir(), "serf-autoscaling-"));
+const directory = mkdtempSync(join(tmpdir(), "serf-autoscaling-"));
 const agents = new AgentGroup();
 const machines = new Set<RunningNode>();
-const web = createServer((_, answer) => answer.end());
+const web = createServer((_, response) => response.end());
 let prometheus: RunningProgram | undefined;
 
 /** Stops everything that `runChurn` started. */
 export async function closeGroup(): Promise<void> {
   await Promise.all([agents.close(), prometheus?.kill(), kill([...machines])]);
   web.close();
-  rmSync(folder, { recursive: true });
+  rmSync(directory, { recursive: true });
 }
 
 interface Balancer {
@@ -47,8 +47,8 @@ interface Balancer {
 }
 
 function siteFlags(disk: string): string[] {
-  mkdirSync(join(folder, disk), { recursive: true });
-  return [`-config-file=${folder}/site.json`, `-snapshot=${folder}/${disk}/snapshot`];
+  mkdirSync(join(directory, disk), { recursive: true });
+  return [`-config-file=${directory}/site.json`, `-snapshot=${directory}/${disk}/snapshot`];
 }
 
 function startBalancer({ node, bindPort, httpPort }: Balancer): Promise<AgentProcess> {
@@ -57,7 +57,8 @@ function startBalancer({ node, bindPort, httpPort }: Balancer): Promise<AgentPro
 }
 
 async function startMachine(name: string, image?: string): Promise<RunningNode> {
-  if (image !== undefined) cpSync(join(folder, image), join(folder, name), { recursive: true });
+  if (image !== undefined)
+    cpSync(join(directory, image), join(directory, name), { recursive: true });
   const words = [...siteFlags(name), "-bind=127.0.0.1:0", "-rpc-addr=127.0.0.1:0"];
   const { config } = loadConfig(words, () => name);
   const now = (): Date => new Date();
@@ -78,7 +79,7 @@ async function kill(doomed: readonly RunningNode[]): Promise<void> {
 async function deploy({ rpcAddress = "" }: RunningNode): Promise<void> {
   const { port } = web.address() as AddressInfo;
   const lines = [...DEPLOYMENT.matchAll(/^serf ([^#\n]*)/gm)].map(([, line = ""]) =>
-    line.replace("green.json", `${folder}/green.json`).replace(/^drain/, "drain -wait=0s"),
+    line.replace("green.json", `${directory}/green.json`).replace(/^drain/, "drain -wait=0s"),
   );
   for (const line of [`register -wait=30s -service=web:${port}:/ -id=blue`, ...lines]) {
     const terminal = new FakeTerminal({ environment: { SERF_RPC_ADDR: rpcAddress } });
@@ -96,24 +97,26 @@ async function startPrometheus(
   balancers: readonly Balancer[],
 ): Promise<(query: string) => Promise<readonly Record<string, string>[]>> {
   const rules = readFileSync(join(recipes, "../alerts/serf.rules.yml"), "utf8");
-  writeFileSync(join(folder, "rules.yml"), rules.replaceAll(/^ +for: .*\n/gm, ""));
+  writeFileSync(join(directory, "rules.yml"), rules.replaceAll(/^ +for: .*\n/gm, ""));
   const targets = balancers.map(({ httpPort }) => `127.0.0.1:${httpPort}`);
   const settings = {
     global: { scrape_interval: "1s", evaluation_interval: "1s" },
     rule_files: ["rules.yml"],
     scrape_configs: [{ job_name: "serf", static_configs: [{ targets }] }],
   };
-  writeFileSync(join(folder, "prometheus.yml"), JSON.stringify(settings));
+  writeFileSync(join(directory, "prometheus.yml"), JSON.stringify(settings));
   const address = `127.0.0.1:${await freePort()}`;
   prometheus = new RunningProgram("prometheus", [
-    `--config.file=${folder}/prometheus.yml`,
-    `--storage.tsdb.path=${folder}/data`,
+    `--config.file=${directory}/prometheus.yml`,
+    `--storage.tsdb.path=${directory}/data`,
     `--web.listen-address=${address}`,
   ]);
   await prometheus.sees("ready to receive");
   return async (query) => {
-    const answer = await fetch(`http://${address}/api/v1/query?${new URLSearchParams({ query })}`);
-    const { data } = (await answer.json()) as {
+    const response = await fetch(
+      `http://${address}/api/v1/query?${new URLSearchParams({ query })}`,
+    );
+    const { data } = (await response.json()) as {
       data: { result: { metric: Record<string, string> }[] };
     };
     return data.result.map(({ metric }) => metric);
@@ -129,7 +132,7 @@ export async function runChurn(machineCount: number): Promise<void> {
   await new Promise<void>((resolve) => void web.listen(0, "127.0.0.1", resolve));
   const green = /<<'END'\n(.*?)END/s.exec(DEPLOYMENT)?.[1] ?? "";
   const { port } = web.address() as AddressInfo;
-  writeFileSync(join(folder, "green.json"), green.replace("8081", String(port)));
+  writeFileSync(join(directory, "green.json"), green.replace("8081", String(port)));
   const first = { node: "lb-1", bindPort: await freePort(), httpPort: await freePort() };
   const second = { node: "lb-2", bindPort: await freePort(), httpPort: await freePort() };
   const site = {
@@ -140,22 +143,22 @@ export async function runChurn(machineCount: number): Promise<void> {
     encrypt_key: "BsR2BNqtUt1BRwYVNnc6fw==",
     retry_join: [first, second].map(({ bindPort }) => `127.0.0.1:${bindPort}`),
   };
-  writeFileSync(join(folder, "site.json"), JSON.stringify(site));
+  writeFileSync(join(directory, "site.json"), JSON.stringify(site));
   const [steady, restarted] = await Promise.all([startBalancer(first), startBalancer(second)]);
 
   // Build a disk image whose snapshot file lists a dead member. Half of the machines boot from this
   // image as it is, and the other half from a copy that has been through the recipe's cleanup step.
   const early = [await startMachine(`early${GROUP}`), await startMachine("builder")];
   await kill(early.toReversed());
-  expect(readFileSync(join(folder, "builder/snapshot"), "utf8")).toContain(`early${GROUP}`);
-  cpSync(join(folder, "builder"), join(folder, "cleaned"), { recursive: true });
+  expect(readFileSync(join(directory, "builder/snapshot"), "utf8")).toContain(`early${GROUP}`);
+  cpSync(join(directory, "builder"), join(directory, "cleaned"), { recursive: true });
   execFileSync("sh", [
     "-ec",
-    CLEANING.replaceAll(/\/(?:var\/lib|etc)\/serf/g, `${folder}/cleaned`),
+    CLEANING.replaceAll(/\/(?:var\/lib|etc)\/serf/g, `${directory}/cleaned`),
   ]);
   const survivor = await startMachine("survivor", "builder");
   await deploy(survivor);
-  const ask = await startPrometheus([first, second]);
+  const promQuery = await startPrometheus([first, second]);
 
   let previous: readonly RunningNode[] = [];
   let restarting: Promise<unknown> | undefined;
@@ -172,24 +175,29 @@ export async function runChurn(machineCount: number): Promise<void> {
   await Promise.all([restarting, kill(previous)]);
 
   const hasAlerted = 'last_over_time(ALERTS{alertname="SerfMemberFailed"}[1h])';
-  await until("a dead machine raises the alert", async () => (await ask(hasAlerted)).length > 0);
-  expect(await ask('last_over_time(ALERTS{alertname="SerfServiceUnusable"}[1h])')).toEqual([]);
+  await until(
+    "a dead machine raises the alert",
+    async () => (await promQuery(hasAlerted)).length > 0,
+  );
+  expect(await promQuery('last_over_time(ALERTS{alertname="SerfServiceUnusable"}[1h])')).toEqual(
+    [],
+  );
   const fileOf = (node: string): string =>
-    readFileSync(join(folder, node, "snapshot.catalogue"), "utf8");
+    readFileSync(join(directory, node, "snapshot.catalogue"), "utf8");
   const nodes = ["lb-1", "lb-2", "survivor"];
   await until(
     "all are forgotten",
     () => !nodes.some((node) => fileOf(node).includes(GROUP)),
     120_000,
   );
-  await expect.poll(() => ask("ALERTS"), { timeout: 45_000 }).toEqual([]);
-  expect(await ask("up == 1")).toHaveLength(2);
+  await expect.poll(() => promQuery("ALERTS"), { timeout: 45_000 }).toEqual([]);
+  expect(await promQuery("up == 1")).toHaveLength(2);
   expect(survivor.agent.readiness.missingMembers).toEqual([]);
   for (const node of nodes) expect(fileOf(node).length).toBeLessThan(4_000);
 
   // The snapshot is append-only until it is compacted at 128 KiB, so it may still mention dead
   // members. Check only its size here, and then restart the agent to see which members it restores.
-  expect(readFileSync(join(folder, "lb-1/snapshot")).length).toBeLessThan(140_000);
+  expect(readFileSync(join(directory, "lb-1/snapshot")).length).toBeLessThan(140_000);
   await steady.kill("SIGTERM");
   const again = await startBalancer(first);
   await again.lists(Object.fromEntries(nodes.map((node) => [node, "alive"])));

@@ -206,14 +206,14 @@ const own: Scenario = {
     });
     const client = await harness.client(agent);
     await client.userEvent("go");
-    const refused = await harness.launch({ node_name: "a b", validate_node_names: true });
-    await refused.ends();
+    const rejected = await harness.launch({ node_name: "a b", validate_node_names: true });
+    await rejected.ends();
     await agent.sees("killed after");
     return {
       "key handler_timeout": /killed after \d+ ms/.exec(agent.output)?.[0],
       "key disable_coordinates": (await client.coordinate("one")) ?? "knows none",
       "key MsgpackUseNewTimeFormat": "is accepted",
-      "key validate_node_names": refused.output.includes("a b") && "refuses a blank",
+      "key validate_node_names": rejected.output.includes("a b") && "refuses a blank",
     };
   },
 };

@@ -52,14 +52,14 @@ const own: Scenario = {
     await run("event", "-rpc-auth=secret", `-payload-file=${payload}`, "go");
     await until("the event", () => harness.read("heard") !== "");
     const query = ["query", "-timeout=3s", `-payload-file=${payload}`];
-    const answers = [
+    const results = [
       await run(...query, "-rpc-auth=secret", "echo"),
       await run(...query, `-rpc-auth-file=${token}`, "echo"),
     ];
     await agent.kill();
     const lines = (await monitor).stdout.split("\n").filter((line) => line.startsWith("{"));
     const isEvent = lines.some((line) => line.includes('"event"'));
-    const [byFlag, byFile] = answers.map(({ stdout }) => stdout.includes("from a file"));
+    const [byFlag, byFile] = results.map(({ stdout }) => stdout.includes("from a file"));
     return {
       "command event -payload-file": harness.read("heard").trim(),
       "command query -payload-file": byFlag === true && "from a file",

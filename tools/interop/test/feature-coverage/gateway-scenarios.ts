@@ -15,12 +15,12 @@ import type { ScenarioHarness } from "./scenario-harness.ts";
 function statusFor(port: number, host: string): Promise<number> {
   return new Promise((resolve) => {
     const options = { host: "127.0.0.1", port, path: "/healthz", headers: { host } };
-    const asked = request(options, (response) => {
+    const outgoing = request(options, (response) => {
       response.resume();
       resolve(response.statusCode ?? 0);
     });
-    asked.once("error", () => resolve(0));
-    asked.end();
+    outgoing.once("error", () => resolve(0));
+    outgoing.end();
   });
 }
 

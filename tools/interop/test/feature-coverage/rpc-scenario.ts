@@ -48,19 +48,19 @@ export const rpcScenario: Scenario = {
     const events = client.events("user:deploy,query:ping");
     await events.ready;
     await client.userEvent("deploy", bytes("v1"));
-    const heard: string[] = [];
+    const received: string[] = [];
     const listening = (async () => {
       for await (const event of events) {
-        if (event.kind === "user") heard.push(`${event.name} ${Buffer.from(event.payload)}`);
+        if (event.kind === "user") received.push(`${event.name} ${Buffer.from(event.payload)}`);
         if (event.kind === "query") await client.respond(event.id, bytes("pong"));
       }
     })();
-    const answers: string[] = [];
+    const replies: string[] = [];
     const query = client.query({ name: "ping", ack: true, filterNodes: ["one"], timeoutMs: 2_000 });
-    for await (const answer of query) {
-      answers.push(answer.kind === "ack" ? "ack" : Buffer.from(answer.payload).toString());
+    for await (const reply of query) {
+      replies.push(reply.kind === "ack" ? "ack" : Buffer.from(reply.payload).toString());
     }
-    await until("the event", () => heard.length > 0);
+    await until("the event", () => received.length > 0);
     events.close();
     await listening;
 
@@ -90,10 +90,10 @@ export const rpcScenario: Scenario = {
       "rpc members": members,
       "rpc members-filtered": filtered,
       "rpc tags": tags,
-      "rpc stream": heard[0],
-      "rpc event": heard.length === 1 && "is heard",
-      "rpc query": answers.toSorted(),
-      "rpc respond": answers.includes("pong") && "is the answer",
+      "rpc stream": received[0],
+      "rpc event": received.length === 1 && "is heard",
+      "rpc query": replies.toSorted(),
+      "rpc respond": replies.includes("pong") && "is the answer",
       "rpc monitor": lines > 0 && "shows lines",
       "rpc stop": "ends the stream",
       "rpc install-key": counts[0]?.memberCount,

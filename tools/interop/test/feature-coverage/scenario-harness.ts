@@ -23,7 +23,7 @@ export type Settings = Readonly<Record<string, unknown>>;
 export class ScenarioHarness {
   readonly program: Program;
   readonly form: Form;
-  readonly #folder = mkdtempSync(join(tmpdir(), "every-entry-"));
+  readonly #directory = mkdtempSync(join(tmpdir(), "every-entry-"));
   readonly #group = new AgentGroup();
   readonly #children: ChildProcess[] = [];
   readonly #clients: RpcClient[] = [];
@@ -35,7 +35,7 @@ export class ScenarioHarness {
   }
 
   path(name: string): string {
-    return join(this.#folder, name);
+    return join(this.#directory, name);
   }
 
   write(name: string, content: string): string {
@@ -120,7 +120,7 @@ export class ScenarioHarness {
     for (const child of this.#children) child.kill();
     await Promise.all(this.#clients.map((client) => client.close()));
     await this.#group.close();
-    rmSync(this.#folder, { recursive: true, force: true });
+    rmSync(this.#directory, { recursive: true, force: true });
   }
 
   #words(settings: Settings): readonly string[] {
@@ -135,11 +135,12 @@ export class ScenarioHarness {
     }
     if (Object.keys(inFile).length === 0) return words;
     this.#fileCount += 1;
-    const folder = `config-${this.#fileCount}`;
-    mkdirSync(this.path(folder));
-    const file = this.write(join(folder, "agent.json"), JSON.stringify(inFile));
+    const directory = `config-${this.#fileCount}`;
+    mkdirSync(this.path(directory));
+    const file = this.write(join(directory, "agent.json"), JSON.stringify(inFile));
     // Vary the flag so that both `-config-file` and `-config-dir` are covered.
-    const flag = this.form === "file" ? `-config-file=${file}` : `-config-dir=${this.path(folder)}`;
+    const flag =
+      this.form === "file" ? `-config-file=${file}` : `-config-dir=${this.path(directory)}`;
     return [flag, ...words];
   }
 }

@@ -7,8 +7,8 @@ import type { RpcClient, RpcMember, RpcQuery } from "@x/agent/rpc-client";
 export const bytes = (text: string): Uint8Array => new TextEncoder().encode(text);
 
 /** Resolves to whether the request succeeded. */
-export const worked = (asked: Promise<unknown>): Promise<boolean> =>
-  asked.then(
+export const worked = (request: Promise<unknown>): Promise<boolean> =>
+  request.then(
     () => true,
     () => false,
   );
@@ -20,8 +20,8 @@ export async function memberOf(client: RpcClient, name: string): Promise<RpcMemb
 /** Sends a query and returns the concatenated response payloads. */
 export async function answerTo(client: RpcClient, query: RpcQuery): Promise<string> {
   let text = "";
-  for await (const answer of client.query(query)) {
-    if (answer.kind === "response") text += Buffer.from(answer.payload).toString();
+  for await (const reply of client.query(query)) {
+    if (reply.kind === "response") text += Buffer.from(reply.payload).toString();
   }
   return text;
 }

@@ -10,7 +10,7 @@ const reference = referenceProgram();
  * The timeout of one scenario. It is long enough for a busy machine, although a scenario takes only
  * seconds on an idle machine.
  */
-const waitTimeoutMs = 180_000;
+const scenarioTimeoutMs = 180_000;
 const ours = ourProgram();
 const runs = scenarios.flatMap((scenario) => [
   ...(scenario.forms ?? bothForms).map((form) => ({ scenario, program: ours, form })),
@@ -27,13 +27,13 @@ describe.concurrent("feature scenarios", () => {
   it.each(runs.map((run) => [run.scenario.title, run.program.name, run.form, run] as const))(
     "%s (%s, by %s)",
     async (_title, _name, _form, run) => {
-      expect(await play(run)).toEqual(run.scenario.expected);
+      expect(await runScenario(run)).toEqual(run.scenario.expected);
     },
-    waitTimeoutMs,
+    scenarioTimeoutMs,
   );
 });
 
-async function play({
+async function runScenario({
   scenario,
   program,
   form,

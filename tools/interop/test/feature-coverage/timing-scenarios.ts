@@ -137,9 +137,9 @@ const shortTimeouts: Scenario = {
     await harness.start({ node_name: "other", profile: "wan", start_join: [wan.bind] });
     const client = await harness.client(wan);
     // Retry, because piggybacking on pings occasionally completes a broadcast in time.
-    let fault: string | undefined;
-    for (let change = 0; change < 20 && fault === undefined; change += 1) {
-      fault = await client.updateTags({ set: { a: String(change) } }).then(
+    let errorMessage: string | undefined;
+    for (let change = 0; change < 20 && errorMessage === undefined; change += 1) {
+      errorMessage = await client.updateTags({ set: { a: String(change) } }).then(
         () => undefined,
         (error: unknown) => (error as Error).message,
       );
@@ -147,7 +147,7 @@ const shortTimeouts: Scenario = {
     return {
       // The TCP timeout is 1 s with the `local` profile, 10 s with `lan` and 30 s with `wan`.
       "key profile": passedMs < 9_000 && "gives up on a silent member within seconds",
-      "key broadcast_timeout": fault,
+      "key broadcast_timeout": errorMessage,
     };
   },
 };
@@ -168,11 +168,11 @@ const unreachableSeed: Scenario = {
     await agent.sees("Join failed");
     const exitCode = await agent.ends();
     const passedMs = performance.now() - startMs;
-    const tries = agent.output.split("Joining cluster...").length - 1;
+    const attempts = agent.output.split("Joining cluster...").length - 1;
     return {
       // With the default `retry_interval` of 30 s, the agent would take longer than this.
       "key retry_interval": passedMs > 1_000 && passedMs < 25_000 && "a second between the tries",
-      "key retry_max_attempts": [`${tries} tries`, `exit code ${exitCode}`],
+      "key retry_max_attempts": [`${attempts} tries`, `exit code ${exitCode}`],
     };
   },
 };

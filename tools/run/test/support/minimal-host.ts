@@ -31,17 +31,17 @@ const NETWORK_SETUP = `
   ip route del local 127.0.0.0/8 dev lo0 table local`;
 
 export class MinimalHost {
-  readonly #folder: string;
+  readonly #directory: string;
   readonly #home: string;
   readonly #project: string;
   readonly #bin: string;
 
-  /** @param folder - an empty directory outside any Git repository. */
-  constructor(folder: string) {
-    this.#folder = folder;
-    this.#home = join(folder, "home");
+  /** @param directory - an empty directory outside any Git repository. */
+  constructor(directory: string) {
+    this.#directory = directory;
+    this.#home = join(directory, "home");
     this.#project = join(this.#home, "My Projects", "serf main");
-    this.#bin = join(folder, "bin");
+    this.#bin = join(directory, "bin");
   }
 
   /**
@@ -49,18 +49,18 @@ export class MinimalHost {
    * and npm configuration, because the emulated host cannot reach a registry.
    */
   install(): void {
-    for (const path of [this.#project, this.#bin, join(this.#folder, "private")]) {
+    for (const path of [this.#project, this.#bin, join(this.#directory, "private")]) {
       mkdirSync(path, { recursive: true });
     }
     // Imitate macOS, where the path of the temporary directory contains a symbolic link.
-    symlinkSync("private", join(this.#folder, "tmp"));
+    symlinkSync("private", join(this.#directory, "tmp"));
     symlinkSync(process.execPath, join(this.#bin, "node"));
     for (const name of [...PROGRAMS, ...LINUX_PROGRAMS]) {
       const path = programOnPath(name);
       if (path !== undefined) symlinkSync(path, join(this.#bin, name));
     }
 
-    const archive = join(this.#folder, "source.tar");
+    const archive = join(this.#directory, "source.tar");
     execFileSync("git", ["archive", `--output=${archive}`, "HEAD"], { cwd: root });
     execFileSync("tar", ["-xf", archive], { cwd: this.#project });
     execFileSync(process.execPath, ["tools/run/prepare.mjs", "--no-build"], {
@@ -70,7 +70,7 @@ export class MinimalHost {
       env: { ...process.env, PATH: this.#bin, npm_config_package_import_method: "copy" },
       stdio: "pipe",
     });
-    execFileSync("chown", ["-hR", `${NOBODY}:${NOBODY}`, this.#folder]);
+    execFileSync("chown", ["-hR", `${NOBODY}:${NOBODY}`, this.#directory]);
   }
 
   /** Starts a shell command in new network and PID namespaces. Killing it kills all of its descendants. */
@@ -94,7 +94,7 @@ export class MinimalHost {
     const variables = [
       `PATH=${this.#bin}`,
       `HOME=${this.#home}`,
-      `TMPDIR=${this.#folder}/tmp/`,
+      `TMPDIR=${this.#directory}/tmp/`,
       "NO_COLOR=1",
       "npm_config_update_notifier=false",
     ];

@@ -13,8 +13,8 @@ test("a member creates a snapshot file and round-trips a Date from another realm
   const echo = defineQuery("echo");
   void echo.answer(serf, (value) => value);
 
-  const answer = echo.askMember(serf, "blue", structuredClone({ at: new Date(5) }));
+  const response = echo.askMember(serf, "blue", structuredClone({ at: new Date(5) }));
 
-  expect((await network.until(answer)).at.getTime()).toBe(5);
+  expect((await network.until(response)).at.getTime()).toBe(5);
   await network.close();
 });
