@@ -77,7 +77,7 @@ describe("AgentBackend (agent specification §4)", () => {
   it.each([
     ["leave-in-progress", "Leave already in progress"],
     ["not-alive", "Leave called after Shutdown"],
-  ] as const)("tells a leave that is %s in the reference's words", async (code, text) => {
+  ] as const)("reports the leave error %s with HashiCorp Serf's message", async (code, text) => {
     const { backend, serf, lines } = start();
     serf.failure = new SerfError(code, "x");
 

@@ -46,7 +46,7 @@ describe("a partition", () => {
 
 describe("a suspicion", () => {
   it.each(["member-suspected", "suspicion-refuted"] as const)(
-    "%s needs an explicit filter",
+    "is delivered as %s only to a filter that names that event type",
     (kind) => {
       const event = reportedEvent({ kind, member: member({ name: "foo" }) });
 

@@ -390,7 +390,7 @@ describe("serfReportText (agent specification §4)", () => {
     ["reap", false, "EventMemberReap: bar"],
     ["leave", true, "EventMemberLeave (forced): bar 127.0.0.1"],
     ["reap", true, "EventMemberReap (forced): bar 127.0.0.1"],
-  ] as const)("writes a %s (forced: %s) as recorded", (change, isForced, text) => {
+  ] as const)("formats a member %s (forced: %s) like HashiCorp Serf", (change, isForced, text) => {
     const report = { kind: "member-changed", change, member: barMember, isForced } as const;
 
     expect(serfReportText(report)).toBe(text);
@@ -401,7 +401,7 @@ describe("serfReportText (agent specification §4)", () => {
     ["user-event", "messageUserEventType: x"],
     ["query", "messageQueryType: x"],
     ["query-response", "messageQueryResponseType: x"],
-  ] as const)("writes a received %s as recorded", (messageKind, text) => {
+  ] as const)("formats a received %s message like HashiCorp Serf", (messageKind, text) => {
     expect(serfReportText({ kind: "message-received", messageKind, subject: "x" })).toBe(text);
   });
 });

@@ -40,7 +40,7 @@ function withoutOrder(printed: string): string[] {
 
 describe.skipIf(!hasSerf)("HashiCorp Serf's command line against our server", () => {
   it.each(invocations.map((conversation) => [conversation.name, conversation] as const))(
-    "prints for %s what was recorded",
+    "prints the recorded output for %s",
     async (name, conversation) => {
       const backend = new ScriptedBackend();
       scriptAgent(backend, conversation);

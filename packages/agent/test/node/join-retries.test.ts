@@ -41,7 +41,7 @@ describe("retry_join", () => {
   });
 
   it.runIf(process.platform !== "win32")(
-    "joins the other seeds while a command hangs",
+    "joins the other seeds while an exec: command hangs",
     async () => {
       const seed = await agents.start("seed");
       const retryJoin = ["exec:sleep 300", seedFile("beside", seed)];

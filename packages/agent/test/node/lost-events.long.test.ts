@@ -35,10 +35,11 @@ async function start(eventHandlers: readonly string[]) {
   return { agent, lostCount, send, log: () => lines.join("\n") };
 }
 
-it("counts the events that a slow script does not get", async () => {
+it("counts the events that are dropped for a slow script", async () => {
   const { log, lostCount, send } = await start(["user=sleep 5"]);
 
-  // One handler is running, and the queue behind it is full.
+  // The first event starts the script and the next events fill its queue, so the last 7 are
+  // dropped.
   send(1 + HANDLER_QUEUE_LIMIT + 7, 0);
 
   await until("all were delivered", () => lostCount() >= 7);
@@ -46,7 +47,7 @@ it("counts the events that a slow script does not get", async () => {
   expect(log()).toContain("is too slow, dropping events");
 });
 
-it("counts the events that a slow RPC client does not get", async () => {
+it("counts the events that are dropped for a slow RPC client", async () => {
   const { agent, log, lostCount, send } = await start([]);
   await agent.startRpc("");
   const slow = await RawRpcClient.connect(agent.rpcPort ?? 0);

@@ -98,7 +98,8 @@ describe("agent readiness", () => {
   it("is unknown to a client of an older agent, and the client keeps its connection", async () => {
     const { agent } = await agents.start("older");
     await agent.startRpc("");
-    // Misspell the command, so that the agent disconnects as an older release would.
+    // This proxy misspells the `readiness` command. The agent then disconnects because the command
+    // is unknown, just as an older release would.
     const proxy = createServer((socket) => {
       const onward = connect(agent.rpcPort ?? 0, "127.0.0.1");
       socket.on("data", (bytes) =>
@@ -231,7 +232,7 @@ describe("agent readiness", () => {
     expect(next.agent.readiness.missingMembers).toEqual([{ name: "seed", address: seed.address }]);
   });
 
-  it("does not wait for its former name", async () => {
+  it("does not treat its own former name in the snapshot as a missing member", async () => {
     const snapshotPath = snapshotWith("renamed", {});
     await (await agents.start("before", { snapshotPath })).agent.close();
 

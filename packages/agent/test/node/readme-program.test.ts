@@ -11,7 +11,7 @@ import { Metrics } from "../../src/telemetry/metrics.ts";
 const path = (name: string): string => fileURLToPath(new URL(`../../${name}`, import.meta.url));
 const program = path("examples/watch-events.mjs");
 
-it("the README's program is plain JavaScript, and follows an agent", async () => {
+it("the README's example is plain JavaScript, and prints an agent's members and events", async () => {
   const [, region] =
     /#region first-program\n([\s\S]*?)\/\/ #endregion/.exec(readFileSync(program, "utf8")) ?? [];
   const [, shown] = /```js\n([\s\S]*?)```/.exec(readFileSync(path("README.md"), "utf8")) ?? [];
@@ -40,7 +40,8 @@ it("the README's program is plain JavaScript, and follows an agent", async () =>
     let output = "";
     child.stdout.on("data", (chunk: Buffer) => void (output += chunk.toString()));
     child.stderr.on("data", (chunk: Buffer) => void (output += chunk.toString()));
-    // The example misses any event sent before it has subscribed.
+    // Send the event repeatedly, because the example misses any event sent before it has
+    // subscribed.
     await until("the program ends", () => {
       agent.backend.userEvent("enough", new TextEncoder().encode("thanks"), { coalesce: false });
       return child.exitCode !== null;

@@ -30,7 +30,7 @@ afterEach(async () => {
 });
 
 describe("RpcClient commands", () => {
-  it("lists members, with their addresses as text", async () => {
+  it("lists members, with their addresses as strings", async () => {
     const mapped = new Uint8Array(Buffer.from("00000000000000000000ffff0a090909", "hex"));
     backend.memberList = [
       member("a", { tags: { role: "web" } }),
@@ -130,7 +130,7 @@ describe("RpcClient commands", () => {
     expect(await joining).toBe(0);
   });
 
-  it("ends a call when its signal is aborted, and still receives later answers", async () => {
+  it("cancels a call when its signal is aborted, and still receives later responses", async () => {
     let finish: (contacted: number) => void = () => {};
     backend.script.join = () => new Promise((resolve) => (finish = resolve));
     const controller = new AbortController();
@@ -147,7 +147,7 @@ describe("RpcClient commands", () => {
 });
 
 describe("RpcClient streams", () => {
-  it("iterates events of every kind and answers a query", async () => {
+  it("iterates over events of every kind and responds to a query", async () => {
     const answered: number[][] = [];
     backend.script.respond = (_, payload) => answered.push([...payload]);
     const events = client.events();
@@ -172,7 +172,7 @@ describe("RpcClient streams", () => {
     expect(answered).toEqual([[42]]);
   });
 
-  it("stops the stream at the agent when the loop is left", async () => {
+  it("stops the stream at the agent when the consumer exits the loop", async () => {
     const events = client.events("user");
     await events.ready;
     events.close();
@@ -186,7 +186,7 @@ describe("RpcClient streams", () => {
     expect(collected).toEqual([]);
   });
 
-  it("fails both ready and iteration when the agent rejects", async () => {
+  it("fails both the ready promise and the iteration if the agent rejects the stream", async () => {
     const events = client.events("nonsense");
 
     await expect(events.ready).rejects.toThrow("Invalid event filter");
@@ -221,7 +221,7 @@ describe("RpcClient streams", () => {
     expect(lines).toEqual(["t [INFO] agent: one", "t [WARN] agent: three"]);
   });
 
-  it("iterates the answers to a query until it is done", async () => {
+  it("iterates over a query's acks and responses until the query ends", async () => {
     backend.script.query = () =>
       runningQuery([
         { kind: "ack", from: "a" },
@@ -326,7 +326,7 @@ describe("connectRpc", () => {
     });
   });
 
-  it("gives up on an agent that does not answer", async () => {
+  it("times out if the agent does not respond", async () => {
     const address = await listen(() => {});
 
     await expect(connectRpc({ address, timeoutMs: 50 })).rejects.toMatchObject({
@@ -334,7 +334,7 @@ describe("connectRpc", () => {
     });
   });
 
-  it("gives up when its signal is aborted", async () => {
+  it("stops connecting when its signal is aborted", async () => {
     const address = await listen(() => {});
     const controller = new AbortController();
     const connecting = connectRpc({ address, signal: controller.signal });
@@ -344,17 +344,18 @@ describe("connectRpc", () => {
     await expect(connecting).rejects.toThrow("enough");
   });
 
-  it("fails if the other program is not an agent", async () => {
+  it("fails if the server is not an agent", async () => {
     const address = await listen((write) => write("c1"));
 
     await expect(connectRpc({ address })).rejects.toMatchObject({ code: "protocol" });
   });
 
-  it("fails a call whose body is not what the command returns", async () => {
+  it("fails a call whose response body has the wrong type", async () => {
     let count = 0;
     const address = await listen((write) => {
       count += 1;
-      // The response has a number in place of the member list.
+      // The first response completes the handshake. The second has a number in place of the member
+      // list.
       write(
         count === 1
           ? "82a54572726f72a0a353657101"

@@ -2,8 +2,9 @@
  * Publishes 10,000 events to 200 streaming clients, half of which never read, while another client
  * keeps sending requests.
  *
- * A stalled client costs its socket buffer, 64 KiB of frames plus one frame, and 512 references to
- * shared events. That is about 7 MiB for 100 clients. The test allows 16 MiB above the idle server.
+ * For each stalled client, the server holds a socket buffer, up to 64 KiB of frames plus one more
+ * frame, and 512 references to shared events. That adds up to about 7 MiB for 100 clients. The test
+ * allows 16 MiB more than the idle server uses.
  */
 import { fork } from "node:child_process";
 import type { ChildProcess } from "node:child_process";
@@ -21,10 +22,13 @@ const CLIENT_COUNT = 200;
 const READER_COUNT = CLIENT_COUNT / 2;
 const EVENT_COUNT = 10_000;
 const MEMORY_BOUND_BYTES = 16 * 1024 * 1024;
-/** Response headers without an error, for sequence numbers below 128. */
+/** The encoded size of a response header that has no error and a sequence number below 128. */
 const HEADER_BYTES = 13;
 
-/** Runs the clients in a child process, so that their memory is not counted as the server's. */
+/**
+ * The script that runs the clients. It runs in a child process, so that the clients' memory is not
+ * counted as the server's.
+ */
 const clientProgram = new URL("../support/rpc-load-clients.mjs", import.meta.url);
 
 interface ClientReport {
@@ -38,7 +42,7 @@ async function ask(child: ChildProcess, message: string): Promise<ClientReport> 
   return answer;
 }
 
-/** Waits until the clients have made the given progress. */
+/** Polls the child process until the clients' progress report satisfies `isReached`. */
 async function clientsReach(
   child: ChildProcess,
   isReached: (report: ClientReport) => boolean,
@@ -57,7 +61,8 @@ const collectGarbage = runInNewContext("gc") as () => void;
 
 /** Measures the heap and buffers in use, excluding the kernel's socket buffers. */
 async function retainedBytes(): Promise<number> {
-  // The memory of buffers is given back some time after they were collected.
+  // Collect several times, because a buffer's memory is released only some time after the buffer
+  // has been garbage-collected.
   for (let round = 0; round < 3; round += 1) {
     collectGarbage();
     await setImmediate();

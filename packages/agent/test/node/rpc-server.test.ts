@@ -52,7 +52,7 @@ describe("RpcServer", () => {
     ["a claim of four gigabytes", "c6ffffffff"],
     ["a list a thousand deep", "91".repeat(1000)],
     ["a mebibyte and more in one value", `c600100001${"00".repeat(1000)}`],
-  ])("closes a connection that sends %s, and no other", async (_, bytes) => {
+  ])("closes a connection that sends %s, without affecting other connections", async (_, bytes) => {
     await start({ limits: { messageTimeoutMs: 100 } });
     const good = await open();
     const bad = await open();
@@ -75,7 +75,7 @@ describe("RpcServer", () => {
     expect(backend.logged.at(-1)).toMatch(/^\[WARN\] agent\.ipc: Closing client without handshake/);
   });
 
-  it("answers requests of one segment in order", async () => {
+  it("responds in order to requests that arrive in one TCP segment", async () => {
     await start();
     const client = await open();
     const header = (Command: string, Seq: number): object => ({ Command, Seq });
@@ -124,7 +124,7 @@ describe("RpcServer", () => {
     ]);
   });
 
-  it("shuts down after a leave that failed, too", async () => {
+  it("shuts down even if the leave fails", async () => {
     await start();
     backend.script.leave = () => Promise.reject(new Error("Leave called after Shutdown"));
     const client = await open();
@@ -239,7 +239,7 @@ describe("RpcServer", () => {
     expect(client.records).toHaveLength(1 + 1 + answerCount + 1);
   });
 
-  it("delays done after the last response, for clients that exit on done", async () => {
+  it("pauses between the last response and the done record, for clients that exit on done", async () => {
     await start();
     backend.script.query = () => runningQuery([{ kind: "ack", from: "a" }]);
     const client = await open();
@@ -252,7 +252,7 @@ describe("RpcServer", () => {
     expect(performance.now() - answeredAtMs).toBeGreaterThan(100);
   });
 
-  it("closes the queries of a client that is gone", async () => {
+  it("closes the queries of a client that has disconnected", async () => {
     await start();
     let finish = (): void => {};
     const waits = new Promise<void>((resolve) => (finish = resolve));

@@ -1,10 +1,12 @@
 /**
  * Replays conversations recorded with HashiCorp Serf against our server. A scripted backend
- * reproduces the recorded agent, and our responses must equal the recorded responses.
+ * reproduces the recorded agent, and our responses must equal the recorded responses, except for
+ * the deliberate differences in `improvements`.
  *
- * An independent codec decodes the records. For each sequence number, the test compares their
- * order, headers and bodies. It also compares the byte count, which map order does not affect. The
- * protocol does not order different sequence numbers. `improvements` lists deliberate differences.
+ * An independent msgpack codec decodes the response records. The test groups the records by
+ * sequence number, because the protocol defines their order only within such a group, and compares
+ * each group's order, headers and bodies. It also compares the byte count, which does not depend on
+ * the order of map entries.
  */
 import { until } from "@x/test-support";
 import { afterEach, describe, expect, it } from "vitest";
@@ -27,7 +29,12 @@ import { toRecords } from "../support/raw-rpc-client.ts";
 let server: RpcServer | undefined;
 afterEach(() => server?.close());
 
-/** What we send instead of what was recorded. Source: RPC specification §8, §11 and §15. */
+/**
+ * Our deliberate differences from HashiCorp Serf, keyed by conversation name. Each function
+ * converts the recorded responses to those that our server must send.
+ *
+ * Source: RPC specification §8, §11 and §15.
+ */
 const improvements: Record<string, (recorded: WireRecord[]) => WireRecord[]> = {
   // We return an error and an empty list, whereas HashiCorp Serf disconnects.
   "members-filtered-bad-regexp": (recorded) => [
@@ -40,12 +47,15 @@ const improvements: Record<string, (recorded: WireRecord[]) => WireRecord[]> = {
       body: { Members: [] },
     },
   ],
-  // We reject once, whereas HashiCorp Serf misreads the body as a second request.
+  // We send one error, whereas HashiCorp Serf misreads the body as a second request and sends two.
   "auth-missing-with-body": (recorded) => recorded.slice(0, 2),
   "cli-members-auth-missing": (recorded) => recorded.slice(0, 2),
 };
 
-/** HashiCorp Serf sends nameless records when a query ends; we do not. */
+/**
+ * Returns false for a query record with no sender name, other than the final `done` record.
+ * HashiCorp Serf sends such records when a query ends, but our server does not.
+ */
 function isNamed({ body }: WireRecord): boolean {
   return body?.["From"] !== "" || body["Type"] === "done";
 }
@@ -60,7 +70,7 @@ function authKeyOf({ name }: Conversation): string {
 
 describe("RPC server", () => {
   it.each(conversations.map((conversation) => [conversation.name, conversation] as const))(
-    "answers the recorded conversation %s as HashiCorp Serf does",
+    "responds like HashiCorp Serf in the recorded conversation %s",
     async (name, conversation) => {
       const backend = new ScriptedBackend();
       scriptAgent(backend, conversation);

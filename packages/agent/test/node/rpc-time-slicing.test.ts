@@ -4,7 +4,7 @@ import { startRpcServer } from "../../src/rpc/server/session/rpc-server.ts";
 import { RawRpcClient } from "../support/raw-rpc-client.ts";
 import { ScriptedBackend } from "../support/scripted-backend.ts";
 
-it("lets timers run between slow commands, and answers every command sent before a half-close", async () => {
+it("lets timers run between slow commands, and responds to every command sent before a half-close", async () => {
   const backend = new ScriptedBackend();
   const order: string[] = [];
   backend.script = {

@@ -17,7 +17,7 @@ import {
 type Reply = Readonly<Record<string, unknown>>;
 type Callback = (error: boolean | Error | undefined, reply: Reply) => void;
 
-/** The package has no types, so this declares the subset that the tests use. */
+/** The part of the `serf-rpc` API that these tests use. The package has no type declarations. */
 interface SerfRpc {
   readonly events: EventEmitter;
   connect(options: { rpc_host: string; rpc_port: number }, done: (error?: Error) => void): void;
@@ -31,7 +31,7 @@ const serf = new SerfRpcPackage();
 const backend = new ScriptedBackend();
 let server: RpcServer;
 
-/** Calls a command; the package adds the fields that are left out. */
+/** Calls an RPC command through `serf-rpc`, which fills in any fields missing from `body`. */
 function call(command: string, body?: object): Promise<Reply> {
   const commands = serf as unknown as Record<string, (...parameters: unknown[]) => void>;
   return new Promise((resolve, reject) => {
@@ -73,7 +73,7 @@ describe("the serf-rpc package against our server", () => {
     expect(Members).toMatchObject([{ Name: "b" }]);
   });
 
-  it("sends events, joins, changes tags", async () => {
+  it("sends events, joins a cluster and changes tags", async () => {
     await call("event", { Name: "deploy", Payload: "v1", Coalesce: false });
     expect(await call("join", { Existing: ["127.0.0.1:1"] })).toEqual({ Num: 1 });
     await call("tags", { Tags: { a: "1" } });
@@ -104,10 +104,11 @@ describe("the serf-rpc package against our server", () => {
     await expect(call("event", { Name: "x" })).rejects.toThrow("too long");
   });
 
-  it("listens to events, answers a query, and stops", async () => {
+  it("streams events, responds to a query, and stops the stream", async () => {
     const heard: Reply[] = [];
     backend.script.respond = () => {};
-    // Avoid `listen`: its stop method passes no callback, so the package throws on the response.
+    // Call `stream` directly instead of using the package's `listen`. The stop function of `listen`
+    // registers no callback, so the package throws when the response to `stop` arrives.
     const { Seq } = await call("stream", { Type: "user,query" });
     serf.events.on(String(Seq), (data: Reply) => heard.push(data));
 

@@ -38,7 +38,12 @@ beforeEach(() => {
   return () => kept.close();
 });
 
-/** Applies a member list. Returns the catalogue's members, or undefined if it is not trusted. */
+/**
+ * Passes the agent's member list to the catalogue.
+ *
+ * @returns the names and statuses of the catalogue's members, or undefined if the catalogue is not
+ *   trusted yet.
+ */
 function observe(
   members: readonly TaggedMember[],
   knowledge?: AgentView<TaggedMember>["knowledge"],
@@ -150,7 +155,7 @@ describe("the catalogue of an agent that reports its readiness", () => {
 });
 
 describe("the catalogue of an agent whose settings are unknown", () => {
-  it("is complete with another member, or after a minute", async () => {
+  it("is trusted once the agent lists another member, or after a minute", async () => {
     expect(observe([own])).toBeUndefined();
     await network.advance(REJOIN_MS);
     expect(shown()).toBe("own alive");
@@ -162,7 +167,7 @@ describe("the catalogue of an agent whose settings are unknown", () => {
     expect(kept.link).toEqual({ isReady: true, isAnswering: true, fault: "" });
   });
 
-  it("forgets members that had left, or that the same process has removed", () => {
+  it("forgets members that had left, or that the agent has removed without restarting", () => {
     observe([own, other, { ...web, status: "left" }]);
     observe([own, { ...web, status: "left" }]);
     kept.noteLoss();

@@ -109,7 +109,7 @@ describe("ownAddress", () => {
   });
 });
 
-describe("the released entry @x/agent/checks", () => {
+describe("the released entry point @x/agent/checks", () => {
   it("still reads, checks and announces services", async () => {
     const check = { Script: "exit 1", interval: "2s", timeout: "30s", RISE: 3, fall: 1 };
     const services = readServices([{ Name: "redis", port: 6379, check }, "web:1:/up"]);

@@ -12,7 +12,11 @@ import {
 
 const WEB = { "service.web": "80:passing" };
 
-/** Returns the response of a consumer whose catalogue has `web-1`, with `tags`, and `web-2`. */
+/**
+ * Returns a consumer's response to a query that asks whether it has seen a drain on `web-1`. In the
+ * consumer's catalogue, `web-1` has the tags `tags` (or is absent if they are undefined), and
+ * `web-2` has the tags `others`.
+ */
 function answerOf(
   tags: Tags | undefined,
   target: Omit<ConfirmRequest, "member">,
@@ -39,7 +43,7 @@ describe("the response to a drain confirmation query", () => {
     [{ ...WEB, "serf.drain.web": "x" }, {}, false],
     [{ ...WEB, "serf.drain.db": "x" }, { service: "web" }, false],
     [WEB, { id: "web" }, false],
-    // The consumer does not know the instance (first row) or the member (second row).
+    // In the next two rows, the consumer does not know the instance and the member respectively.
     [WEB, { id: "blue" }, false],
     [undefined, {}, false],
   ])("with tags %j and target %j has showsDrain: %s", (tags, target, showsDrain) => {

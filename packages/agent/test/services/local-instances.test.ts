@@ -172,7 +172,8 @@ describe("registered instances", () => {
     );
     await services.deregister("w19");
 
-    // The call that registered w19 no longer waits for a check, so it may already have resolved.
+    // Deregistering w19 ends the wait for its first check result, so its `register` call may
+    // already have resolved. The other 19 calls must still be waiting.
     const ids = (await services.list()).instances.map(({ id }) => id);
     expect([ids.length, ids.filter((id) => !waiting.has(id))]).toEqual([19, []]);
     await Promise.all(calls);
@@ -338,7 +339,7 @@ describe("a restart", () => {
     warnings.push(...(await services.register([blue])).warnings);
     await services.heartbeat({ id: "job" }, options);
     await services.deregisterCheck?.("service:job", options);
-    // As in earlier releases, the call has no result.
+    // `deregister` resolves to undefined, for compatibility with earlier releases.
     await expect(services.deregister("green", options)).resolves.toBeUndefined();
 
     const named =
@@ -424,7 +425,7 @@ describe("a ttl check", () => {
     await expect(services.heartbeat({ check: "c" })).rejects.toMatchObject({ code: "not-found" });
   });
 
-  it("can say that its instance is on standby", async () => {
+  it("can put its instance on standby", async () => {
     const { services, tags } = await start({ services: [job] });
 
     await services.heartbeat({ id: "job", state: "critical", output: "standby: b is active" });
@@ -468,7 +469,7 @@ describe("flap damping", () => {
   });
 
   it.each([{}, { service: "job" }, { id: "job" }])(
-    "counts neither warnings nor changes during the drain %j",
+    "counts neither warning results nor state changes during the drain of %j as flaps",
     async (target) => {
       const { services, tags } = await start({ services: [job] });
 

@@ -27,7 +27,7 @@ describe("toDialError (command line specification §3)", () => {
     expect(textOf(error)).toBe(`dial tcp 10.0.0.1:7373: connect: ${why}`);
   });
 
-  it("reports the error of a name's first address", () => {
+  it("reports the error for the first address that a host name resolves to", () => {
     const refused = { code: "ECONNREFUSED", syscall: "connect", port: 7373 };
     const error = new AggregateError([
       systemError({ ...refused, address: "::1" }),

@@ -52,7 +52,7 @@ describe("ResponseDispatcher (RPC specification §12)", () => {
     ]);
   });
 
-  it("skips a header with an unknown number, and its body", () => {
+  it("skips a header with an unknown sequence number, and its body", () => {
     call(1n, true);
 
     feed({ Error: "", Seq: 99 }, { Members: [] }, { Error: "", Seq: 98 }, { Error: "", Seq: 1 });

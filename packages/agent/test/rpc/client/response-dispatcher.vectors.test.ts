@@ -23,12 +23,20 @@ function decodeRecord(command: string, body: Uint8Array): unknown {
   return decodeValue(recordCodecs.memberEvent, body);
 }
 
-/** The decoded errors and bodies, keyed by command and sequence number. */
+/**
+ * Feeds the agent's recorded bytes to a `ResponseDispatcher`, `segmentBytes` at a time.
+ *
+ * @returns the decoded errors and bodies for each request, keyed by the request's index, command
+ *   and sequence number.
+ */
 function understand(conversation: Conversation, segmentBytes: number): Map<string, unknown[]> {
   const table = new ResponseDispatcher();
   const heard = new Map<string, unknown[]>();
   const waiting = [...requestsOf(conversation).entries()];
-  /** Requests that reuse a sequence number are registered one at a time, after each response. */
+  /**
+   * Registers the next request that has this sequence number. If several requests share a number,
+   * each is registered only after the previous one has got its response.
+   */
   const makeNext = (seq: number | bigint): void => {
     const at = waiting.findIndex(([, request]) => request.seq === seq);
     const [next] = at < 0 ? [] : waiting.splice(at, 1);
@@ -75,7 +83,10 @@ function itemsOf({ header, body }: WireRecord, at: number): unknown[] {
   return at === 0 ? [header["Error"], ...bodies] : bodies;
 }
 
-/** 64-bit fields are always decoded as bigints, even if their values are small. */
+/**
+ * Converts a recorded body's 64-bit fields to bigints, because our client decodes these fields as
+ * bigints even if their values are small.
+ */
 function normalise(body: object): object {
   return Object.fromEntries(
     Object.entries(body).map(([key, value]) => [
@@ -87,7 +98,7 @@ function normalise(body: object): object {
 
 describe("ResponseDispatcher", () => {
   it.each(conversations.map((conversation) => [conversation.name, conversation] as const))(
-    "understands the recorded conversation %s",
+    "decodes the recorded conversation %s",
     (_, conversation) => {
       const expected = recorded(conversation);
       for (let segmentBytes = 1; segmentBytes <= 16; segmentBytes += 1) {

@@ -97,7 +97,7 @@ describe("RpcSession", () => {
     ["closes its side too", false],
     ["never closes its side", true],
   ])(
-    "closes without a reset while an answer is unread, if the agent %s",
+    "closes without a reset while a response is unread, if the agent %s",
     async (_, allowHalfOpen) => {
       const server = createServer({ allowHalfOpen }).listen(0, "127.0.0.1");
       onTestFinished(() => void server.close());
@@ -106,7 +106,7 @@ describe("RpcSession", () => {
       const [[agent]] = await Promise.all([once(server, "connection"), once(socket, "connect")]);
       onTestFinished(() => void agent.destroy());
       const session = new RpcSession(socket, { writeTimeoutMs: 1_000 });
-      // This rejects if the connection is reset.
+      // This promise rejects if the client resets the connection instead of closing it cleanly.
       const ended = once(agent.resume(), "end");
 
       agent.write("a late answer");

@@ -18,7 +18,7 @@ async function collect(subscription: Subscription<string>): Promise<string[]> {
 }
 
 describe("Subscription", () => {
-  it("returns waiting and new items in order, then ends", async () => {
+  it("returns buffered and new items in order, then ends", async () => {
     const { subscription, told } = subscribe();
     subscription.grant();
     subscription.push("a");

@@ -6,10 +6,10 @@ import { connectRpc, type RpcClient } from "../../../src/rpc/client/index.ts";
 import { startRpcServer } from "../../../src/compat/rpc-server.ts";
 import { ScriptedBackend } from "../../support/scripted-backend.ts";
 
-/** Bypasses type checking, to simulate a caller in plain JavaScript. */
+/** An `RpcClient` whose methods accept any arguments, to simulate a caller in plain JavaScript. */
 type Untyped = Readonly<Record<keyof RpcClient, (...words: unknown[]) => Promise<unknown>>>;
 
-describe("an agent's parts called from plain JavaScript", () => {
+describe("agent components called from plain JavaScript", () => {
   it("report which argument is invalid", async () => {
     const start = startRpcServer as (options: object) => Promise<unknown>;
     const resolve = resolveNetwork as (config: object) => Promise<unknown>;

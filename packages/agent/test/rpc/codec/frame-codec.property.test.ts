@@ -16,7 +16,9 @@ function splitAll(segments: readonly Uint8Array[]): Uint8Array[] {
   return values;
 }
 
-/** Splits the bytes, and returns the values or the error code. */
+/**
+ * Returns the values that `FrameSplitter` finds in the segments, or the code of its `WireError`.
+ */
 function outcomeOf(segments: readonly Uint8Array[]): unknown {
   try {
     return splitAll(segments);
@@ -26,7 +28,7 @@ function outcomeOf(segments: readonly Uint8Array[]): unknown {
   }
 }
 
-describe("FrameSplitter laws", () => {
+describe("FrameSplitter properties", () => {
   it("returns the original values for any segmentation", () => {
     const stream = fc.array(encodedValue, { maxLength: 6 }).chain((values) => {
       const bytes = new Uint8Array(Buffer.concat(values));
@@ -51,7 +53,7 @@ describe("FrameSplitter laws", () => {
     );
   });
 
-  it("never holds more than the limit and one segment", () => {
+  it("never buffers more than the size limit plus one segment", () => {
     const limits = { valueBytesLimit: 64 };
     const segments = fc.array(fc.uint8Array({ maxLength: 100 }), { maxLength: 20 });
     fc.assert(

@@ -59,7 +59,7 @@ describe("FrameSplitter", () => {
   });
 
   it.each(["db40000000", "c6ffffffff", "ddffffffff", "dfffffffff", "c900100001", "dd00100000"])(
-    "rejects the claim %s before anything of it has come",
+    "rejects the oversized length prefix %s before any content arrives",
     (claim) => {
       expect(() => split(hex(claim))).toThrow(expect.objectContaining({ code: "too-large" }));
     },
@@ -79,14 +79,14 @@ describe("FrameSplitter", () => {
     expect(() => split(hex(many), limits)).toThrow(expect.objectContaining({ code: "too-large" }));
   });
 
-  it("accepts lists to the depth limit and rejects one deeper", () => {
+  it("accepts arrays nested up to the depth limit, and rejects one more level", () => {
     expect(split(hex(`${"91".repeat(32)}c0`))).toHaveLength(1);
     expect(() => split(hex(`${"91".repeat(33)}c0`))).toThrow(
       expect.objectContaining({ code: "too-deep" }),
     );
   });
 
-  it("holds no more than the unfinished value", () => {
+  it("buffers only the incomplete value", () => {
     const splitter = new FrameSplitter(requestLimits);
     for (let round = 0; round < 1000; round += 1) {
       splitter.push(hex("a161a161a1"));

@@ -89,7 +89,7 @@ describe("values (RPC specification §2 and §13)", () => {
     });
   });
 
-  it("accepts a list of small numbers for bytes, and nil for everything", () => {
+  it("accepts an array of small numbers for bytes, and nil for any type", () => {
     expect(decodeValue(bin, hex("9301ccff00"))).toEqual(Uint8Array.of(1, 255, 0));
     expect(decodeValue(eventCodec, hex("c0"))).toEqual({
       Name: "",
@@ -105,7 +105,7 @@ describe("values (RPC specification §2 and §13)", () => {
     expect(decodeValue(float, hex("ca3f800000"))).toBe(1);
   });
 
-  it("accepts a record as a list in declaration order, longer or shorter", () => {
+  it("accepts a record as an array of fields in declaration order, even with extra or missing fields", () => {
     const longer = encode(["deploy", new Uint8Array([1]), true, "unknown"]);
 
     expect(decodeValue(eventCodec, longer)).toEqual({
@@ -158,7 +158,7 @@ describe("values (RPC specification §2 and §13)", () => {
     expect(() => encodeValue(unsigned64, 1n << 64n)).toThrow(RangeError);
   });
 
-  it("agrees with another codec about every event request", () => {
+  it("matches an independent msgpack codec for any event request", () => {
     const request = fc.record({
       Name: fc.string({ unit: "grapheme", maxLength: 400 }),
       Payload: fc.option(fc.uint8Array({ maxLength: 300 })),
@@ -174,7 +174,7 @@ describe("values (RPC specification §2 and §13)", () => {
   });
 
   it.each([31, 32, 255, 256, 65_535, 65_536])(
-    "agrees with another codec about %i bytes",
+    "matches an independent msgpack codec for a value of %i bytes",
     (size) => {
       const value = { Name: "x".repeat(size), Payload: new Uint8Array(size), Coalesce: true };
 

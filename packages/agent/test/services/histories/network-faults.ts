@@ -1,6 +1,6 @@
 /**
- * Network faults that last for a whole simulated history. The machine `anchor` provides a service,
- * and `lb-2` is only a consumer.
+ * Network faults that stay in effect for a whole simulation run of `service-history.ts`. In that
+ * simulation, the machines `anchor` and `web-1` provide services, and `lb-2` is only a consumer.
  */
 import type { SerfTestNetwork } from "@x/serf/testing";
 import { TokenBucket } from "@x/swim/core/internal";
@@ -21,10 +21,16 @@ const dropping =
   (packet) =>
     isDropped(packet) ? "dropped" : "passes";
 
-/** The intermittent firewall rejects traffic during the last 4 s of each period. */
+/**
+ * The period of the intermittent firewall, which rejects traffic during the last 4 s of each
+ * period.
+ */
 export const PERIOD_MS = 40_000;
 
-/** Firewall factories by title, so that histories share no firewall state. */
+/**
+ * The network faults, keyed by description. Each value creates a new firewall, so that simulation
+ * runs share no firewall state.
+ */
 export const NETWORK_FAULTS: Readonly<Record<string, () => Firewall>> = {
   "only TCP gets through": () => dropping(({ kind }) => kind === "datagram"),
   "long datagrams are dropped": () => dropping(({ bytes }) => bytes > 1_200),
@@ -46,7 +52,7 @@ export const NETWORK_FAULTS: Readonly<Record<string, () => Firewall>> = {
       [from, to].includes("web-1") && nowMs % PERIOD_MS > PERIOD_MS - 4_000 ? "refused" : "passes",
 };
 
-/** Puts a firewall in front of every member that starts from now on. */
+/** Applies `firewall` to the traffic of every member that is started after this call. */
 export function impair(network: SerfTestNetwork, firewall: Firewall): void {
   const names = new Map<string, string>();
   const open = network.transport.bind(network);

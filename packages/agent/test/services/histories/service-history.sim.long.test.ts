@@ -1,6 +1,6 @@
 /**
- * Runs a subset of the histories in `service-history.sim.nightly.test.ts`, and injects bugs to show
- * that the invariant checks can fail.
+ * Runs a subset of the randomised simulations (histories) in `service-history.sim.nightly.test.ts`.
+ * Also injects bugs, to show that the invariant checks detect them.
  */
 import { Catalogue } from "@x/services";
 import { CatalogueReader } from "@x/services/node/internal";

@@ -1,20 +1,25 @@
 /**
  * Randomised simulation test of service discovery on five machines.
  *
- * A history is a seeded sequence of registrations, reloads and drains (single or in bursts),
- * restarts (with state files, without them, or from a machine image), packet loss, and downtimes
- * and partitions of up to many days. Faults can overlap, and about half of the histories also have
- * a permanent network fault. Every machine is a service consumer too. These invariants are checked
- * every 100 ms:
+ * A history is one simulation run: a random sequence of steps, determined by a seed. The steps are:
  *
- * 1. A consumer lists no instance that never existed, and reports no member of an image as missing.
- * 2. `web` is not empty, because the machine `anchor` always has some usable instance of it.
- * 3. `db`, which runs only on `anchor`, is not empty.
+ * - registrations, reloads and drains, singly or in bursts;
+ * - restarts with state files, without them, or from an image of another machine's disk;
+ * - packet loss, and downtimes and partitions that last up to 40 days.
+ *
+ * Faults can overlap, and about half of the histories also have a permanent network fault. Every
+ * machine is a service consumer too. These invariants are checked for each consumer every 100 ms:
+ *
+ * 1. The consumer lists no instance that never existed. It does not report a member as missing if
+ *    it knows that member only from a machine image.
+ * 2. The service `web` is not empty, because the machine `anchor` always has a usable instance of
+ *    it.
+ * 3. The service `db`, which runs only on `anchor`, is not empty.
  *
  * Invariants 2 and 3 apply once a consumer has been able to reach `anchor` for long enough, unless
- * its list state is unknown. Invariant 3 also applies during partitions, if the consumer has seen
- * `db` and has kept its state files. That guarantee ends only when the list is complete and the
- * consumer has regarded `anchor` as failed or missing for a day.
+ * its list state is `unknown`. Invariant 3 also applies during partitions, if the consumer has seen
+ * `db` and has kept its state files. That guarantee ends only when the list state is `complete` and
+ * the consumer has regarded `anchor` as failed or missing for a day.
  *
  * At the end, every consumer must have a complete list of exactly the instances that exist.
  */
@@ -31,14 +36,22 @@ const STEP_COUNT = 30;
 const CONVERGENCE_MS = 45_000;
 const HOUR_MS = 3_600_000;
 const LONG_TIMES_MS = [1.1, 2, 5, 30, 24 * 40].map((hours) => hours * HOUR_MS);
-/** `reconnect_timeout`, minus a margin for the time that passes between clock skips. */
+/**
+ * How long `anchor` must be unreachable before a consumer may forget it. This is
+ * `reconnect_timeout` (24 hours) minus a margin, because the test counts only the long outages and
+ * not the time that passes between them.
+ */
 const FORGET_MS = 22 * HOUR_MS;
-/** One history in this many simulates its first long partition instead of skipping the time. */
+/**
+ * Long partitions normally just jump the clock forward. One history in this many instead simulates
+ * its first long partition in full.
+ */
 const UNSKIPPED_EVERY = 50;
 const DB = { name: "db", id: "db-main", port: 5432 };
 
 /**
- * Runs the history for a seed.
+ * Runs the random simulation that `seed` determines.
+ *
  * @returns how often each kind of step and check occurred.
  * @throws if an invariant is violated. The message lists the steps so far.
  */
@@ -58,15 +71,21 @@ class History {
   readonly #network;
   readonly #machines: readonly Machine[];
   readonly #trace: string[] = [];
-  /** The time from which each consumer must list the services of `anchor`. */
+  /**
+   * For each consumer, the deadline by which it must list the services of `anchor`. Faults postpone
+   * the deadline.
+   */
   readonly #dueMs = new Map<Machine, number>();
   /** When each consumer first listed `db`. Reset when the consumer loses its state files. */
   readonly #sawDbMs = new Map<Machine, number>();
-  /** Total duration of the long outages since each consumer last saved `anchor` as alive. */
+  /**
+   * For each consumer, the total duration of the long partitions and downtimes since it last saved
+   * `anchor` as alive in its catalogue file. Starting from a machine image sets this to infinity.
+   */
   readonly #lostMs = new Map<Machine, number>();
   /** The time since which each consumer has continuously listed `anchor` as alive. */
   readonly #aliveMs = new Map<Machine, number>();
-  /** The machines that were last started from an image. */
+  /** The machines whose most recent start used an image of another machine's disk. */
   readonly #clones = new Set<Machine>();
   readonly #checkedRevisions = new WeakMap<object, number>();
   readonly #calendar: SkippingClock;
@@ -102,7 +121,8 @@ class History {
     this.#network.lossRatio = 0;
     for (const machine of this.#machines) if (!machine.reader) await this.#start(machine, "own");
     await this.#wait(2 * CONVERGENCE_MS);
-    // Time the final check so that it is not during or just after a periodic firewall outage.
+    // Wait until three quarters of the way through the intermittent firewall's period, so that the
+    // final check is not during or just after one of its outages.
     await this.#wait((1.75 * PERIOD_MS - (this.#nowMs % PERIOD_MS)) % PERIOD_MS);
     for (const machine of this.#machines) this.#checkFinalState(machine);
   }
@@ -202,7 +222,8 @@ class History {
 
   #configOf(name: string): readonly object[] {
     if (name.startsWith("lb")) return [];
-    // Cover both encodings: an instance fits in a tag only if it has just a name and a port.
+    // Cover both ways of announcing an instance. An instance with only a name and a port is
+    // announced in a port tag, and any other instance needs a service document.
     const web =
       this.#random() < 0.3
         ? { name: "web", port: (this.#port += 1) }
@@ -228,7 +249,8 @@ class History {
     } else {
       this.#record("start from an image", `${machine.name}, of ${disk.node}`);
       this.#clones.add(machine);
-      // An image may be of any age, and lacks the services of the machine that made it.
+      // Allow time to converge, because the catalogue in an image may be of any age, and lacks the
+      // services of the machine that the image was taken from.
       this.#dueMs.set(machine, this.#nowMs + CONVERGENCE_MS);
       this.#lostMs.set(machine, Infinity);
     }
@@ -246,7 +268,8 @@ class History {
     this.#checkInvariants(machine);
     this.#aliveMs.delete(machine);
     this.#record("crash", machine.name);
-    // The catalogue is saved every 3 s, so the file may not contain `db` yet.
+    // The catalogue is saved every 3 s. If the machine first saw `db` more recently than that, its
+    // file may lack `db`, so it is not required to remember `db` after the restart.
     if (this.#nowMs - (this.#sawDbMs.get(machine) ?? 0) <= 3_000) this.#sawDbMs.delete(machine);
     machine.crash();
     this.#noteFaults();
@@ -289,7 +312,8 @@ class History {
     if (state === "complete" && (this.#lostMs.get(machine) ?? 0) >= FORGET_MS)
       this.#sawDbMs.delete(machine);
     const has = (name: string): boolean => (catalogue.service(name)?.serving.length ?? 0) > 0;
-    // Until a cloned machine reaches a seed, it knows only the catalogue from its image.
+    // A machine that started from an image knows only that image's catalogue until it reaches a
+    // seed, so it is not yet required to list the current services.
     const hasOnlyImage = state === "remembered" && this.#lostMs.get(machine) === Infinity;
     const isDue = this.#nowMs >= (this.#dueMs.get(machine) ?? 0) && !hasOnlyImage;
     if (isDue && !has("web")) this.#fail(`${machine.name} has an empty list of web`);
@@ -323,7 +347,8 @@ class History {
     }
     const sinceMs = this.#aliveMs.get(machine) ?? this.#nowMs;
     this.#aliveMs.set(machine, sinceMs);
-    // The catalogue is saved every 3 s, so wait until the file also lists `anchor` as alive.
+    // Reset the outage total only once the catalogue file also lists `anchor` as alive. The file is
+    // saved every 3 s.
     if (this.#nowMs - sinceMs > 3_000) this.#lostMs.delete(machine);
   }
 

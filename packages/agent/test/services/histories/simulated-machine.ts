@@ -36,7 +36,7 @@ export const RETIRED = {
   status: "alive",
 };
 
-/** A catalogue file. */
+/** An in-memory stand-in for an agent's catalogue file. */
 export interface SavedFile {
   readonly lines: readonly string[];
   readonly savedMs: number;
@@ -52,9 +52,11 @@ export class Machine {
   /** The service entries in the machine's configuration. */
   config: readonly object[];
   state: MemberState = emptyMember({ hash: documentHash, keeps: "drains" });
-  /** Undefined while the agent is down. */
+  /** The machine's view of the catalogue, or undefined while its agent is down. */
   reader: CatalogueReader<RpcMember> | undefined;
-  /** Every instance that this machine has ever had, as `service port`. */
+  /**
+   * Every instance that this machine has ever had, as strings such as `db 5432` (service and port).
+   */
   readonly everHad = new Set<string>();
   readonly #network: SerfTestNetwork;
   readonly #calendar: Clock;
@@ -73,13 +75,20 @@ export class Machine {
     this.config = config;
   }
 
-  /** Returns the catalogue file with `RETIRED` added, as an image for starting other machines. */
+  /**
+   * Returns a machine image from which other machines can start. The image is a copy of this
+   * machine's catalogue file, with the member `RETIRED` added.
+   */
   takeImage(): SavedFile | undefined {
     const line = JSON.stringify({ members: [{ member: RETIRED }], documents: [] });
     return this.#file && { ...this.#file, lines: [...this.#file.lines, line] };
   }
 
-  /** @returns whether the change was applied. */
+  /**
+   * Applies a change to the machine's services, and announces the result if the agent is running.
+   *
+   * @returns whether the change was applied.
+   */
   apply(change: MemberChange): boolean {
     const nowMs = this.#network.clock.nowMs();
     const { state } = applyChange(this.state, change, {
@@ -127,7 +136,8 @@ export class Machine {
     });
     const config = { startJoin: [], retryJoin: seeds, discover: "", readyTimeoutMs: 60_000 };
     const watch = new ReadinessTracker({ serf, config, log() {} });
-    // Connection tests succeed except for `RETIRED`: faults affect agents and gossip, not services.
+    // The catalogue's connection tests to service ports succeed for every member except `RETIRED`,
+    // because the simulated faults affect only agents and gossip, not the services themselves.
     const own = new LocalCatalogue({
       serf,
       clock: this.#calendar,

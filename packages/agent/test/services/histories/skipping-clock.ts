@@ -1,11 +1,14 @@
 import type { Clock } from "@x/swim/node";
 
 /**
- * A clock for catalogues that can jump ahead by days. Simulating days of gossip would take minutes.
+ * A clock that can jump ahead by days. Only the catalogues use it, so they experience a long outage
+ * without the test having to simulate days of gossip, which would take minutes.
  */
 export class SkippingClock implements Clock {
   readonly #base: Clock;
-  /** One callback per pending timer, which reschedules the timer after a skip. */
+  /**
+   * One callback for each pending timer. After the clock jumps, the callback reschedules its timer.
+   */
   readonly #timers = new Set<() => void>();
   #skippedMs = 0;
 

@@ -45,7 +45,7 @@ describe("compileMembersFilter (RPC specification §5.1)", () => {
   });
 
   it.each(["((((a{1000}){100}){100}){100})", `(?:${"\\pL".repeat(1_000)})`])(
-    "rejects %s, which would hold up the other clients, without compiling it",
+    "rejects %s without compiling it, because that would block other clients",
     (Name) => {
       expect(() => matches({ Name })).toThrow("error parsing regexp: expression too large");
     },
@@ -65,7 +65,7 @@ describe("compileMembersFilter (RPC specification §5.1)", () => {
     expect(filter(member("foo", { tags: { raw: "\udc80" } }))).toBe(true);
   });
 
-  it("accepts an expression of exactly the limit and rejects one longer", () => {
+  it("accepts an expression at the length limit, and rejects a longer expression", () => {
     const longest = "x".repeat(EXPRESSION_BYTES_LIMIT);
 
     expect(matches({ Name: longest })).toBe(false);

@@ -5,7 +5,7 @@ import { isAllowedForServices } from "../../../../src/rpc/server/requests/servic
 import { ScriptedBackend } from "../../../support/scripted-backend.ts";
 
 describe("the services token", () => {
-  it("may use these commands, and no others", () => {
+  it("may use only the commands on its allowlist", () => {
     const allowed = (Object.keys(commands) as CommandName[]).filter((command) =>
       isAllowedForServices({ command, body: { Name: "deploy" } } as Request),
     );
@@ -19,23 +19,26 @@ describe("the services token", () => {
   it.each([
     ["full", "exec:seeds -p secret", "secret is wrong"],
     ["services", "exec:(hidden)", ""],
-  ] as const)("sees less of readiness than the RPC token: %s", (access, Text, Message) => {
-    const backend = new ScriptedBackend();
-    const text = "exec:seeds -p secret";
-    backend.readiness = () => ({
-      isReady: false,
-      reason: `nobody at ${text}`,
-      isToldWhereToJoin: true,
-      hasMetOthers: false,
-      isInDoubt: true,
-      joinAddresses: [{ text, address: "", kind: "failed", message: "secret is wrong" }],
-      missingMembers: [],
-      suspects: [],
-    });
+  ] as const)(
+    "sees redacted readiness details, unlike the RPC token (access: %s)",
+    (access, Text, Message) => {
+      const backend = new ScriptedBackend();
+      const text = "exec:seeds -p secret";
+      backend.readiness = () => ({
+        isReady: false,
+        reason: `nobody at ${text}`,
+        isToldWhereToJoin: true,
+        hasMetOthers: false,
+        isInDoubt: true,
+        joinAddresses: [{ text, address: "", kind: "failed", message: "secret is wrong" }],
+        missingMembers: [],
+        suspects: [],
+      });
 
-    expect(runCall(backend, { command: "readiness", body: null }, access)).toMatchObject({
-      Reason: `nobody at ${Text}`,
-      JoinAddresses: [{ Text, Message }],
-    });
-  });
+      expect(runCall(backend, { command: "readiness", body: null }, access)).toMatchObject({
+        Reason: `nobody at ${Text}`,
+        JoinAddresses: [{ Text, Message }],
+      });
+    },
+  );
 });

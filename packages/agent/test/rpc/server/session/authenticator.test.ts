@@ -38,7 +38,7 @@ describe("Authenticator", () => {
     expect(gate.failureDelayMs(1 + BACKOFF_RESET_MS)).toBe(50);
   });
 
-  it("does not delay answers if there is no key", () => {
+  it("does not delay responses if there is no key", () => {
     expect(new Authenticator("").failureDelayMs(0)).toBe(0);
   });
 });

@@ -37,8 +37,8 @@ function toRequest([Command, Seq, body]: [string, number, object]): Uint8Array {
   return Buffer.concat([encode({ Command, Seq }), encode(body)]);
 }
 
-describe("RpcConnection laws", () => {
-  it("never throws, sends nothing after it was closed, and keeps its limits, for all inputs", () => {
+describe("RpcConnection properties", () => {
+  it("never throws, sends nothing after closing, and stays within its limits, for any input", () => {
     const limits = { inFlightLimit: 3, streamLimit: 3, queryLimit: 3, recordLimit: 4 };
     const sessions = fc.record({
       authKey: fc.constantFrom("", "key"),
@@ -73,7 +73,7 @@ describe("RpcConnection laws", () => {
     );
   });
 
-  it("answers a session in the same way for all segment sizes", () => {
+  it("sends the same responses however the input is segmented", () => {
     const sessions = fc.array(segment, { maxLength: 10 }).chain((segments) => {
       const bytes = new Uint8Array(Buffer.concat(segments));
       const cuts = fc.array(fc.nat({ max: bytes.length }), { maxLength: 10 });

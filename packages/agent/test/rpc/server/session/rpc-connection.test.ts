@@ -182,7 +182,7 @@ describe("RpcConnection with an authentication key", () => {
 });
 
 describe("RpcConnection reading requests", () => {
-  it("answers an unknown command with an error, and closes", () => {
+  it("responds to an unknown command with an error, and closes", () => {
     const bench = new ConnectionHarness().shake();
 
     bench.send({ Command: "frobnicate\n", Seq: 1 }, { Command: "stop", Seq: 2 }, { Stop: 1 });
@@ -198,7 +198,7 @@ describe("RpcConnection reading requests", () => {
     ]);
   });
 
-  it.each(["constructor", "__proto__", "toString"])("does not know the command %s", (name) => {
+  it.each(["constructor", "__proto__", "toString"])("treats %s as an unknown command", (name) => {
     const bench = new ConnectionHarness().shake();
 
     bench.send({ Command: name, Seq: 1 });
@@ -270,7 +270,7 @@ describe("RpcConnection reading requests", () => {
       undefined,
       "Failed to evaluate request: decode failed: a number does",
     ],
-  ])("closes after %s and says why in the log", (_, bytes, text) => {
+  ])("closes after %s and logs the reason", (_, bytes, text) => {
     const bench = new ConnectionHarness().shake();
 
     if (bytes === undefined) bench.send({ Command: "query", Seq: 1 }, { RelayFactor: 256 });
@@ -437,7 +437,7 @@ describe("RpcConnection streams (RPC specification §6, §7 and §9)", () => {
     ]);
   });
 
-  it("accepts an answer until the query's deadline", () => {
+  it("accepts a query response until the query's deadline", () => {
     const bench = new ConnectionHarness().shake();
     const event = queryEvent("load", { timeoutMs: 100 });
     bench.send({ Command: "stream", Seq: 1 }, { Type: "query" });
@@ -510,7 +510,7 @@ describe("RpcConnection streams (RPC specification §6, §7 and §9)", () => {
     ]);
   });
 
-  it("has one monitor at a time", () => {
+  it("allows only one monitor at a time", () => {
     const bench = new ConnectionHarness().shake();
 
     bench.send({ Command: "monitor", Seq: 1 }, { LogLevel: "loud" });
@@ -528,7 +528,7 @@ describe("RpcConnection streams (RPC specification §6, §7 and §9)", () => {
     ]);
   });
 
-  it("drops log lines beyond 512 besides the backlog", () => {
+  it("queues 512 log lines in addition to the backlog, and drops the excess", () => {
     const bench = new ConnectionHarness().shake();
     bench.logRing = Array.from({ length: 512 }, (_, index) => `old ${index}`);
     bench.send({ Command: "monitor", Seq: 1 }, { LogLevel: "info" });
@@ -571,7 +571,7 @@ describe("RpcConnection queries (RPC specification §8)", () => {
     return action.stream;
   }
 
-  it("sends answers as they come, then done, and never a nameless record", () => {
+  it("streams acks and responses, then the done record, but never a record without a sender", () => {
     const bench = new ConnectionHarness().shake();
     const stream = startQuery(bench);
 
@@ -593,7 +593,7 @@ describe("RpcConnection queries (RPC specification §8)", () => {
     expect(bench.connection.awaitsAnswers(stream)).toBe(false);
   });
 
-  it("is not cancelled by stop", () => {
+  it("keeps a query running after a stop command", () => {
     const bench = new ConnectionHarness().shake();
     const stream = startQuery(bench);
 

@@ -12,7 +12,7 @@ describe("passesLevel (RPC specification §7)", () => {
     ["an open [bracket", "ERR", true],
     ["] closed first [DEBUG]", "ERR", false],
     ["[info] lower case", "ERR", true],
-  ] as const)("%j at %s: %s", (line, least, expected) => {
+  ] as const)("the line %j passes the minimum level %s: %s", (line, least, expected) => {
     expect(passesLevel(line, least)).toBe(expected);
   });
 });

@@ -3,7 +3,7 @@ import { PendingQueries } from "../../../../src/rpc/server/streams/pending-queri
 import { queryEvent } from "../../../support/scripted-backend.ts";
 
 describe("PendingQueries", () => {
-  it("counts from 1 and keeps an entry until its deadline", () => {
+  it("assigns IDs from 1, and keeps an entry until its deadline", () => {
     const pending = new PendingQueries(10);
     const event = queryEvent("a");
 
