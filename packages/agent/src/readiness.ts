@@ -1,10 +1,10 @@
 /**
  * Readiness: whether an agent is still waiting to find its cluster, and why.
  *
- * A newly started member knows only itself. `@x/swim` decides when it has waited long enough for
- * other members, and `readiness-tracker.ts` reports that decision together with the join outcomes
- * that explain it. Whether the service list is complete is decided separately, by `list-state.ts`
- * in `@x/services`.
+ * A newly started member knows only itself. `@x/swim` decides when the member has waited long
+ * enough for peers. `readiness-tracker.ts` reports that decision, together with the results of the
+ * join attempts. Whether the service list is complete is decided separately, by `list-state.ts` in
+ * `@x/services`.
  */
 import type { MissingMember } from "@x/serf";
 import type { AddressOutcome } from "@x/swim/node";
@@ -26,8 +26,9 @@ export interface Readiness {
   /** Whether the agent has seen a peer at any time since startup. */
   readonly hasMetOthers: boolean;
   /**
-   * Whether there may be a cluster that the agent cannot reach: it has found no peer, and either it
-   * is not ready or a seed is not responding.
+   * Whether the agent may be cut off from its cluster. True if the agent has seeds, has found no
+   * peer, and still expects to find one. For example, it is not ready yet, or a seed is not
+   * responding.
    */
   readonly isInDoubt: boolean;
   /** The latest join outcome for each address from `start_join`, `retry_join` and `discover`. */
@@ -41,8 +42,8 @@ export interface Readiness {
 }
 
 /**
- * Whether the agent expects peers but has not reached any. This is a more descriptive name for the
- * public field `isInDoubt`.
+ * Whether the agent expects peers but has not reached any. This function only gives the public
+ * field `isInDoubt` a more descriptive name.
  *
  * @param readiness - `undefined` for an agent that does not report readiness, such as HashiCorp
  * Serf.
@@ -51,32 +52,35 @@ export function hasReachedNoPeer(readiness: Pick<Readiness, "isInDoubt"> | undef
   return readiness?.isInDoubt === true;
 }
 
-/** The part of an agent's readiness that its catalogue depends on. */
+/**
+ * The readiness fields that a catalogue needs in order to decide whether its service list is
+ * complete.
+ */
 export interface AgentKnowledge extends Pick<Readiness, "isReady" | "isInDoubt" | "reason"> {
   /**
-   * Whether the agent has completed a push/pull, or expects no peers. Defaults to `isReady &&
-   * !isInDoubt`.
+   * Whether the agent has completed its first push/pull with a peer. Also true if the agent expects
+   * no peers. Defaults to `isReady && !isInDoubt`.
    */
   readonly hasExchanged?: boolean | undefined;
 }
 
 /**
- * The state of an agent as seen by a consumer of its catalogue: whether the agent is responding,
- * and whether the consumer is still waiting for a complete service list.
+ * The status of the agent from which a consumer, such as the gateway, gets its service catalogue.
+ * It says whether the agent is responding and whether the service list is ready to use.
  */
 export interface AgentLink {
   /**
-   * Whether the agent is responding and the consumer has stopped waiting for the service list. The
-   * list may still be incomplete.
+   * Whether the service list is ready to use: the agent is responding, and the initial wait for a
+   * complete list is over. That wait can end even though the list is still incomplete.
    */
   readonly isReady: boolean;
-  /** Why the agent is not ready; empty if it is. */
+  /** The reason why `isReady` is false. Empty if `isReady` is true. */
   readonly fault: string;
   /** Whether the agent is responding, even if it is not ready. Defaults to `isReady`. */
   readonly isAnswering?: boolean;
   /**
-   * Explains why the agent, although ready, may be partitioned from its cluster. Absent if there is
-   * no sign of that.
+   * A warning that the agent may be partitioned from its cluster, with the reason. It can be
+   * present even if `isReady` is true. Absent if there is no sign of a partition.
    */
   readonly doubt?: string;
   /**
@@ -86,7 +90,10 @@ export interface AgentLink {
   readonly incomplete?: string;
 }
 
-/** An `AgentLink` in which `isAnswering` is always set. */
+/**
+ * The status of the agent that supplies a catalogue. Unlike in `AgentLink`, `isAnswering` is
+ * required.
+ */
 export interface ReaderLink extends AgentLink {
   readonly isAnswering: boolean;
 }

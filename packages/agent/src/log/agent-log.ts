@@ -3,9 +3,10 @@
  * as `serf monitor`.
  *
  * Terminal output is buffered ("gated") until the agent has started, so that it does not interrupt
- * the startup banner. Monitors and syslog receive every line immediately.
+ * the startup banner. Output to monitors and syslog is not held back in this way.
  *
- * Source: agent specification §3 (gate), §4; RPC specification §7 (ring).
+ * Source: agent specification §3 (gated output), §4; RPC specification §7 (ring buffer of recent
+ * lines).
  */
 import { formatLogJson, formatLogLine, type LogComponent, type LogRecord } from "./log-line.ts";
 import { isLevelEnabled, type LogLevel } from "./log-level.ts";
@@ -20,7 +21,8 @@ export interface LogSink {
 /** Options for an `AgentLog`. */
 export interface AgentLogOptions {
   /**
-   * The lowest log level that is written to the terminal. Each log monitor chooses its own level.
+   * The lowest log level that is written to the terminal and to sinks such as syslog. Each
+   * `serf monitor` client chooses its own level.
    */
   readonly level: LogLevel;
   /** The format of log lines. */
@@ -66,8 +68,8 @@ export class AgentLog {
   /**
    * Writes one log record.
    *
-   * @param text - pass a function for lines that are frequent but rarely shown. It is called when
-   *   the line is first needed, perhaps much later, so its result must not depend on data that
+   * @param text - the message, or a function that builds it. A function saves work for lines that
+   *   are frequent but rarely shown. It may be called much later, so it must not read data that
    *   changes.
    */
   log(level: LogLevel, component: LogComponent, text: string | (() => string)): void {
@@ -86,8 +88,8 @@ export class AgentLog {
   /**
    * Writes the lines buffered during startup to the terminal, and stops buffering. Idempotent.
    *
-   * Formatting is deferred until now because the first use of local time loads the time zone data,
-   * which would double the time until the agent's ports are open.
+   * The buffered lines are formatted only here. Formatting the first timestamp loads the time zone
+   * data, and doing that earlier would double the time that the agent takes to open its ports.
    */
   openGate(): void {
     const waiting = this.#gated ?? [];

@@ -20,7 +20,8 @@ export type WriteLine = (level: LogLevel, text: string) => void;
 /**
  * Wraps a log function with the default rate limit, applied separately to each level.
  *
- * @param subject - completes the message `Suppressed 12 more lines about …`.
+ * @param subject - what the lines are about. It appears in the summary of suppressed lines:
+ *   `Suppressed 12 more lines about SUBJECT`.
  */
 export function limitLines(subject: string, write: WriteLine): WriteLine {
   const limit = new LineLimit(LINE_LIMIT, LINE_WINDOW_MS);

@@ -7,7 +7,10 @@
 import { BoundedQueue } from "@x/swim/queue/internal";
 import type { LogLevel } from "./log-level.ts";
 
-/** A formatted line for monitors, without newline or indentation. */
+/**
+ * A formatted log line as `serf monitor` clients receive it, with no indentation and no trailing
+ * newline.
+ */
 export interface LogEntry {
   readonly level: LogLevel;
   readonly line: string;

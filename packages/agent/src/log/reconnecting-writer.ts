@@ -14,7 +14,10 @@ const REOPEN_DELAY_MS = 1_000;
 
 /** Options for a {@link ReconnectingWriter}. */
 export interface ReconnectingWriterOptions {
-  /** Opens the output again. The stream must emit `close` when its reader is gone. */
+  /**
+   * Opens a new stream to the receiver, such as the syslog daemon. The stream must emit `close`
+   * when the receiver goes away.
+   */
   readonly reopen: () => Promise<Writable>;
   readonly lossLine: (count: number) => string;
 }
@@ -26,7 +29,7 @@ export interface ReconnectingWriterOptions {
 export class ReconnectingWriter {
   readonly #options: ReconnectingWriterOptions;
   #output: Writable | undefined;
-  /** Lines that the system has not accepted yet, oldest first. */
+  /** The lines that have not been written successfully yet, oldest first. */
   readonly #pending = new BoundedQueue<string>({ bytes: PENDING_BYTES_LIMIT });
   /** The number of lines at the head of `#pending` that are being written to the current output. */
   #inFlightCount = 0;
@@ -57,7 +60,7 @@ export class ReconnectingWriter {
     this.#flush();
   }
 
-  /** Closes the output after it has accepted the waiting lines. */
+  /** Flushes and closes the output stream. If the receiver is down, the buffered lines are lost. */
   close(): void {
     this.#isClosed = true;
     this.#output?.end();

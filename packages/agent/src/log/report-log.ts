@@ -1,6 +1,6 @@
 /**
- * Logs the reports of the protocol cores. Each kind of report is rate-limited, so that remote peers
- * cannot fill the disk.
+ * Logs the reports (structured diagnostics) of the Serf and SWIM layers. Each kind of report is
+ * rate-limited, so that remote peers cannot fill the disk.
  *
  * Source: wire specification §13 (logs are rate-limited).
  */
@@ -15,14 +15,18 @@ import type { LogLevel } from "./log-level.ts";
 import { LINE_LIMIT, LineLimit } from "./line-limit.ts";
 import { type LogComponent, oneLine, shortened } from "./log-line.ts";
 
-/** The number of lines allowed per window for each kind in `PEER_TRIGGERED_KINDS`. */
+/**
+ * The number of log lines allowed per rate limit window for each kind of report in
+ * `PEER_TRIGGERED_KINDS`.
+ */
 export const PEER_TRIGGERED_LINE_LIMIT = 20;
 /** The length of the rate limit window. */
 export const PEER_TRIGGERED_WINDOW_MS = 10_000;
 
 /**
- * The number of lines allowed per window for joins, and separately for leaves, failures and reaps.
- * The limit is high because such a change can affect every member of the cluster at once.
+ * The number of log lines allowed per rate limit window for each kind of membership change: join,
+ * leave, failure and reap. The limit is high because such a change can affect every member of the
+ * cluster at once.
  */
 export const MEMBER_LINE_LIMIT = 2_000;
 /**
@@ -31,7 +35,10 @@ export const MEMBER_LINE_LIMIT = 2_000;
  */
 export const UPDATE_LINE_LIMIT = 100;
 
-/** Lines are truncated to this many characters, because a name can be as long as a packet. */
+/**
+ * A report's log line is truncated to this many characters. The line may quote a name that a peer
+ * has sent, and such a name can fill a whole packet.
+ */
 export const REPORT_TEXT_LIMIT = 1_024;
 
 const LEVELS: Readonly<Record<ReportLevel, LogLevel>> = {
@@ -107,7 +114,7 @@ export class ReportLog {
     for (const each of [this.#memberLimits, this.#updateLimit, this.#otherLimits]) {
       each.reportHidden(nowMs);
     }
-    // The agent logs its own stop, with the reason.
+    // Skip this report, because the agent logs its shutdown elsewhere and includes the reason.
     if (report.kind === "shut-down") return;
     const level = LEVELS[serfReportLevel(report)];
     const component = isSwimReport(report) ? "memberlist" : "serf";
@@ -150,8 +157,9 @@ export class ReportLog {
   }
 
   /**
-   * Returns the rate limit key for a name conflict. The key includes the component, because the
-   * `memberlist` and `serf` components both log the same conflict and should be counted separately.
+   * Returns the rate limit key for a conflict over a member name. Both the `memberlist` and the
+   * `serf` component log each conflict, so the key includes the component to count their lines
+   * separately.
    */
   #conflictKey(component: LogComponent, name: string): string {
     const own = `${component} ${name}`;

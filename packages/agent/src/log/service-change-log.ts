@@ -2,9 +2,9 @@
  * Logs other members' drains and instance changes, so that any agent's log shows what happened even
  * after the affected machine is gone.
  *
- * Instance IDs are found only in service documents, which the agent never fetches just for logging.
- * The IDs therefore appear in the log only once a consumer is reading the catalogue, which causes
- * the documents to be fetched.
+ * At first the changes are derived from member tags, which contain no instance IDs. The IDs are in
+ * service documents, and the agent fetches those only once a consumer reads the catalogue. From
+ * then on, the log lines include instance IDs.
  */
 import type { SerfReport, Tags } from "@x/serf";
 import type { CatalogueView, Instance } from "@x/serf/services";
@@ -23,12 +23,13 @@ import {
 interface LastSeen {
   readonly tags: Tags;
   /**
-   * What to log when the catalogue reports a change for this member. A service document arrives
-   * later than the member's tags, and its arrival must not be mistaken for a change of state.
+   * Determines what is logged when the catalogue reports a change to this member's instances. The
+   * catalogue also reports a change when it first fetches the member's service document, and that
+   * must not be logged as a change of health.
    *
-   * - `first`: the tags are unchanged since the member was discovered. Only drains are logged.
-   * - `logged`: the current state has already been logged from the tags. Nothing is logged.
-   * - `changed`: the tags have changed. Both drains and state changes are logged.
+   * - `first`: the member is newly discovered and its tags have not changed since. Log only drains.
+   * - `logged`: the member's current state was already logged from its tags. Log nothing.
+   * - `changed`: the member's tags have changed. Log both drains and state changes.
    */
   readonly stage: "first" | "logged" | "changed";
 }
@@ -55,8 +56,8 @@ export class ServiceChangeLog {
   }
 
   /**
-   * Logs the changes that are visible in a member's tags. Reports are used instead of member events
-   * because events are coalesced, which could hide a short drain.
+   * Logs the changes that are visible in a member's tags. This uses `member-changed` reports
+   * instead of member events, because events are coalesced and could hide a short drain.
    */
   handleReport(report: SerfReport | SwimReport): void {
     if (report.kind !== "member-changed" || report.member.name === this.#localName) return;
@@ -71,8 +72,9 @@ export class ServiceChangeLog {
     const [old, now] = [tagInstanceFacts(before), tagInstanceFacts(report.member)];
     this.#logDrainLines(drainLines(old, now));
     if (seen === undefined) return;
-    // Members with and without a service document are logged in different forms. When the form
-    // changes, ignore the old states so that they are not logged as removed.
+    // States are logged per service if a member has no service document, and as totals if it has
+    // one. If the member switches between the two, ignore its old states. Otherwise they would be
+    // logged as "no longer announced".
     const isSameForm = hasDocument(before.tags) === hasDocument(tags) || now.states.size === 0;
     this.#logStateLines(stateLines(isSameForm ? old : { ...old, states: new Map() }, now));
   }
@@ -96,8 +98,8 @@ export class ServiceChangeLog {
         }
         known.set(name, after);
         const [old, now] = [instanceFacts(before), instanceFacts(after)];
-        // A member that is only remembered from before a restart has no entry in `#seen`. It
-        // defaults to the stage `logged`, so nothing is logged for it.
+        // After a restart, the catalogue can list a remembered member that the agent has not heard
+        // from yet. Such a member is not in `#seen`, and nothing is logged for it.
         const { stage = "logged" } = this.#seen.get(name) ?? {};
         if (stage !== "logged") this.#logDrainLines(drainLines(old, now));
         if (stage === "changed") this.#logStateLines(stateLines(old, now));

@@ -21,12 +21,15 @@ const SERVICES_LIMIT = 4;
 /** A snapshot of a member's drains and states. Log lines come from comparing two snapshots. */
 export interface LoggedFacts {
   readonly drains: ReadonlyMap<string, LoggedDrain>;
-  /** Maps a message prefix, such as `Service web on a is`, to the state that completes it. */
+  /**
+   * The states to log, keyed by the start of their log message. For example, `Service web on a is`
+   * maps to `critical`.
+   */
   readonly states: ReadonlyMap<string, string>;
 }
 
 interface LoggedDrain {
-  /** What is drained, for example `the service web on a`. */
+  /** The drain's target as it appears in the log, for example `the service web on node-1`. */
   readonly subject: string;
   /**
    * The reason given for the drain. It may be `undefined` for an instance drain, whose reason is
@@ -36,8 +39,8 @@ interface LoggedDrain {
 }
 
 /**
- * Extracts the drains of a whole member or a whole service from the member's tags, where such
- * drains are always visible.
+ * Extracts member-wide and service-wide drains from a member's tags. Drains of single instances are
+ * not included.
  */
 export function tagDrainFacts({ name, tags }: Pick<Member, "name" | "tags">): LoggedFacts {
   const drains = drainsInTags(tags).map((drain): [string, LoggedDrain] => {
@@ -113,7 +116,10 @@ export function drainLines({ drains: old }: LoggedFacts, { drains: now }: Logged
   ];
 }
 
-/** Returns a line for each state change, except for drains, which `drainLines` covers. */
+/**
+ * Returns a log line for each state that has changed. A change to `drained` is skipped, because
+ * `drainLines` reports it.
+ */
 export function stateLines({ states: old }: LoggedFacts, { states: now }: LoggedFacts): string[] {
   return [...new Set([...old.keys(), ...now.keys()])]
     .filter((what) => old.get(what) !== now.get(what) && now.get(what) !== "drained")
@@ -121,8 +127,8 @@ export function stateLines({ states: old }: LoggedFacts, { states: now }: Logged
 }
 
 /**
- * Returns the instances declared by port tags. The `role` tag is ignored because it has no health
- * state.
+ * Returns the instances declared by port tags. A `role` tag can also declare an instance, but it is
+ * ignored here because such an instance has no health state to log.
  */
 function portTagInstances(tags: Tags): ReturnType<typeof instancesOf> {
   return instancesOf({ name: "", status: "alive", tags: { ...tags, role: "" } });

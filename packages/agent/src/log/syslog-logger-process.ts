@@ -1,6 +1,6 @@
 /**
- * Uses the system's `logger` program to send lines to a syslog daemon with a datagram socket, which
- * Node cannot open.
+ * Sends log lines to syslog through the system's `logger` program. This is needed if the syslog
+ * daemon listens on a Unix datagram socket, because Node cannot open such sockets.
  *
  * Implementations of `logger` differ. The util-linux version reads a priority from each line and
  * accepts any socket path. The BusyBox (Alpine), macOS and BSD versions use a fixed priority and
@@ -32,8 +32,8 @@ export function findLogger(): Promise<LoggerKind> {
  * The process runs in its own session and ignores termination signals. Otherwise a terminal or
  * supervisor that signals all of the agent's processes would cut off the last log lines.
  *
- * We do not use `--id` to log under the agent's PID, because in a rootless container the system
- * rejects a message that claims another process's PID.
+ * Do not pass `--id` to make `logger` log under the agent's PID. In a rootless container, the
+ * system rejects a message that claims the PID of another process.
  */
 export function startLogger(args: readonly string[]): Promise<Writable> {
   return new Promise((resolve, reject) => {

@@ -107,8 +107,8 @@ async function utilLinuxSink(path: string, facility: number): Promise<LogSink> {
 }
 
 /**
- * Creates a sink for a `logger` that supports only one fixed priority, by starting one process per
- * log level. Lines of different levels may be reordered.
+ * Creates a sink for a `logger` program that gives all of its lines the same priority. The sink
+ * starts one `logger` process per log level, so lines of different levels may be reordered.
  */
 async function plainLoggerSink(facilityName: string): Promise<LogSink> {
   const sinks = new Map<LogLevel, LogSink>();

@@ -2,11 +2,14 @@
 import type { RpcPayload, RpcTags } from "./validate-arguments.ts";
 import type { Cancellable } from "./rpc-session.ts";
 
-/** The options of a client's stream, such as `events`. */
+/**
+ * The options of the `RpcClient` methods that return a subscription: `events`, `monitor` and
+ * `query`.
+ */
 export interface SubscribeOptions extends Cancellable {
   /**
-   * The maximum number of items buffered for a slow consumer. Excess items are dropped and counted.
-   * Default 1024.
+   * The maximum number of unread items to buffer. While the buffer is full, new items are dropped
+   * and counted in the subscription's `droppedCount`. Default 1024, or 8192 for a query.
    */
   readonly bufferLimit?: number;
 }
@@ -30,7 +33,10 @@ export interface RpcQuery {
   readonly payload?: RpcPayload;
   /** The names of the members to query. Default: all members. */
   readonly filterNodes?: readonly string[];
-  /** Selects members by an RE2 expression for each tag. Default: no filter. */
+  /**
+   * Selects the members to query by tag. Maps tag names to RE2 expressions that their values must
+   * match. Default: no filter.
+   */
   readonly filterTags?: RpcTags;
   /** Ask every member for an ack. Default false. */
   readonly ack?: boolean;

@@ -1,12 +1,14 @@
 /**
- * Queries the latest health check output from the members that have a service's port tag. Every
- * release supports this query. The query for one member's instance details is in
- * `instance-details-query.ts`.
+ * The `serf.check` query, which fetches the latest output of a service's health check from the
+ * members that have a port tag for that service. Every release supports this query.
  *
- * The payload is a service name, and each response is `STATE: OUTPUT`. The query name has no
- * `_serf_` prefix, because a HashiCorp Serf agent does not pass such queries on to RPC clients such
- * as `serf check`. Members are selected by tag, because a list of names might exceed the query size
- * limit.
+ * The payload is the service name, and each response is `STATE: OUTPUT`. Members are selected by
+ * tag, because a list of member names might exceed the query size limit.
+ *
+ * The query's name must not start with `_serf_`. A HashiCorp Serf agent does not pass such queries
+ * on to its RPC clients, so a `serf check` process could not respond.
+ *
+ * To fetch the details of one member's instances, see `services/instance-details-query.ts`.
  */
 import type { CheckState, ServiceInstance } from "@x/serf/services";
 import { serviceTagName } from "@x/services/internal";
@@ -41,7 +43,7 @@ export interface CheckAnswers extends AsyncIterable<RpcAnswer> {
   close(): unknown;
 }
 
-/** Sends a query, for example `(query) => client.query(query)`. */
+/** A function that sends a query to the cluster, for example `(query) => client.query(query)`. */
 export type AskCluster = (query: CheckQuery) => CheckAnswers | Promise<CheckAnswers>;
 
 /**
@@ -65,7 +67,10 @@ export async function askMember(
   }
 }
 
-/** Whether a process on the local member runs a health check for this service. */
+/**
+ * Whether some process, such as `serf check`, runs a health check for the service on the local
+ * member. This is detected by sending the member a `serf.check` query.
+ */
 export async function isChecked(
   member: string,
   service: string,
@@ -104,7 +109,8 @@ export async function fetchPortTagOutputs<Instance extends ServiceInstance>(
         const instance = waiting.get(answer.from);
         if (answer.kind !== "response" || instance === undefined) continue;
         const text = Buffer.from(answer.payload).toString();
-        // Ignore malformed responses, which may come from a catch-all query handler.
+        // Ignore a response that is not `STATE: OUTPUT`. It may come from an unrelated event
+        // handler that responds to every query.
         if (RESPONSE_PATTERN.test(text)) outputs.set(instance, text.replace(RESPONSE_PATTERN, ""));
         waiting.delete(answer.from);
         if (waiting.size === 0) break;

@@ -42,19 +42,19 @@ export type RpcMemberEventKind =
   | "member-update"
   | "member-reap"
   /**
-   * A large fraction of the members failed together. Delivered only if the filter lists this event.
+   * A large fraction of the members failed together. Delivered only if the event filter names it.
    */
   | "member-partition"
   | "member-partition-healed"
   /**
-   * A member is suspected or has refuted a suspicion. Delivered only if the filter lists this
-   * event.
+   * `member-suspected` means that a member is suspected of having failed, and `suspicion-refuted`
+   * that it has proved to be alive. Each is delivered only if the event filter names it.
    */
   | "member-suspected"
   | "suspicion-refuted"
   /**
-   * Some user events never reached the agent. This event has no members, and is delivered only if
-   * the filter lists it.
+   * Some user events never reached the agent. This event's `members` array is empty. Delivered only
+   * if the event filter names it.
    */
   | "user-events-lost";
 

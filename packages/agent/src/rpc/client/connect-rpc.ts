@@ -20,8 +20,9 @@ export interface ConnectRpcOptions {
    */
   readonly authKey?: string;
   /**
-   * The timeout in milliseconds for connecting, for the handshake response, and for sending each
-   * later request. There is no timeout for the responses to those later requests. Default 10,000.
+   * The timeout in milliseconds. It applies separately to connecting, to the handshake with
+   * authentication, and to writing each later request. Waiting for the response to such a request
+   * never times out. Default 10,000.
    */
   readonly timeoutMs?: number;
   /** Aborts the connection attempt. It has no effect on the returned client. */
@@ -64,8 +65,8 @@ async function openSession(
   const timer = setTimeout(() => {
     handshake.abort(new RpcError("timed-out", `handshake with ${address}: i/o timeout`));
   }, timeoutMs);
-  // Forward the abort by hand. On Node 20, `AbortSignal.any` leaks memory by leaving an entry in
-  // the caller's signal.
+  // Forward the caller's abort with a listener instead of `AbortSignal.any`. On Node 20,
+  // `AbortSignal.any` leaks memory for as long as the caller's signal exists.
   const abort = (): void => handshake.abort(signal?.reason);
   signal?.addEventListener("abort", abort);
   try {

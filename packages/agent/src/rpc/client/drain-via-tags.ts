@@ -85,8 +85,9 @@ async function readMember(
 /**
  * Lists the instances announced in the local member's port tags.
  *
- * @param wanted - the service that the caller is looking for. If it has no port tag, it is still
- *   included when `serf check` announces it in a service document.
+ * @param wanted - the service that the caller is looking for. A `serf check` process may announce
+ *   this service in a service document, without a port tag. In that case, the service is added to
+ *   the result.
  */
 export async function instancesInTags(
   { name, tags }: { readonly name: string; readonly tags: Tags },

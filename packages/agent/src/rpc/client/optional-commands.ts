@@ -3,7 +3,10 @@ import type { CommandName, RequestBody, ResponseBody } from "../commands/command
 import { refusalOf, RpcError } from "./rpc-error.ts";
 import type { Cancellable, RpcSession } from "./rpc-session.ts";
 
-/** Calls optional commands, and caches which commands the connected agent supports. */
+/**
+ * Sends commands that not every agent supports, and remembers which of them the connected agent
+ * does support.
+ */
 export class OptionalCommands {
   readonly #session: RpcSession;
   readonly #openConnection: ((options: Cancellable) => Promise<RpcSession>) | undefined;
@@ -15,9 +18,9 @@ export class OptionalCommands {
   }
 
   /**
-   * Sends a command that the agent may not support. The first time that a command is sent, it goes
-   * over a temporary second connection, because an agent disconnects a client that sends an unknown
-   * command.
+   * Sends a command that the agent may not support. An agent disconnects a client that sends an
+   * unknown command. To protect the main connection, the first use of each command goes over a
+   * temporary second connection.
    *
    * @returns `undefined` if the agent does not support the command.
    */

@@ -1,10 +1,10 @@
 /**
  * Demultiplexes an agent's messages to calls and streams by sequence number, without doing I/O.
  *
- * A response header does not say whether a body follows, so the dispatcher finds that out from the
- * pending call with the same sequence number. If the sequence number is unknown, a body may still
- * follow. The dispatcher therefore skips any value that arrives in place of a header but is not
- * one. HashiCorp Serf's client loses its place in the stream in that case.
+ * A response header does not say whether a body follows. The dispatcher learns that from the
+ * pending call with the same sequence number. If the number matches no call or stream, the
+ * dispatcher cannot know. It then expects another header, and skips the next value if that turns
+ * out to be a body. (HashiCorp Serf's client loses its place in the byte stream in this case.)
  *
  * Source: RPC specification §3, §4, §5 (which responses have a body) and §12.
  */
@@ -33,7 +33,10 @@ export interface PendingCall {
   onLost(error: RpcError): void;
 }
 
-/** Receives the records of an accepted stream, monitor or query. */
+/**
+ * Receives the records (events, log lines or query responses) of a subscription that the agent has
+ * accepted.
+ */
 export interface RecordSink {
   onRecord(body: Uint8Array): void;
   /** Called when the connection ends. `error` is `undefined` if it was closed locally. */

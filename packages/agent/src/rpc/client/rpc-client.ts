@@ -105,7 +105,8 @@ export class RpcClient implements AsyncDisposable {
   /**
    * All members that the agent knows, including those that failed or left, in no particular order.
    *
-   * @returns the same array as last time if nothing has changed. Do not modify it.
+   * @returns an array that you must not modify, because the next call may return the same array if
+   *   the members have not changed.
    */
   async members(options: Cancellable = {}): Promise<readonly RpcMember[]> {
     checkOptions("members", options);
@@ -117,7 +118,10 @@ export class RpcClient implements AsyncDisposable {
     return this.#lastMembers.members;
   }
 
-  /** Lists the members that match the filter. Each RE2 expression must match the whole value. */
+  /**
+   * Lists the members that match the filter. Each RE2 expression is anchored by adding `^` before
+   * it and `$` after it.
+   */
   async membersFiltered(
     filter: MembersFilter,
     options: Cancellable = {},
@@ -274,7 +278,11 @@ export class RpcClient implements AsyncDisposable {
     return this.call("reload", null, options);
   }
 
-  /** Returns the running configuration with secrets redacted, or `undefined` if unsupported. */
+  /**
+   * Returns the agent's running configuration, with secrets redacted.
+   *
+   * @returns `undefined` for an agent that does not support the command, such as HashiCorp Serf.
+   */
   async config(options: Cancellable = {}): Promise<ShownConfig | undefined> {
     checkOptions("config", options);
     return this.call("config", null, options);
@@ -305,7 +313,8 @@ export class RpcClient implements AsyncDisposable {
   }
 
   /**
-   * Fetches or waits for changes to the agent's catalogue.
+   * Fetches the changes to the agent's catalogue since `request.Cursor`. If `request.Wait` is set,
+   * it only waits until there is a change.
    *
    * @internal Used by `followServices`. Prefer `followServices`, which supports any agent.
    */

@@ -27,7 +27,10 @@ export type RpcRefusal =
   /** The agent does not support the command. */
   | "unsupported-command";
 
-/** Classifies a rejection by its message, because the protocol has no error codes. */
+/**
+ * Recognises the agent's error messages that a client can act on, and returns `undefined` for any
+ * other message. It compares the text because the protocol has no error codes.
+ */
 export function refusalOf(text: string): RpcRefusal | undefined {
   if (text === UNSUPPORTED_COMMAND) return "unsupported-command";
   return text.startsWith(NO_ROOM) ? "no-room" : undefined;

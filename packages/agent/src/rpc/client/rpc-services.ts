@@ -17,7 +17,12 @@ export type ServiceSender = <C extends ServiceCommand>(
 
 type Result<Call extends "drain" | "endDrain"> = Awaited<ReturnType<ServiceCalls[Call]>>;
 
-/** @param agent - used to drain by tags if the agent lacks the drain commands. */
+/**
+ * Creates the services API of an RPC client.
+ *
+ * @param agent - the fallback for an agent without the drain commands. Drains are then started and
+ *   ended by editing the member's tags.
+ */
 export function rpcServices(send: ServiceSender, agent: TagAgent): ServiceCalls {
   const need = async <Value>(what: string, sent: ReturnType<ServiceSender>): Promise<Value> => {
     const response = await sent;

@@ -23,7 +23,10 @@ export interface Cancellable {
   readonly signal?: AbortSignal | undefined;
 }
 
-/** The maximum number of calls awaiting a response, including aborted calls. */
+/**
+ * The maximum number of calls that can await a response on one connection. An aborted call still
+ * counts until its response arrives.
+ */
 export const CALL_LIMIT = 4096;
 
 /** How long `close` waits for the agent to close its side. */
@@ -45,7 +48,7 @@ export class RpcSession {
   #isClosed = false;
   #isCloseRequested = false;
 
-  /** @param socket - connected; no other code reads from it. */
+  /** @param socket - a connected socket. No other code may read from it. */
   constructor(socket: Socket, options: { readonly writeTimeoutMs: number }) {
     this.#socket = socket;
     this.#writeTimeoutMs = options.writeTimeoutMs;
@@ -90,7 +93,8 @@ export class RpcSession {
    * Sends a command. Resolves with the response, even an error response, and rejects if none
    * arrives.
    *
-   * @param read - decodes the body. Its bytes are only valid during this call.
+   * @param read - decodes the response body. The bytes passed to it are valid only until it
+   *   returns.
    */
   async call<C extends CommandName>(
     command: C,
@@ -195,7 +199,7 @@ export class RpcSession {
       call.onLost(new RpcError("client-closed", "client closed"));
       return;
     }
-    // `stop` is exempt from the limit, or the agent would keep sending a stream that nobody reads.
+    // Always let `stop` through. Otherwise the agent would keep sending a stream that nobody reads.
     if (command !== "stop" && this.#dispatcher.pendingCallCount >= CALL_LIMIT) {
       const text = `${CALL_LIMIT} calls are already pending: the agent is not keeping up`;
       call.onLost(new RpcError("too-many-calls", text));
@@ -208,9 +212,9 @@ export class RpcSession {
   }
 
   /**
-   * Writes a request. While other calls are pending, the requests from one event loop turn are
-   * batched into a single write, because socket writes dominate the cost of a call. Otherwise the
-   * request is written immediately.
+   * Writes a request to the socket. If no other call is pending, the request is written
+   * immediately. Otherwise all requests from the current tick are batched into one write, because
+   * socket writes dominate the cost of a call.
    */
   #write(bytes: Uint8Array): void {
     if (this.#socket.writableCorked === 0 && this.#dispatcher.pendingCallCount > 1) {
@@ -227,7 +231,7 @@ export class RpcSession {
     this.#socket.write(bytes, () => this.#noteWritten());
   }
 
-  /** Restarts the write timeout after each completed write. */
+  /** Records a completed write. Restarts the write timeout, or cancels it if no writes remain. */
   #noteWritten(): void {
     this.#unwrittenCount -= 1;
     if (this.#unwrittenCount > 0) {

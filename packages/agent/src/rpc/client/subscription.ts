@@ -9,7 +9,9 @@ import { AsyncQueue } from "@x/swim/queue/internal";
 
 /** Buffering options for a `Subscription`. */
 export interface SubscriptionOptions {
-  /** The maximum number of items buffered for the consumer. Excess items are dropped. */
+  /**
+   * The maximum number of unread items to buffer. While the buffer is full, new items are dropped.
+   */
   readonly bufferLimit: number;
   /** Called once when the subscription ends, whichever side ended it. */
   readonly onEnd: () => void;
@@ -29,8 +31,8 @@ export interface SubscriptionOptions {
  */
 export class Subscription<Item> implements AsyncIterable<Item>, AsyncDisposable {
   /**
-   * Resolves when the agent has accepted the subscription. Rejects with the error that iterating
-   * throws.
+   * Resolves when the agent has accepted the subscription. If the subscription fails before then,
+   * this promise rejects, and iterating throws the same error.
    */
   readonly ready: Promise<void>;
   readonly #queue: AsyncQueue<Item>;

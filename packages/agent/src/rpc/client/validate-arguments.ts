@@ -102,8 +102,8 @@ export function checkOptions(call: string, options: unknown, names: readonly str
 }
 
 /**
- * Validates that `options` is an object. Unknown properties are allowed, but a property that looks
- * like a misspelling of a known name causes one warning.
+ * Validates that `options` is an object. Unknown properties are allowed, but a warning is emitted
+ * (once per name) for any that looks like a misspelling of a name in `known`.
  */
 export function checkNames(call: string, options: unknown, known: readonly string[]): void {
   if (typeof options !== "object" || options === null)

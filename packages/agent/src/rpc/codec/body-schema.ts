@@ -39,7 +39,10 @@ interface Types {
   readonly missingMembers: readonly ValueOf<typeof missingMemberFields>[];
 }
 
-/** The fields of a record, in HashiCorp Serf's order. */
+/**
+ * The schema of a record, which maps each field name to a type name. List the fields in the order
+ * in which HashiCorp Serf encodes them.
+ */
 type Fields = Readonly<Record<string, keyof Types>>;
 
 /**
@@ -93,7 +96,10 @@ export type KeysResponse = ValueOf<typeof keysFields>;
 
 const jsonFields = { Json: "text" } as const;
 
-/** On success, `Json` holds the result. On failure, `Code` and `Message` describe the error. */
+/**
+ * The response body of a service command, such as `register`. On success, `Json` holds the result.
+ * On failure, `Code` and `Message` describe the error.
+ */
 const serviceResultFields = { Json: "text", Code: "text", Message: "text" } as const;
 
 const joinAddressFields = { Text: "text", Addr: "text", Outcome: "text", Message: "text" } as const;

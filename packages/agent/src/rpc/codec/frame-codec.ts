@@ -2,16 +2,15 @@
  * Splits a stream of bytes into MessagePack values.
  *
  * The protocol has no length field: a message ends where its value ends. `FrameSplitter` finds that
- * end, no matter how the socket splits the bytes into chunks (segments). It reads every byte once,
- * and stores at most one value and one segment. It does not decode the values; `rpc-values.ts`
- * does.
+ * end, no matter how the socket splits the bytes into chunks. It scans every byte once, and buffers
+ * at most one incomplete value plus one chunk. Decoding the values is left to `rpc-values.ts`.
  *
  * Source: RPC specification §1 (framing) and §15 (limits).
  */
 import { WireError } from "@x/swim/wire";
 import { MsgpackScanner, StreamBuffer } from "@x/swim/wire/internal";
 
-/** Limits for one value. */
+/** The size limit for one MessagePack value, which is a message's header or its body. */
 export interface FrameLimits {
   readonly valueBytesLimit: number;
 }
@@ -62,10 +61,12 @@ export class FrameSplitter {
   }
 
   /**
-   * @returns the bytes of the next complete value, valid until the next `push`; `undefined` if more
-   *   bytes are needed.
-   * @throws {WireError} `too-large`, `too-deep` or `malformed`, as early as possible. The rest of
-   *   the stream cannot be read then.
+   * Takes the next complete MessagePack value from the buffer.
+   *
+   * @returns the value's bytes, which stay valid until the next `push`, or `undefined` if more
+   *   input is needed.
+   * @throws {WireError} `too-large`, `too-deep` or `malformed`, as soon as the problem is
+   *   detectable. After such an error, the rest of the stream cannot be read.
    */
   next(): Uint8Array | undefined {
     const { bytes, start, end } = this.#buffer;

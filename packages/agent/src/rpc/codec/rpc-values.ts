@@ -1,9 +1,9 @@
 /**
- * Encodes and decodes the values of the RPC port.
+ * Encodes and decodes the MessagePack values of the RPC protocol.
  *
  * Records, lists and numbers reuse the gossip formats in `@x/swim/wire`. This file defines the
- * formats that differ. RPC uses MessagePack's newer `str 8` and `bin` types, and decodes nil to
- * `null` and maps to plain objects.
+ * formats that differ from gossip. Strings and bytes use MessagePack's newer `str 8` and `bin`
+ * types. Maps are decoded as plain objects. In a nullable field, nil is decoded as `null`.
  *
  * Source: RPC specification §2.
  */
@@ -17,9 +17,9 @@ import {
 import { joinFrames } from "./frame-codec.ts";
 
 /**
- * The size of the largest `next` value that `encodeValue` appends through the shared writer. A
- * larger value is joined separately, because the writer would have to grow and would copy the value
- * twice.
+ * The size in bytes up to which `encodeValue` copies its `next` argument into `sharedWriter`. A
+ * larger argument is concatenated afterwards instead, so that the writer does not have to grow and
+ * the bytes are copied only once.
  */
 const APPENDED_BYTES_LIMIT = 1_024;
 const sharedWriter = new MsgpackWriter();
@@ -88,7 +88,7 @@ export function textMap<T>(item: Format<T>): Format<Readonly<Record<string, T>>>
       for (let left = reader.readMapHeader(); left > 0; left -= 1) {
         entries.push([reader.readString(), item.read(reader)]);
       }
-      // `fromEntries` also handles a key named `__proto__` correctly.
+      // Unlike assignment, `fromEntries` treats `__proto__` as an ordinary key.
       return Object.fromEntries(entries);
     },
     write(writer, map) {

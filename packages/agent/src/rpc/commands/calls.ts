@@ -17,13 +17,17 @@ import type { AgentKnowledge, Readiness } from "../../readiness.ts";
 import type { BodySchema, ValueOf } from "../codec/body-schema.ts";
 
 /**
- * A permission required by an RPC command or HTTP route. Every token has `read`, so `read` must
- * never expose a secret. `services` covers local registration, heartbeats and drains. `logs` covers
- * the agent's log, shell commands and settings.
+ * A permission required by an RPC command or HTTP route.
+ *
+ * - `read`: reading cluster state. Every token has it, so it must never expose a secret.
+ * - `services`: local registration, heartbeats and drains.
+ * - `change`: other changes, such as joining, leaving, setting tags, and sending events or queries.
+ * - `keys`: managing encryption keys.
+ * - `logs`: reading the agent's log, its settings and the shell commands that it runs.
  */
 export type Permission = "read" | "services" | "change" | "keys" | "logs";
 
-/** The agent functionality available to call handlers. */
+/** The parts of the agent that the command handlers in the `calls` table can use. */
 export interface CallHost {
   /** The `Agent` itself. Extend this type if a new handler needs more of its properties. */
   readonly runningAgent: { readonly serf: LocalSerf; readonly config: CompleteAgentConfig };
@@ -38,14 +42,18 @@ export interface CallHost {
     waitAfter(cursor: string): Promise<void>;
   };
   /**
-   * Called when a client reads the catalogue. From then on the catalogue fetches service documents,
-   * so the agent can log instance changes from the catalogue instead of from member tags.
+   * Notifies the agent that a client is reading the catalogue. Reading makes the catalogue fetch
+   * service documents, so the agent can then log instance changes in more detail than member tags
+   * provide.
    */
   noteCatalogueReader(): void;
   readiness(): Readiness;
 }
 
-/** The subset of `CataloguePage` that this file uses. */
+/**
+ * The response to the `catalogue` command, reduced to the field that this file uses.
+ * `CataloguePage` is the full type.
+ */
 interface Page {
   readonly knowledge?: AgentKnowledge;
 }
@@ -63,9 +71,10 @@ export interface ServiceCaller {
 }
 
 /**
- * The request of a call, with the types of its fields.
+ * The request that a command handler receives, with typed fields.
  *
- * Do not destructure it in a parameter list, because that makes the type of `calls` circular.
+ * Do not destructure it in the handler's parameter list, because that makes the type of `calls`
+ * circular.
  */
 interface Sent<Name> {
   readonly fields: Name extends CallName ? CallFields<Name> : never;
@@ -74,11 +83,14 @@ interface Sent<Name> {
 /** An entry in the `calls` table, which declares one command. */
 interface Call<Given, Caller> {
   readonly needs: Permission;
-  /** The request schema. An empty string or 0 means that a field is omitted. */
+  /**
+   * The schema of the request body. To omit an optional field, a client sends an empty string or 0.
+   */
   readonly request: BodySchema;
   /**
-   * The response schema. With `json`, the result of `run` is sent as a JSON string. `serviceResult`
-   * does the same, and can also carry the code and message of a `ServiceError`.
+   * The schema of the response body. The schemas `json` and `serviceResult` both send the result of
+   * `run` as a JSON string. `serviceResult` can also carry the code and message of a
+   * `ServiceError`.
    */
   readonly response: BodySchema;
   /** Executes the call. If it throws, the client receives the error's message. */
@@ -88,13 +100,13 @@ interface Call<Given, Caller> {
 }
 
 /**
- * The call table. See CONTRIBUTING.md to add a call. An incomplete entry causes a compile error in
- * `callOf`.
+ * The RPC commands that this project adds to HashiCorp Serf's protocol. CONTRIBUTING.md explains
+ * how to add one. If an entry is incomplete, the compiler reports the error in `callOf`, not here.
  */
 export const calls = {
   /**
-   * Returns the catalogue changes after `Cursor`. With `Wait`, it instead long-polls for a change
-   * and returns no data.
+   * Returns the catalogue changes since `Cursor`. If `Wait` is true, the command is a long poll
+   * instead: it waits for a change and then returns an empty result.
    */
   catalogue: {
     needs: "read",
@@ -152,7 +164,10 @@ export const calls = {
       })),
     }),
   },
-  /** For `serf keys`: the names of the members that have left, the most recent first. */
+  /**
+   * Returns the names of the members that have left, the most recent first. `serf keys` uses them
+   * to warn about members that may restart with outdated keys.
+   */
   "left-members": {
     needs: "keys",
     request: null,
@@ -221,7 +236,7 @@ export const calls = {
   },
   drain: {
     needs: "services",
-    /** `For` is in nanoseconds. */
+    /** `For` is the duration of the drain in nanoseconds, or 0 for a drain that does not expire. */
     request: { Service: "text", ID: "text", Reason: "text", For: "int64", Account: "text" },
     response: "serviceResult",
     run: ({ services }: CallHost, sent: Sent<"drain">): Promise<object> =>
@@ -255,7 +270,7 @@ type Calls = typeof calls;
 interface WireReadiness extends ValueOf<Calls["readiness"]["response"]> {}
 
 export type CallName = keyof Calls;
-/** The names of the calls with this kind of response. */
+/** The names of the calls whose response schema is `Response`, for example `CallWith<"json">`. */
 export type CallWith<Response> = {
   [Name in CallName]: Calls[Name]["response"] extends Response ? Name : never;
 }[CallName];
@@ -263,14 +278,18 @@ export type CallFields<Name extends CallName> = ValueOf<Calls[Name]["request"]>;
 export type CallResult<Name extends CallName> = Awaited<ReturnType<Calls[Name]["run"]>>;
 
 /**
- * The type of a handler's `caller` argument. It is `undefined` for calls with a `json` response,
- * because the gateway also makes those calls, on behalf of any of its clients.
+ * The type of a handler's `caller` argument. A handler with a `json` response cannot use the
+ * argument, so its type is `undefined`. The gateway also runs those handlers, and does not tell
+ * them which of its clients is calling.
  */
 type CallerOf<Name> = Name extends CallWith<"json"> ? undefined : ServiceCaller;
 
 /**
- * Returns the table entry for a call, with the types of its request fields erased. Assigning
- * `calls` to `checked` makes the compiler verify every entry.
+ * Returns a command's entry in the `calls` table, with the type of its request fields widened to
+ * `unknown`.
+ *
+ * This function also type-checks the whole table: the assignment to `checked` fails to compile if
+ * any entry is invalid.
  */
 export function callOf<Name extends CallName>(
   name: Name,
@@ -280,8 +299,8 @@ export function callOf<Name extends CallName>(
 }
 
 /**
- * Runs an operation that has no result, and returns the warnings that it emits as `{ warnings }`.
- * Older clients ignore this result.
+ * Runs an operation and returns the warnings that it emits as `{ warnings }`, or `{}` if there are
+ * none. Clients from older releases ignore this result.
  */
 async function collectWarnings(
   run: (options: { readonly onWarning: (text: string) => void }) => Promise<void>,

@@ -28,12 +28,15 @@ export const AUTHENTICATION_REQUIRED = "Authentication required";
  */
 export const UNSUPPORTED_COMMAND = "Unsupported command";
 
-/** The prefix of the error message for an event rejected with `event-limit`. @internal */
+/**
+ * The start of the error message that a client receives if the agent's queue of outgoing user
+ * events is full (the error code `event-limit`). @internal
+ */
 export const NO_ROOM = "no room for the event";
 
 /** The schemas of request and response headers, and of the records that streams deliver. */
 const recordFields = {
-  /** `Seq` is chosen by the client. */
+  /** `Seq` is a sequence number that the client chooses and the response repeats. */
   requestHeader: { Command: "text", Seq: "uint64" },
   /** An empty `Error` means success. */
   responseHeader: { Seq: "uint64", Error: "text" },
@@ -47,10 +50,14 @@ const recordFields = {
     Coalesce: "boolean",
   },
   /**
-   * `ID` numbers the queries on one connection. The client passes it back in the `respond` command.
+   * `ID` identifies the query within one RPC connection. The client passes it back in the `respond`
+   * command.
    */
   queryEvent: { Event: "text", ID: "uint64", LTime: "uint64", Name: "text", Payload: "payload" },
-  /** Decodes only the discriminator of a member, user or query event. */
+  /**
+   * Only the `Event` field, which a client decodes first to tell member, user and query events
+   * apart.
+   */
   eventKind: { Event: "text" },
   /** Source: RPC specification §7. */
   log: { Log: "text" },
@@ -190,8 +197,8 @@ const responseHeaderFields = new MsgpackFields(Object.keys(recordFields.response
  *
  * Source: RPC specification §2, last rule.
  *
- * @returns the header. `namesNothing` is true if the value has neither `Command` nor `Seq`, which
- *   indicates a request body that arrived in place of a header (§11 item 3).
+ * @returns the header. `namesNothing` is true if the value has neither `Command` nor `Seq`. Such a
+ *   value is really a stray request body (§11 item 3).
  * @throws {WireError} if the value is not a header.
  */
 export function decodeRequestHeader(
@@ -211,8 +218,8 @@ export function decodeRequestHeader(
 }
 
 /**
- * Decodes a response header. Returns `undefined` if the value has neither `Seq` nor `Error`, which
- * indicates a body that arrived in place of a header.
+ * Decodes a response header. Returns `undefined` if the value has neither `Seq` nor `Error`,
+ * because such a value is really a stray body.
  */
 export function decodeResponseHeader(value: Uint8Array): ResponseHeader | undefined {
   const reader = new MsgpackReader(value);

@@ -9,7 +9,10 @@ export const CHECK_QUERY = "serf.check";
 /** The query that fetches the instance details that are not gossiped. */
 export const INSTANCE_QUERY = "serf.instance";
 
-/** The query that asks a catalogue consumer whether it has seen a drain. */
+/**
+ * The name of the query that asks the cluster's catalogue consumers whether they have seen a
+ * member's drain.
+ */
 export const CONFIRM_QUERY = "serf.confirm";
 
 /** The names of all queries about services. @internal */

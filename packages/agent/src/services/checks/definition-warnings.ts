@@ -16,7 +16,10 @@ const MYSQL_PORT = 3306;
 const PROGRAM_PATH =
   /^(?:'([^']*\/[^']*)'|"([^"$`]*\/[^"$`]*)"|([\w.+-]*\/[\w./+-]+))(?=[\s;|&]|$)/;
 
-/** The checks of an instance, or the member-level checks if `fields` is undefined. */
+/**
+ * The health checks to inspect for mistakes. `fields` identifies their instance, and is `undefined`
+ * for member-level checks.
+ */
 export interface WarnedChecks {
   readonly fields: Pick<InstanceFields, "id"> | undefined;
   readonly checks: readonly CheckDefinition[];

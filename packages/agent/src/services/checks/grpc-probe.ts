@@ -70,7 +70,8 @@ function outcomeOf({ fields, body }: Http2Response): string {
     const message = unescape(fields.get("grpc-message") ?? "");
     return `error ${status}: ${Object.hasOwn(ERRORS, status) ? ERRORS[status] : message}`;
   }
-  // Protobuf omits a field whose value is 0.
+  // Read the serving status from an uncompressed message. A missing field means status 0, because
+  // protobuf omits zero values.
   const number = body[0] === 0 && body[PREFIX_BYTES] === NUMBER_FIELD ? body[PREFIX_BYTES + 1] : 0;
   return SERVING_STATES[number ?? 0] ?? "UNKNOWN";
 }

@@ -1,11 +1,15 @@
 /**
- * A minimal HPACK codec, sufficient for one gRPC call. It decodes `:status` and headers with
- * literal names, and supports only ASCII values.
+ * A minimal codec for HPACK (HTTP/2 header compression), sufficient for one gRPC call. The decoder
+ * recognises only `:status` and the headers whose names the server sends as literal strings. Values
+ * must be ASCII.
  *
  * Source: RFC 7541 (HPACK).
  */
 
-/** A header. The name is empty if it refers to a table entry that this decoder does not know. */
+/**
+ * An HTTP/2 header. The name is empty if the server sent it as an index that this minimal decoder
+ * cannot resolve.
+ */
 export type HeaderField = readonly [name: string, value: string];
 
 /**
@@ -18,8 +22,8 @@ const STATIC_TABLE_STATUSES = ["200", "204", "206", "304", "400", "404", "500"];
 const FIRST_STATUS_INDEX = 8;
 
 /**
- * The canonical Huffman code: symbols in code order, grouped by code length in bits. Source:
- * appendix B.
+ * HPACK's canonical Huffman code. Maps each code length in bits to the characters that have a code
+ * of that length, in ascending order of their codes. Source: RFC 7541, appendix B.
  */
 const HUFFMAN_SYMBOLS: Readonly<Record<number, string>> = {
   5: "012aceiost",
@@ -105,8 +109,8 @@ export class HpackDecoder {
   }
 
   /**
-   * Reads a prefix integer: the low `bits` bits of a byte, followed by a varint if they are all
-   * set.
+   * Reads an HPACK integer. It starts in the low `bits` bits of the next byte. If those bits are
+   * all ones, a varint follows and is added to the value.
    */
   #readInteger(bits: number): number {
     const full = 2 ** bits - 1;
@@ -130,7 +134,8 @@ export class HpackDecoder {
 /** Decodes a Huffman string, stopping at the first character that is not printable ASCII. */
 function decodeHuffman(bytes: Buffer): string {
   let text = "";
-  // `rank` is the offset of the bits read so far from the first code of the same length.
+  // `length` counts the bits read for the current character. `rank` is their value minus the first
+  // code of that length, so it is an index into `HUFFMAN_SYMBOLS[length]`.
   let [rank, length] = [0, 0];
   for (let bit = 0; bit < bytes.length * 8 && length < LONGEST_CODE_BITS; bit += 1) {
     rank = 2 * rank + ((bytes.readUInt8(bit >> 3) >> (7 - (bit & 7))) & 1);

@@ -15,8 +15,8 @@ import type { CallHost } from "../../commands/calls.ts";
 export interface BackendQuery {
   readonly name: string;
   /**
-   * The query's payload, or `undefined` if it has none. This differs from an empty payload: a
-   * `_serf_ping` query is only accepted with `undefined`.
+   * The query's payload, or `undefined` if it has none. An empty payload is not the same as none:
+   * the agent rejects a `_serf_ping` query unless its payload is `undefined`.
    */
   readonly payload: Uint8Array | undefined;
   readonly filterNodes: readonly string[];
@@ -85,7 +85,10 @@ export interface Backend extends CallHost {
    * not throw.
    */
   subscribeEvents(handler: AgentEventHandler): Unsubscribe;
-  /** Like `subscribeEvents`, but reports user events that never reached the agent. */
+  /**
+   * Subscribes to notifications that some user events never reached the agent. The handler is
+   * called synchronously and must not throw.
+   */
   subscribeLosses(handler: (event: LossEvent) => void): Unsubscribe;
   /**
    * Subscribes to log lines of all levels. A line has no trailing newline. It is formatted lazily

@@ -1,4 +1,7 @@
-/** Runs a command of `calls.ts` for a client of the RPC port. */
+/**
+ * Executes the RPC commands that this project adds to HashiCorp Serf's protocol. They are declared
+ * in `calls.ts`.
+ */
 import { JsonError, readJson } from "@x/serf/node/internal";
 import { ServiceError, type ServiceInput } from "@x/services/internal";
 import { membersJson } from "../../../formats/json.ts";

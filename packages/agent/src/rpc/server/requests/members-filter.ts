@@ -9,8 +9,8 @@ import type { TaggedMember } from "@x/services/internal";
 import type { RequestBody } from "../../commands/command.ts";
 
 /**
- * The maximum expression length in bytes. RE2 matches in linear time, but compiling a 1 MiB
- * expression would block all other clients.
+ * The maximum length of a filter's regular expression, in bytes. RE2 matches in linear time, but
+ * just compiling a 1 MiB expression would block the event loop and stall all other clients.
  */
 export const EXPRESSION_BYTES_LIMIT = 4096;
 

@@ -22,7 +22,7 @@ import type { Backend } from "./backend.ts";
 import { runCall } from "./call-runner.ts";
 import { toWireCoordinate, toWireKeys, toWireMember } from "./wire-records.ts";
 
-/** Commands that the session handles itself. */
+/** The commands that `RpcConnection` handles specially, so they never reach `runRequest`. */
 type SessionCommand = "auth" | "handshake" | "monitor" | "query" | "respond" | "stop" | "stream";
 
 /** A command that is passed to the agent. */
@@ -218,14 +218,16 @@ export function startQuery(backend: Backend, request: QueryRequest): RunningQuer
     ack: request.RequestAck,
     relayFactor: request.RelayFactor,
     timeoutMs: toQueryTimeoutMs(request.Timeout),
-    // Deviation: HashiCorp Serf always waits for the deadline.
+    // Deviation: the query ends once all expected members have responded. HashiCorp Serf always
+    // waits for the deadline.
     endEarly: true,
   });
 }
 
 /**
- * Converts a query timeout from nanoseconds to milliseconds. Only 0 selects the default. As in
- * HashiCorp Serf, a negative timeout expires straight away, so it becomes the minimum of 1 ms.
+ * Converts a query timeout from nanoseconds to milliseconds. 0 stays 0 and selects the default
+ * timeout. Any other value becomes at least 1 ms, so a negative timeout expires straight away, as
+ * in HashiCorp Serf.
  */
 function toQueryTimeoutMs(timeoutNs: bigint): number {
   if (timeoutNs === 0n) return 0;

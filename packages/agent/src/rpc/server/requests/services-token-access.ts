@@ -1,6 +1,7 @@
 /**
- * Authorisation for the services token. It permits reads, and local registration, heartbeats and
- * drains. It gives no access to keys, membership changes, the log or the agent's shell commands.
+ * Decides which requests are allowed with the restricted services token. The token permits reading
+ * cluster state, and registering, heartbeating and draining local instances. It gives no access to
+ * keys, membership changes, the log or the agent's shell commands.
  */
 import { type Request, commands } from "../../commands/command.ts";
 import { SERVICE_QUERIES } from "../../commands/service-queries.ts";

@@ -11,7 +11,10 @@ const END_OF_GROUP = null;
 
 /** Caches the encoded body of the `stats` response. Callers must not modify the bytes. */
 export class StatsResponseCache {
-  /** The cache key: each group's name, keys and values, followed by `END_OF_GROUP`. */
+  /**
+   * The cached statistics as a flat array, for fast comparison. Each group appears as
+   * `name, key, value, key, value, …, END_OF_GROUP`.
+   */
   #flattenedStats: readonly (string | typeof END_OF_GROUP)[] = [];
   #encoded: Uint8Array | undefined;
 

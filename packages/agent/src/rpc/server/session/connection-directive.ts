@@ -6,7 +6,10 @@ import type { AgentRequest } from "../requests/request-runner.ts";
 import type { Access } from "../requests/services-token-access.ts";
 import type { QueryStream } from "../streams/query-stream.ts";
 
-/** An action for the driver. `run`, `respond` and `query` each require exactly one `reply` call. */
+/**
+ * An action that an `RpcConnection` asks its I/O driver to perform. For each `run`, `respond` or
+ * `query` directive, the driver must call `RpcConnection.reply` exactly once.
+ */
 export type ConnectionDirective =
   | {
       readonly kind: "run";
@@ -24,10 +27,13 @@ export type ConnectionDirective =
       readonly kind: "query";
       readonly seq: bigint;
       readonly request: QueryRequest;
-      /** Receives the query's acks and responses once the command has been acknowledged. */
+      /**
+       * Carries the members' acks and responses to the client. The driver opens it after it has
+       * replied to the `query` command.
+       */
       readonly stream: QueryStream;
     }
-  /** Closes the socket. With `flushed`, pending frames are sent first. */
+  /** Closes the socket. If `when` is `flushed`, the queued responses are sent first. */
   | { readonly kind: "close"; readonly when: "flushed" | "now" }
   | { readonly kind: "log"; readonly level: LogLevel; readonly text: string }
   | { readonly kind: "count-command" };

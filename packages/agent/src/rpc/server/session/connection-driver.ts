@@ -25,12 +25,17 @@ import type { ConnectionDirective } from "./connection-directive.ts";
  * HashiCorp Serf's CLI may exit before it has printed every response.
  */
 const DONE_GAP_MS = 200;
-/** The number of batched stream records that triggers an immediate write. */
+/**
+ * Stream records (events, log lines and query responses) are batched before they are written. Once
+ * this many have accumulated, they are written immediately.
+ */
 const RECORDS_PER_WRITE = 64;
 /**
- * The maximum number of responses batched into one socket write. Without batching, the agent used
- * 1.3 times the CPU time and reached two thirds of the throughput (500 events in flight, median of
- * three runs). Batches above 32 brought no measurable gain.
+ * The maximum number of commands whose responses are batched into one socket write. Batches above
+ * 32 brought no measurable gain.
+ *
+ * Measured with 500 events in flight (median of three runs): without batching, the agent used 1.3
+ * times the CPU time and reached two thirds of the throughput.
  */
 const COMMANDS_PER_WRITE = 32;
 /**
@@ -71,7 +76,10 @@ export class ConnectionDriver {
   /** True from the end of a time slice until the event loop has processed pending I/O. */
   #isYielding = false;
   #publishedCount = 0;
-  /** True once the client has half-closed. Its earlier commands may still be buffered. */
+  /**
+   * True once the client has closed its side of the connection. The end of input is handled only
+   * after the commands that are still buffered.
+   */
   #isEndDue = false;
   #isEnding = false;
   #isClosed = false;
@@ -189,9 +197,9 @@ export class ConnectionDriver {
   }
 
   /**
-   * Schedules a write, so that the stream records from one event loop turn are sent together. A
-   * large burst is written early. Otherwise it could overflow the streams' queues even though the
-   * socket has capacity.
+   * Schedules a write for the end of this event loop turn, so that the turn's stream records are
+   * sent together. After `RECORDS_PER_WRITE` records it writes immediately. Otherwise a large burst
+   * could overflow the streams' queues even though the socket has capacity.
    */
   #schedulePump(): void {
     this.#publishedCount += 1;
@@ -220,10 +228,12 @@ export class ConnectionDriver {
     for (let isBusy = true; isBusy;) {
       const nowMs = this.#now();
       this.#performBatch(nowMs, sliceEndMs);
-      // The write timeout runs only while the socket has unsent data.
+      // Reset the write timeout if nothing is waiting to be sent, so that idle time does not count
+      // towards it.
       if (this.#socket.writableLength === 0 && !this.#socket.writableEnded)
         this.#lastProgressMs = nowMs;
-      // Batch the responses, because a socket write costs more than most commands.
+      // Write once per batch of commands, because a socket write costs more than running most
+      // commands.
       const hasSent = this.#writer.pump(nowMs);
       this.#connection.advance(nowMs);
       if (this.#isEndDue && this.#connection.wantsInput && !this.#connection.hasDirectives) {
@@ -372,7 +382,10 @@ export class ConnectionDriver {
     this.#armTimer();
   }
 
-  /** Arms a single timer for the earlier of the connection deadline and the write deadline. */
+  /**
+   * Sets one timer for whichever comes first: the write timeout, or the next deadline of the
+   * `RpcConnection`, such as its handshake timeout.
+   */
   #armTimer(): void {
     if (this.#isClosed) return;
     const dueMs = Math.min(this.#connection.nextDeadlineMs(), this.#writeDeadlineMs());

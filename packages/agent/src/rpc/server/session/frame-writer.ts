@@ -63,8 +63,9 @@ export class FrameWriter {
     const fitsOneChunk = bytes.length <= CHUNK_BYTES;
     for (let at = 0; at < bytes.length; at += CHUNK_BYTES) {
       this.#socket.write(fitsOneChunk ? bytes : bytes.subarray(at, at + CHUNK_BYTES));
-      // The empty write calls `onProgress` once the chunk has been flushed. Make it only if the
-      // chunk was buffered, because each write callback costs an extra tick.
+      // If the chunk was buffered, follow it with an empty write, whose callback runs once the
+      // chunk has been flushed. Unbuffered chunks get no callback, because each one costs an extra
+      // tick.
       if (this.#socket.writableLength > 0) this.#socket.write(NO_BYTES, this.#onProgress);
     }
   }

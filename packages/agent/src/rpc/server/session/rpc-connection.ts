@@ -56,7 +56,10 @@ export class RpcConnection {
   readonly #handshake: SessionHandshake;
   #directives: ConnectionDirective[] = [];
   #header: RequestHeader = { Command: "", Seq: 0n };
-  /** The command whose body is expected next, or `refused` if that body must be skipped. */
+  /**
+   * The command whose header has been read and whose body comes next. It is `refused` if the
+   * command was rejected, in which case the body is skipped.
+   */
   #bodyOf: CommandName | "refused" | undefined;
   #isAwaitingDriver = false;
   #isClosing = false;
@@ -122,7 +125,8 @@ export class RpcConnection {
     if (this.#isClosing) return;
     this.#splitter.push(segment);
     this.advance(nowMs);
-    // Bound the input that accumulates while the response to a wrong token is being delayed.
+    // Disconnect an unauthenticated client that has too much unparsed input. Input can pile up
+    // because parsing pauses while the response to a wrong token is delayed.
     const isTooMuch = this.#splitter.bufferedBytes > preAuthLimits.valueBytesLimit;
     if (isTooMuch && !this.isOpen) this.#close("now");
   }
@@ -149,8 +153,9 @@ export class RpcConnection {
   }
 
   /**
-   * Parses more of the buffered input, as far as the limits allow. Call it after `takeDirectives`
-   * or `takeFrame`, either of which can unblock parsing.
+   * Parses buffered input until it runs out or parsing has to pause. Parsing pauses while a command
+   * awaits the driver, or while too many responses are outstanding. Call this method again after
+   * `takeDirectives` or `takeFrame`, because either can end the pause.
    */
   advance(nowMs: number): void {
     while (this.wantsInput && !this.#isAwaitingDriver) {
@@ -218,8 +223,8 @@ export class RpcConnection {
   }
 
   /**
-   * Starts sending a query's acks and responses to the client. Call it after `reply` has confirmed
-   * the query.
+   * Starts sending a query's acks and responses to the client. Call `reply` for the `query` command
+   * first.
    */
   openQuery(stream: QueryStream): void {
     this.#streams.openQuery(stream);
@@ -273,8 +278,9 @@ export class RpcConnection {
 
   #handleHeader(value: Uint8Array, nowMs: number): void {
     const header = decodeRequestHeader(value, this.#header);
-    // Ignore the stray body that some clients send after `members`. HashiCorp Serf would run the
-    // previous command again (RPC specification §11 item 3).
+    // Some clients send a body after `members`, which takes none. That body is read as a header
+    // without fields, so ignore it. HashiCorp Serf would run the previous command again (RPC
+    // specification §11 item 3).
     if (header.namesNothing && this.#handshake.isHandshakeDone) return;
     this.#header = { Command: header.Command, Seq: header.Seq };
     const { Command: name, Seq: seq } = header;
@@ -396,7 +402,10 @@ export class RpcConnection {
     this.#log("ERR", `${what}: ${why}`);
   }
 
-  /** Applies the message timeout only during a partial message, so idle clients stay connected. */
+  /**
+   * Starts or cancels the timeout for receiving the rest of a message. The timeout runs only while
+   * a message is partly received, so idle clients stay connected.
+   */
   #updateMessageDeadline(nowMs: number): void {
     const isMidMessage = this.#splitter.isMidValue || this.#bodyOf !== undefined;
     if (!isMidMessage || !this.wantsInput) this.#messageDeadlineMs = Infinity;

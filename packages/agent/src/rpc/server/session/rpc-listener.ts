@@ -15,7 +15,8 @@ import type { UnixAddress } from "../../unix-address.ts";
  * @throws the system error if listening fails.
  */
 export async function listenOnPort(listener: Server, host: string, port: number): Promise<void> {
-  // Prefer a host name's IPv4 address, because clients connect to that address.
+  // If a host name has several addresses, `lookupHost` returns IPv4 first. Listen on that address,
+  // because clients connect to it.
   const [address = ""] = needsLookup(host) ? await lookupHost(host) : [host];
   await listening(listener, () =>
     listener.listen(address === "" ? { port } : { port, host: address }),
@@ -23,7 +24,8 @@ export async function listenOnPort(listener: Server, host: string, port: number)
 }
 
 /**
- * Listens on a Unix socket, replacing a stale socket file unless another process is using it.
+ * Listens on a Unix socket. An existing socket file is replaced, unless another process is still
+ * listening on it.
  *
  * @throws the system error if listening fails.
  */
@@ -70,9 +72,9 @@ export function listenError(address: string, error: unknown): string {
 }
 
 /**
- * Listens with a temporary umask, so that the socket file never has more permissions than `mode`.
- * Otherwise other users could connect before the `chmod`. The umask cannot be set in a worker
- * thread.
+ * Listens with a temporary umask, so that the socket file is created with no more permissions than
+ * `mode`. Otherwise other users could connect before the caller's `chmod`. A worker thread cannot
+ * set the umask, so it listens without this protection.
  */
 function listenWithUmask(listener: Server, { mode, path }: UnixAddress): void {
   // Load `node:worker_threads` lazily, because importing it adds 3 ms to startup.

@@ -23,8 +23,8 @@ import { listenOnFile, listenOnPort } from "./rpc-listener.ts";
 import type { Backend, Unsubscribe } from "../requests/backend.ts";
 
 /**
- * The internal form of the public `RpcServerOptions`, which documents the fields in
- * `compat/rpc-server.ts`. This form requires a complete `Backend`.
+ * The options of an RPC server. The fields are documented on the public type of the same name in
+ * `compat/rpc-server.ts`. Unlike that type, this one requires a complete `Backend`.
  */
 export interface RpcServerOptions {
   readonly host: string;
@@ -51,8 +51,8 @@ export interface RpcServerCounters {
 
 const DEFAULT_CONNECTION_LIMIT = 1024;
 /**
- * The fraction of the connection limit that clients with the services token are allowed to keep
- * when the server is full. Any excess can be evicted to admit a new client.
+ * The share of the connection limit that clients with the restricted services token may occupy once
+ * the server is full. If they occupy more, one of them can be evicted to admit a new client.
  */
 const SERVICES_SHARE = 7 / 8;
 const DEFAULT_WRITE_TIMEOUT_MS = 30_000;
@@ -210,10 +210,12 @@ export class RpcServer implements AsyncDisposable {
   }
 
   /**
-   * Evicts one client when the server is full, so that other clients cannot lock the operator out.
-   * It picks the oldest client that has not completed the handshake and authentication. If there is
-   * none, it picks the newest client with the services token, provided that such clients exceed
-   * `SERVICES_SHARE` of the limit.
+   * Evicts one client from a full server, so that other clients cannot lock the operator out. The
+   * candidates, in order of preference, are:
+   *
+   * 1. The oldest client that has not completed the handshake and authentication.
+   * 2. The newest client with the services token, if such clients hold more than `SERVICES_SHARE`
+   *    of the connection limit.
    *
    * @returns whether a client was evicted.
    */
@@ -265,7 +267,8 @@ export class RpcServer implements AsyncDisposable {
       // Stop the agent even if the leave failed. Each client receives the error in its own
       // response. Source: RPC specification §5.1, leave.
     }
-    // Let the other callbacks on `leaving` queue their responses first.
+    // The connections that sent `leave` await the same promise. Yield, so that they can queue their
+    // responses before the flush below.
     await new Promise((resolve) => setImmediate(resolve));
     await Promise.all(
       [...this.#leaveRequesters].map((driver) => driver.flush(LEAVE_FLUSH_TIMEOUT_MS)),

@@ -4,11 +4,14 @@ export const defaultConnectionLimits = {
   openTimeoutMs: 30_000,
   /** The timeout in milliseconds for receiving the rest of a partial message. */
   messageTimeoutMs: 30_000,
-  /** The maximum number of concurrent commands. Additional commands wait in the socket. */
+  /**
+   * The maximum number of commands that run at the same time. At the limit, the server stops
+   * reading from the socket.
+   */
   inFlightLimit: 64,
   /**
-   * The number of unsent response bytes at which the server applies backpressure, leaving further
-   * commands in the socket.
+   * The high-water mark for unsent responses, in bytes. At this size, the server stops reading
+   * commands from the socket.
    */
   unsentBytesLimit: 262_144,
   /** The maximum number of event streams. HashiCorp Serf has no limit. */
@@ -18,8 +21,8 @@ export const defaultConnectionLimits = {
   /** The maximum number of records buffered for each stream, monitor and query. */
   recordLimit: 512,
   /**
-   * The maximum number of received queries awaiting a response. At the limit, the oldest query is
-   * evicted.
+   * The maximum number of cluster queries that are remembered so that the client can respond to
+   * them. At the limit, expired queries are evicted, or else the oldest query.
    */
   pendingQueryLimit: 4096,
 } as const;

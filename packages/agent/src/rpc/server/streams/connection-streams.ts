@@ -20,7 +20,10 @@ export interface ConnectionStreamsOptions {
   readonly outbox: ConnectionOutbox;
   readonly limits: ConnectionLimits;
   readonly recentLogLines: () => readonly string[];
-  /** Called for the first dropped record of a burst. */
+  /**
+   * Called when a stream starts dropping events or log lines because the client reads too slowly.
+   * It is not called again for that stream until its queue has emptied.
+   */
   readonly onDropping: (what: "event" | "logs") => void;
 }
 

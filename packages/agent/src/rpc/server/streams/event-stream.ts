@@ -21,12 +21,12 @@ import { toWireMember, toWirePayload } from "../requests/wire-records.ts";
  */
 export const STREAM_BYTES_LIMIT: number = 4 * 1_048_576;
 
-/** An event that is sent to any number of streams. */
+/** An agent event that is shared by the event streams of all RPC clients. */
 export class PublishedEvent {
   readonly event: EventOrLoss;
   /**
-   * The time at which the agent delivered the event. For a query, the response timeout is counted
-   * from this time.
+   * The time at which the RPC server received the event from the agent. If the event is a query,
+   * the client's time to respond starts here.
    */
   readonly publishedAtMs: number;
   #sharedBody: Uint8Array | undefined;
@@ -37,8 +37,8 @@ export class PublishedEvent {
   }
 
   /**
-   * Encodes the event as a record body. The result is cached for all streams, unless the event is a
-   * query, which gets a new ID for each stream.
+   * Encodes the event for sending. The bytes are cached and shared by all streams. A query is the
+   * exception: it is encoded each time, because each stream's copy gets its own ID for `respond`.
    */
   encode(pendingQueries: PendingQueries, nowMs: number): Uint8Array {
     const { event } = this;

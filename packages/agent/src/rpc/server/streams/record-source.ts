@@ -1,4 +1,7 @@
-/** The common interface of a connection's streams, monitor and queries. */
+/**
+ * A queue of records to send to one client: an event stream, a log monitor or the results of a
+ * query.
+ */
 export interface RecordSource {
   /** The sequence number of the command that opened the stream, repeated in every record. */
   readonly seq: bigint;
