@@ -254,7 +254,8 @@ class AgentProgram {
   async #leaveGracefully(): Promise<number> {
     this.#output.printStatus("Gracefully shutting down agent...");
     // Deviation: HashiCorp Serf times out after 3 s, although a leave can take longer (agent
-    // specification §7). Our timeout covers both leave broadcasts and the propagation delay.
+    // specification §7). A leave consists of two broadcasts and a wait for them to propagate, and
+    // our timeout allows for all three steps.
     const limitMs = 2 * this.#agent.config.broadcastTimeoutMs + LEAVE_MARGIN_MS;
     const forcedStop = this.#waitForForcedStop().then(() => 1);
     const left = this.#agent.leave().then(
@@ -272,7 +273,10 @@ class AgentProgram {
     return exitCode;
   }
 
-  /** Waits for another signal during shutdown, then abandons the pending event handlers. */
+  /**
+   * Waits for a signal that arrives while the agent is shutting down. Such a signal forces the
+   * stop, so the events that are still queued for handler scripts are discarded.
+   */
   async #waitForForcedStop(): Promise<void> {
     await this.#signals.secondSignal();
     this.#agent.abandonHandlers();
@@ -311,8 +315,8 @@ class AgentProgram {
 const LOG_GATE_DELAY_MS = 30;
 
 /**
- * The time that a graceful leave may take in addition to its two broadcasts. It covers the wait for
- * the leave to propagate through the cluster, plus a safety margin.
+ * The part of the leave timeout that is added to the time for the two leave broadcasts. It covers
+ * the wait for the leave to propagate through the cluster, plus a safety margin.
  */
 const LEAVE_MARGIN_MS = 3_000;
 

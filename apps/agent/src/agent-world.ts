@@ -21,8 +21,9 @@ export interface AgentWorld {
    */
   onSignal(handler: (signal: NodeJS.Signals) => void): () => void;
   /**
-   * Keeps the process running after uncaught errors in background tasks, and reports those errors
-   * and any lost output.
+   * Keeps the process running after uncaught errors in background tasks, and passes those errors to
+   * `report`. `report` is also called when output lines were dropped because their reader was too
+   * slow.
    *
    * @returns a function that restores the default handling of uncaught errors.
    */

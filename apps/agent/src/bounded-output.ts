@@ -1,9 +1,10 @@
 /**
  * A bounded write buffer for the agent's standard output or standard error.
  *
- * Node buffers writes to a pipe or socket in memory, so a stalled pager or log collector would
- * cause unbounded growth. Files and terminals are written synchronously and need no buffer, but
- * pausing a terminal with Ctrl-S also blocks the agent.
+ * Node buffers writes to a pipe or socket in memory. Without a limit, that buffer would keep
+ * growing if the reader, such as a pager or log collector, stalled. Writes to files and terminals
+ * are synchronous, so they do not pile up. However, this means that pausing a terminal with Ctrl-S
+ * blocks the agent.
  *
  * Source: Node's documentation, "A note on process I/O".
  */

@@ -3,8 +3,8 @@
  *
  * V8 collects garbage only while a program allocates. An idle agent allocates almost nothing, so
  * the 40 MB of garbage from joining 10,000 members would stay for hours. We therefore force a
- * collection when the heap has grown substantially and then stabilised. Two passes of 10 to 40 ms
- * each are needed, because the first pass only marks pages as free.
+ * collection when the heap has grown substantially and then stabilised. It takes two passes of 10
+ * to 40 ms each: the first marks pages as free, and the second releases them.
  */
 import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
@@ -42,7 +42,8 @@ export class IdleGc {
     if (this.#needsSecondPass) {
       this.#needsSecondPass = false;
       this.#collect();
-      // Use the next sample as the new baseline, because releasing the pages takes time.
+      // The heap takes a while to shrink after a collection, so measure future growth from the next
+      // sample instead of this one.
       this.#baselineBytes = undefined;
       return;
     }

@@ -18,8 +18,8 @@ export function main(args: readonly string[], version: () => string): void {
   } else if (args.some((arg) => ["-v", "-version", "--version"].includes(arg))) {
     process.stdout.write(`${version()}\n`);
   } else {
-    // Read the raw arguments first, because `hideSecrets` overwrites the process's command line in
-    // order to hide secrets from `ps`.
+    // `exactWords` reads the process's command line, so call it before `hideSecrets`, which
+    // overwrites the keys and tokens there.
     const given = exactWords(args);
     hideSecrets();
     const world = processWorld(usage);

@@ -1,7 +1,7 @@
 /**
- * Detects listen addresses that do not belong to this machine. The agent cannot start here with
- * such an address, but the configuration may be meant for another machine, so the result is a
- * warning instead of an error.
+ * Detects listen addresses that do not belong to this machine. Such an address would prevent the
+ * agent from starting here. It is nevertheless only a warning, because the configuration may be
+ * meant for another machine.
  */
 import { createSocket } from "node:dgram";
 import { once } from "node:events";
@@ -9,7 +9,11 @@ import { isIPv6 } from "node:net";
 import { type AgentConfig, defaultAgentConfig, NetworkError, resolveNetwork } from "@x/agent";
 import type { ExaminedConfig } from "@x/agent/internal";
 
-/** The `bind` errors that indicate an unusable address. Source: bind(2), ipv6(7). */
+/**
+ * The error codes from binding a socket that mean that this machine cannot listen on the address.
+ *
+ * Source: bind(2), ipv6(7).
+ */
 const NON_LOCAL_ERROR_CODES = new Set(["EADDRNOTAVAIL", "EAFNOSUPPORT", "EINVAL", "ENODEV"]);
 
 /**

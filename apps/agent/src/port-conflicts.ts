@@ -71,7 +71,8 @@ function isConflict(a: Listener, b: Listener): boolean {
 }
 
 function covers({ address, field }: Listener, other: string): boolean {
-  // The gossip listener treats 0.0.0.0 as dual-stack. For other listeners, it covers only IPv4.
+  // On 0.0.0.0, the gossip listener (`bind`) occupies its port on all IPv4 and IPv6 addresses. The
+  // other listeners occupy theirs only on IPv4 addresses.
   if (address === "0.0.0.0") return field === "bind" || isIPv4(other);
   return address === "::" || address === other;
 }

@@ -23,12 +23,15 @@ import {
 
 /** A check that validates part of a configuration without side effects. */
 export interface PreflightCheck {
-  /** The setting to cite in the error message, unless the thrown error has a `field`. */
+  /**
+   * The setting that an error from this check is attributed to. If the check throws an `AgentError`
+   * with its own `field`, that field takes precedence.
+   */
   readonly field?: keyof AgentConfig;
   /**
-   * Whether the check covers reloadable settings. A reload runs such a check an extra time, on the
-   * configuration that would take effect: the running configuration with the new values of the
-   * reloadable settings.
+   * Whether the check covers settings that a reload can change. A reload runs every check on the
+   * new configuration. It also runs these checks on the configuration that would take effect, in
+   * which the non-reloadable settings keep their old values.
    */
   readonly isForReload?: true;
   /**
@@ -61,7 +64,10 @@ export const preflightChecks: readonly PreflightCheck[] = [
   { field: "consulDatacenter", run: gatewayCheck(["consulAddress", "dnsAddress"], "datacenter") },
 ];
 
-/** Wraps a gateway check, so that the gateway is loaded only if one of `addresses` is set. */
+/**
+ * Returns a function that loads the gateway code and runs one of the gateway's checks. The function
+ * does nothing if all of the settings listed in `addresses` are empty.
+ */
 function gatewayCheck(
   addresses: readonly GatewayField[],
   check: keyof typeof gatewayChecks,

@@ -16,10 +16,11 @@ const DUMP_INTERVAL_MS = 10_000;
  * Samples the process metrics periodically. The heap size is also passed to `IdleGc`, which decides
  * when to force a garbage collection.
  *
- * With a metrics sink, a sample is taken every second. Without a sink, one is taken every 10 s,
- * because sampling every second would account for a tenth of an idle agent's work.
+ * If a metrics sink such as statsd is configured, a sample is taken every second. Otherwise the
+ * interval is 10 s, because sampling every second would account for a tenth of an idle agent's
+ * work.
  *
- * @param warn - called for the first of a series of sampling failures.
+ * @param warn - called when sampling fails, but only once for consecutive failures.
  * @returns a function that stops the sampling.
  */
 export function startSampling(metrics: Metrics, warn: (text: string) => void): () => void {

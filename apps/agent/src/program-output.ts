@@ -25,7 +25,10 @@ export class ProgramOutput {
     this.write(`==> ${text}\n`, level);
   }
 
-  /** Prints preformatted text. In JSON mode, prints one record without `==>` or indentation. */
+  /**
+   * Prints text to standard output as it is. If the log format is JSON, the text is instead printed
+   * as one log record, without its `==>` prefix and indentation.
+   */
   write(text: string, level: LogLevel = "INFO"): void {
     const message = text.trim().replace(/^==> /, "").replaceAll(/\n +/g, "\n");
     const formatted = this.isJson ? recordOf(message, level) : text;

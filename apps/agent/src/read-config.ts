@@ -1,4 +1,7 @@
-/** Loads the configuration, including an `-encrypt` key from a file or standard input. */
+/**
+ * Loads the agent's configuration. If `-encrypt` refers to a file or to standard input, the
+ * encryption key is read from there.
+ */
 import { hostname } from "node:os";
 import { examineConfig, type ExaminedFiles } from "@x/agent/internal";
 import { readEncryptWord } from "@x/agent/flags/internal";
@@ -24,7 +27,8 @@ export async function readConfig(args: readonly string[]): Promise<ReadConfig> {
     words = await readEncryptWord(args);
   } catch (error) {
     keyErrors.push(`Error reading the encryption key: ${(error as Error).message}`);
-    // Continue without a key by appending an empty `-encrypt`, which overrides the earlier flag.
+    // Continue without a key, so that other configuration errors are reported too. The appended
+    // empty `-encrypt` overrides the `-encrypt` flag that could not be read.
     words = [...args, "-encrypt="];
   }
   const examined = examineConfig(words, hostname);

@@ -75,8 +75,9 @@ export class Reloader {
     const startupErrors = (await preflightErrors({ ...examined, config: next })).filter(
       (text) => !reloadErrors.includes(text),
     );
-    // Errors that also affect the running configuration, such as a full disk or a deleted token
-    // file, were not caused by this change. They become warnings and do not block the reload.
+    // Run the same checks on the running configuration. An error that occurs there too, such as a
+    // full disk or a deleted token file, was not caused by the new configuration. Such an error
+    // becomes a warning and does not block the reload.
     const existingErrors =
       startupErrors.length > 0 ? await preflightErrors({ ...examined, config: agent.config }) : [];
     const faults = [

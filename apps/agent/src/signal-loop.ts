@@ -18,14 +18,20 @@ export class SignalLoop {
   readonly #world: Pick<AgentWorld, "onSignal">;
   #stopListening: (() => void) | undefined;
   #wake: (() => void) | undefined;
-  /** A pending wait for specific signals. A matching signal resolves it and is not queued. */
+  /**
+   * The caller that is waiting for one of `signals`, if any. A matching signal calls `resolve`
+   * instead of being added to the queue.
+   */
   #waiter: { readonly signals: Signals; readonly resolve: () => void } | undefined;
 
   constructor(world: Pick<AgentWorld, "onSignal">) {
     this.#world = world;
   }
 
-  /** Installs the signal handlers. Until then, signals have their default effect. */
+  /**
+   * Installs the handlers that feed signals into the queue. Until then, SIGINT and SIGTERM
+   * terminate the process.
+   */
   listen(): void {
     this.#stopListening = this.#world.onSignal((signal) => {
       if (this.#waiter?.signals.includes(signal) === true) this.#waiter.resolve();

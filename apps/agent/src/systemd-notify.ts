@@ -20,8 +20,8 @@ const MESSAGES: Readonly<Record<SystemdState, string>> = {
   stopping: "STOPPING=1",
 };
 /**
- * The agent asks systemd to wait for `ready_timeout` plus this margin, because a busy machine can
- * delay the ready notification.
+ * Extra time that systemd is asked to allow for startup, on top of `ready_timeout`. On a busy
+ * machine, the ready notification can arrive late.
  */
 const START_MARGIN_MS = 30_000;
 const NANOSECONDS_PER_MICROSECOND = 1_000n;
@@ -31,8 +31,8 @@ export class SystemdNotifier {
   readonly #socket: string | undefined;
   readonly #onError: (text: string) => void;
   /**
-   * The most recently queued send. Each send waits for the previous one, so that `ready` cannot
-   * overtake `reloading`.
+   * Resolves when the most recently queued notification has been sent or has failed. Each
+   * notification waits for the previous one, so that `ready` cannot overtake `reloading`.
    */
   #lastSend: Promise<void> = Promise.resolve();
   #isStarting = false;

@@ -1,6 +1,7 @@
 /**
  * Keeps the agent running after an uncaught exception or unhandled rejection in a background task,
- * including library code. The task may no longer work, so the error is logged.
+ * even if the task belongs to a library. The error is logged, because the task may have stopped
+ * working.
  *
  * An error in the protocol core still terminates the process, because the member's state may be
  * corrupt. A supervisor is expected to restart the agent.
@@ -32,8 +33,8 @@ export function surviveUncaughtErrors(report: (text: string) => void): () => voi
  * @returns a function that restores the default behaviour.
  */
 export function redirectWarnings(report: (text: string) => void): () => void {
-  // Node prints warnings through a default listener. If that listener is absent, as it is with
-  // `--no-warnings`, we do not report warnings either.
+  // Node prints warnings from a listener that it installs by default. If there is no listener,
+  // warnings have been turned off (for example with `--no-warnings`), so do not report them.
   const printers = process.listeners("warning");
   const listener = ({ name, message, code }: NodeJS.ErrnoException): void => {
     if (printers.length > 0) report(`${code === undefined ? "" : `[${code}] `}${name}: ${message}`);

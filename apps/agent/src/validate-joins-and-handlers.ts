@@ -7,7 +7,10 @@ import type { ExaminedConfig } from "@x/agent/internal";
 import { parseJoinAddress } from "@x/swim/core/internal";
 import { checkRetryJoin, isMalformedIpv4, malformedIpv4Advice } from "@x/swim/internal";
 
-/** Matches `file:` and `exec:` seed sources, but not a host and port such as `file:7946`. */
+/**
+ * Matches a join entry of the form `file:PATH` or `exec:COMMAND`. It does not match `file:7946`,
+ * which is a host name and a port.
+ */
 const SEED_SOURCE = /^(?:file|exec):(?!\d*$)/;
 /**
  * Captures the script's path from an event handler specification (`[filter=]command`). It matches
@@ -43,7 +46,8 @@ function addressAdvice(entry: string): string | undefined {
     if (!(error instanceof TypeError)) throw error;
     return "each entry must be one HOST, HOST:PORT or [IPV6]:PORT";
   }
-  // Pass a non-zero default port, so that only an explicit port 0 is rejected.
+  // The 1 is the port to assume if the entry has none. It must not be 0, or the check below would
+  // reject entries without a port.
   const { host, port } = parseJoinAddress(entry, 1);
   if (port === 0) return "the port must not be 0";
   return isMalformedIpv4(host) ? malformedIpv4Advice : undefined;

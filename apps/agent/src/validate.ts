@@ -16,7 +16,10 @@ export interface Validation {
    * Empty if the configuration is valid.
    */
   readonly faults: readonly string[];
-  /** Warnings, which either do not prevent startup or prevent it only on this machine. */
+  /**
+   * Warnings. Most do not prevent startup. The exception is a listen address that this machine does
+   * not have, which is only a warning because the configuration may be meant for another machine.
+   */
   readonly notices: readonly string[];
 }
 
@@ -42,8 +45,8 @@ export async function validateConfig(
     ({ entry, text }) => `Warning: ${text}${read.origin("services", entry)}`,
   );
   const fileNotices = (await savedFileWarnings(read.config)).map((text) => `Warning: ${text}`);
-  // Warn about the lack of a configuration file only if there are no errors, because a file that
-  // could not be read has its own error message.
+  // A file that could not be read also leaves `fileCount` at 0. That failure has its own error
+  // message, so the "no configuration file" warning is added only if loading reported no errors.
   const lacksFile =
     options.expectsFile === true && read.fileCount === 0 && read.faults.length === 0;
   return {

@@ -1,6 +1,7 @@
 /**
- * The entry point of the agent bundle. `serf agent` loads this bundle instead of the CLI bundle,
- * and the CLI bundle loads it on demand when a command needs the agent's code.
+ * The entry point of the bundle that contains the agent. `serf` is built as several bundles, and
+ * `serf agent` loads this one instead of the bundle with the other commands. Those commands load
+ * the agent bundle on demand if they need the agent's code.
  */
 import { exactWords } from "@x/agent/flags/internal";
 import { processWorld, runAgentProgram } from "@x/agent-app";

@@ -48,7 +48,8 @@ export function processTerminal(): ProcessTerminal {
     get rows(): number {
       return process.stdout.rows ?? 24;
     },
-    // Install the handler lazily, so that Ctrl-C still kills commands that do not use `interrupt`.
+    // Install the SIGINT handler only when a command first reads `interrupt`, so that Ctrl-C still
+    // kills all other commands.
     get interrupt(): AbortSignal {
       interrupt ??= abortOn("SIGINT");
       return interrupt;
@@ -87,8 +88,8 @@ function abortOn(...signals: readonly NodeJS.Signals[]): AbortSignal {
 }
 
 /**
- * Returns a signal that aborts when the user presses q or Ctrl-C. Raw mode delivers the key without
- * waiting for Enter, and Node restores the terminal mode on exit.
+ * Returns an `AbortSignal` that aborts when the user presses q or Ctrl-C. The terminal is switched
+ * to raw mode, so that keys arrive without Enter. Node restores the previous mode on exit.
  */
 function abortOnQuitKey(stdin: NodeJS.ReadStream): AbortSignal {
   const controller = new AbortController();

@@ -21,8 +21,8 @@ export const validateCommand: Command = {
       terminal.writeOut(terminal.withPriority?.("stdout", level, line) ?? line);
     };
     if (positional.length > 0) {
-      // The agent would ignore this positional argument and all flags after it. Print only the
-      // argument's position, because its value may be an encryption key.
+      // Report a stray positional argument, because the agent would ignore it and all flags after
+      // it. Print only the argument's position, because its value may be an encryption key.
       const position = words.length - positional.length + 1;
       print(
         "ERR",

@@ -12,7 +12,8 @@ import type { CompleteAgentParts } from "./start/agent-parts.ts";
 import { rpcWarnings } from "./start/security-warnings.ts";
 
 /**
- * Starts the RPC server on `rpc_addr`, and logs a warning if its port is not adequately protected.
+ * Starts the RPC server on `rpc_addr`. Logs a warning if the lack of a token exposes the server to
+ * other machines, or exposes the encryption keys to local users.
  *
  * @throws {AgentError} `listener-failed`, with a message for the operator.
  */
@@ -26,7 +27,7 @@ export async function openRpc(
     const { host, port } = unix ? { host: "", port: "0" } : splitHostPort(rpcAddress);
     const endpoint = { host, port: parsePort(port), ...(unix && { unix }) };
     const server = await startRpcServer({ ...options, ...endpoint });
-    // A Unix socket is protected by its file mode, so it needs no warning.
+    // Skip the warnings about a missing token, because file permissions protect a Unix socket.
     if (unix) return server;
     const hasToken = Boolean(options.authKey);
     const exposure = { rpcHost: server.address.host, rpcAddress, hasToken, isEncrypted };

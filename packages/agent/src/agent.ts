@@ -58,8 +58,8 @@ import { quantityMetrics } from "./telemetry/metric-names.ts";
 import { handleVersionQuery } from "./telemetry/version-query.ts";
 
 /**
- * The name of the metric that counts lost events. Besides the events that the member missed, it
- * counts those that the agent drops because an event handler or RPC client is too slow.
+ * The name of the metric that counts lost events. An event is lost if the member never received it,
+ * or if the agent dropped it because an event handler or RPC client was too slow.
  */
 const LOST_EVENTS = quantityMetrics["events-lost"].parts;
 
@@ -73,7 +73,7 @@ interface StartedParts {
 /** A running agent. */
 export class Agent {
   readonly backend: AgentBackend;
-  /** Registers, drains and sends heartbeats for the agent's local instances. */
+  /** The API for this agent's own service instances: registration, draining and heartbeats. */
   readonly services: ServiceCalls;
   /**
    * The status of the agent's configuration and state files. `serf agent` updates it on reload.
@@ -121,8 +121,8 @@ export class Agent {
     });
     events.subscribe((event) => this.#handlers.handle(event));
     events.subscribeLosses((event) => this.#handlers.handle(event));
-    // After a restart, the agent waits for the members that it knew before. If this member has been
-    // renamed, its former name will never reappear, so do not wait for that name.
+    // After a restart, the agent waits to hear about each member that it knew before. If the agent
+    // was restarted under a new name, its former name will never reappear, so do not wait for it.
     if (found?.saved?.formerName !== undefined) serf.giveUpMissing?.(found.saved.formerName);
     this.#readiness = new ReadinessTracker({
       serf,
@@ -159,10 +159,10 @@ export class Agent {
   }
 
   /**
-   * Reads the agent's files and starts its member. This method does not start mDNS discovery or the
-   * RPC server, and does not join a cluster: each of these has its own method. If the configuration
-   * has settings that are never applied, a process warning lists them. To apply every setting in
-   * one call, use `startNode` from `@x/gateway/node`.
+   * Reads the agent's files and starts its member. To start mDNS discovery, start the RPC server or
+   * join a cluster, call the corresponding method afterwards. A process warning lists the settings
+   * that have no effect, such as `startJoin` if `startJoin()` is not called. To apply every setting
+   * in one call, use `startNode` from `@x/gateway/node`.
    *
    * @throws {AgentError} `setup-failed` or `start-failed`, with a message for the operator.
    * @throws {TypeError} naming a configuration field that has the wrong type.
@@ -313,7 +313,8 @@ export class Agent {
     if (config.disableRpc) return;
     this.#unusedSettings.noteRpc({ ...options, authKey });
     const onDrop = (count: number): void => metrics.count(LOST_EVENTS, count);
-    // The cast is safe, because the constructor passed every optional dependency to `AgentBackend`.
+    // `Backend` requires some properties that are optional in `AgentBackend`. The cast is safe,
+    // because the `Agent` constructor supplies all of them.
     const backend = this.backend as Backend;
     const settings = { ...options, authKey, backend, onDrop };
     this.#rpc = await openRpc(this.#parts, settings, this.#serf);
@@ -340,7 +341,8 @@ export class Agent {
   }
 
   /**
-   * Joins the `retry_join` seeds in the background, then keeps polling them for new members.
+   * Joins the `retry_join` seeds in the background, then keeps checking the seed list for members
+   * that are not yet known.
    *
    * @param onExhausted - called when all attempts have failed and no other live member is known.
    */
@@ -368,7 +370,7 @@ export class Agent {
     this.#parts.log.log("INFO", "agent", "requesting graceful leave from Serf");
     this.#retries?.stop();
     this.#leaving ??= this.#serf.leave().catch((error: unknown) => {
-      // A failed leave may be tried again.
+      // Forget the failed attempt, so that the next call to `leave` tries again.
       this.#leaving = undefined;
       throw error;
     });
@@ -382,8 +384,9 @@ export class Agent {
    * @param next - the whole configuration, such as `{ ...agent.config, tags }`.
    * @param onWarning - receives each warning that the reload logs, for example that tags were
    *   discarded.
-   * @throws if the reload fails. In that case no setting is applied. The exception is an error from
-   *   the HTTP server of an agent started with `startNode`, because that server is reloaded last.
+   * @throws if the reload fails. Normally no setting has then been applied. However, an agent
+   *   started with `startNode` reloads its HTTP server last. If that step fails, the other settings
+   *   have already taken effect.
    */
   async reload(next: AgentConfig, onWarning?: (text: string) => void): Promise<void> {
     const { log, onReloaded } = this.#parts;
@@ -419,7 +422,10 @@ export class Agent {
     return this.#closing;
   }
 
-  /** Stops launching event handlers, so that `close` does not wait for them. */
+  /**
+   * Discards the events that are queued for handler scripts and launches no more scripts, so that
+   * `close` does not wait for the handlers.
+   */
   abandonHandlers(): void {
     this.#handlers.close();
   }

@@ -27,7 +27,11 @@ const SIGNATURES = {
 export interface Libc {
   /** Copies bytes to an address in this process. @returns the address. */
   memcpy(target: bigint, source: Uint8Array, byteCount: number): bigint;
-  /** @returns 0 on success, or -1 on failure. */
+  /**
+   * Tells the kernel how to treat a range of memory, for example that it may release the pages.
+   *
+   * @returns 0 on success, or -1 on failure.
+   */
   madvise(start: bigint, byteCount: bigint, advice: number): number;
 }
 

@@ -31,6 +31,7 @@ export function setProcessTitle(title: string): void {
     shown.write(title, 0, byteCount - 1);
     libc().memcpy(start, shown, byteCount);
   } catch {
-    // Without Linux and glibc, the command line stays visible. This is a documented limitation.
+    // Overwriting the command line works only on Linux with glibc. Elsewhere, secrets in the
+    // command line stay visible, which is a documented limitation.
   }
 }

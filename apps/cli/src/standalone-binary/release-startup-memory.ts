@@ -18,8 +18,8 @@ export interface AddressRange {
 }
 
 /**
- * The `madvise` advice that releases pages. On Linux, its value is the same for every architecture
- * that Bun supports.
+ * The `madvise` argument that tells the kernel to release pages. On Linux, its value is the same
+ * for every architecture that Bun supports.
  */
 const MADV_DONTNEED = 4;
 

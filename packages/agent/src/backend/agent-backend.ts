@@ -46,8 +46,8 @@ export class AgentBackend {
   readonly #clientLines = new LineLimit(CLIENT_LINE_LIMIT, CLIENT_WINDOW_MS);
 
   /**
-   * The functions that increment the connection and command counters. They are looked up once,
-   * because they are called on the hot path.
+   * The functions that increment the metrics for accepted RPC connections and for RPC commands.
+   * They are cached, to avoid looking up the metric by name for every command.
    */
   readonly #counters: Readonly<
     Record<"agent.ipc.accept" | "agent.ipc.command", (value: number) => void>
@@ -305,8 +305,8 @@ export class AgentBackend {
 
 /**
  * Returns a hint to append to a join error if the peer closed the connection, and otherwise `""`.
- * The hint is a guess, because a peer that cannot decode a message logs the reason but does not
- * send it.
+ * The hint can only guess at the cause. A peer that cannot decode our message writes the reason to
+ * its own log, but does not send it to us.
  */
 function adviceFor(failure: string): string {
   return failure.endsWith("the stream ended before a message began")
@@ -330,9 +330,9 @@ export function joinFailure(error: unknown): AgentError {
 }
 
 /**
- * Returns the `SerfError` that `error` wraps, or `error` itself if it wraps none. The inner error
- * has HashiCorp Serf's message, whereas the wrapper adds advice about library options that an agent
- * does not have.
+ * Unwraps an error whose `cause` is a `SerfError`, and returns any other error unchanged. The cause
+ * has the same message as in HashiCorp Serf. The outer error adds advice about library options,
+ * which an agent's operator cannot set.
  */
 function withoutAdvice(error: unknown): Error {
   const { cause } = error as Error;

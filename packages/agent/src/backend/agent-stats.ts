@@ -14,7 +14,8 @@ type Group = BackendStats[string];
 const ARCHITECTURES: Readonly<Record<string, string>> = { x64: "amd64", ia32: "386" };
 
 /**
- * The cached `runtime` group of the statistics. It never changes and is the slowest group to read.
+ * A cache of the `runtime` section of the `stats` response. This section never changes and is the
+ * slowest to compute.
  */
 let runtimeGroup: Group | undefined;
 

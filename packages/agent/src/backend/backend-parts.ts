@@ -1,4 +1,4 @@
-/** The dependencies of `AgentBackend`, all of which the agent owns. */
+/** The components and callbacks that the agent passes to `AgentBackend`. */
 import type { Tags } from "@x/serf";
 import type { JoinOptions, RunningSerf } from "@x/serf/node";
 import type { ServiceCalls } from "@x/services/internal";
@@ -18,10 +18,11 @@ export interface BackendParts {
   readonly events: EventFanout;
   readonly handlers: () => readonly HandlerSpec[];
   /**
-   * Replaces the tags that clients can change with the result of `next`, and persists them.
+   * Changes and persists the member's tags.
    *
-   * @returns a promise that resolves once the tags are applied locally. The `told` promise in its
-   *   result resolves once they have been broadcast.
+   * @param next - receives the current tags that clients may change, and returns their replacement.
+   * @returns a promise that resolves once the tags are applied locally. Its result holds a second
+   *   promise, `told`, which resolves once the tags have been broadcast.
    */
   readonly changeTags: (
     next: (previous: Tags) => Tags,
@@ -35,7 +36,7 @@ export interface BackendParts {
   readonly onCatalogueReader: () => void;
   readonly leave: () => Promise<void>;
   readonly shutdown: () => void;
-  // The backend exposes the following parts without using them itself.
+  // `AgentBackend` does not use the following properties itself. It only exposes them to callers.
   readonly readiness: () => Readiness | undefined;
   readonly catalogue?: LocalCatalogue | undefined;
   readonly runningAgent?: CallHost["runningAgent"] | undefined;

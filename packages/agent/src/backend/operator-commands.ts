@@ -22,7 +22,8 @@ export interface OperatorCommands {
 /**
  * Creates the operator commands for an agent.
  *
- * @param agent - may still be under construction, because it is not read until a command runs.
+ * @param agent - the agent that the commands act on. It is not accessed until a command runs, so
+ *   the agent's constructor can pass `this`.
  */
 export function operatorCommands(agent: ExaminedAgent, parts: AgentParts): OperatorCommands {
   let doctor: InProcessDoctor | undefined;

@@ -25,15 +25,16 @@ import {
 export interface AgentView<Member extends TaggedMember> extends MemberNews<Member> {
   readonly members?: readonly Member[];
   /**
-   * The agent's readiness and the members that it suspects, or `undefined` if the agent does not
-   * report them. In that case `members` must list every member, because the member count is used to
-   * infer whether the agent has joined a cluster.
+   * The agent's readiness, and the members that it suspects of having failed.
+   *
+   * If the agent does not report these, the value is `undefined` and `members` must list every
+   * member. The number of members is then used to infer whether the agent has joined a cluster.
    */
   readonly knowledge: (AgentKnowledge & Pick<Readiness, "suspects">) | undefined;
   readonly verdict?: ListVerdict | undefined;
 }
 
-/** The catalogue of an agent's cluster. @internal */
+/** A view of all services in the cluster, built from the state that an agent reports. @internal */
 export class AgentCatalogue<Member extends TaggedMember> {
   readonly #reader: CatalogueReader<Member>;
   readonly #waitMs: number;

@@ -13,7 +13,7 @@ import type { Readiness } from "../readiness.ts";
 type Optional = "changeTags" | "agentStats" | "onJoined" | "onCatalogueReader";
 type Changed = "onJoinOutcomes" | "readiness" | "operator" | "services";
 
-/** The dependencies of `AgentBackend`, all of which the agent owns. */
+/** The components and callbacks that an agent passes to `AgentBackend`. */
 export interface AgentBackendParts
   extends Omit<BackendParts, Optional | Changed>, Partial<Pick<BackendParts, Optional>> {
   readonly onJoinOutcomes?: JoinOptions["onOutcomes"];
@@ -21,15 +21,21 @@ export interface AgentBackendParts
   readonly operator?: OperatorCommands;
   readonly services?: ServiceCalls;
   /**
-   * Persists the tags across restarts. Error messages must match HashiCorp Serf's. If `changeTags`
-   * is given, `persistTags`, `baseTags`, `completeTags` and `onTagsChanged` are ignored.
+   * Saves the tags, so that they survive a restart. If saving fails, it must throw an error with
+   * the same message as HashiCorp Serf.
+   *
+   * If `changeTags` is given, this callback is ignored, as are `baseTags`, `completeTags` and
+   * `onTagsChanged`.
    */
   readonly persistTags: (tags: Tags) => void | Promise<void>;
   /** Returns the tags that clients can change. Defaults to all of the member's tags. */
   readonly baseTags?: () => Tags;
-  /** Adds the tags that clients cannot change. Called just before a tag change is broadcast. */
+  /**
+   * Returns the member's full set of tags: `tags` plus the tags that clients cannot change. Called
+   * just before a tag change is broadcast.
+   */
   readonly completeTags?: (tags: Tags) => Tags;
-  /** Called as soon as the member has new tags. */
+  /** Called after a tag change has been passed to the member, without waiting for the broadcast. */
   readonly onTagsChanged?: () => void;
 }
 
@@ -84,8 +90,8 @@ function storedTags(parts: AgentBackendParts): BackendParts["changeTags"] {
   };
   const rollBack = async (error: unknown): Promise<never> => {
     const isSet = error instanceof SerfError && error.code === "broadcast-timeout";
-    // Deviation: if the member rejects the new tags, we persist the previous tags again. HashiCorp
-    // Serf leaves the rejected tags in its tags file, and then fails to restart.
+    // Deviation: if the member rejects the new tags, we write the previous tags back to storage.
+    // HashiCorp Serf leaves the rejected tags in its tags file, which makes its next startup fail.
     if (!isSet) await inOrder(async () => parts.persistTags(baseTags()));
     throw error;
   };
@@ -93,7 +99,7 @@ function storedTags(parts: AgentBackendParts): BackendParts["changeTags"] {
     inOrder(async () => {
       const tags = next(baseTags());
       await parts.persistTags(tags);
-      // The broadcast is not awaited, so that it does not block the next change.
+      // Do not await the broadcast here, because the next tag change would have to wait for it too.
       const told = parts.serf.setTags(parts.completeTags?.(tags) ?? tags, { mayEndDrain: true });
       parts.onTagsChanged?.();
       return { told: told.catch(rollBack) };

@@ -1,8 +1,9 @@
 /**
- * `@x/agent/checks`: the legacy health check API, which supports one instance, port and check per
- * service name. New code should use `agent.services`.
+ * `@x/agent/checks`: the legacy health check API, in which each service has a single instance, a
+ * single port and at most one check. New code should use `agent.services`.
  *
- * This file is only an adapter for `@x/services` and `services/member`.
+ * This file only adapts the API to its implementation in `@x/services` and in this package's
+ * `services/member` directory.
  *
  * @packageDocumentation
  */
@@ -82,8 +83,8 @@ export interface DeclaredService {
  */
 export interface ChecksListener {
   /**
-   * Called when `ServiceChecks.tags` may have changed, except for changes made by
-   * `ServiceChecks.apply`.
+   * Called when `ServiceChecks.tags` may have changed, for example because a check has started to
+   * fail. It is not called for changes made by `ServiceChecks.apply`.
    */
   readonly onChange: () => void;
   readonly log: (level: LogLevel, text: string) => void;
@@ -133,8 +134,8 @@ export function readServices(entries: readonly unknown[]): readonly DeclaredServ
 export function readServiceFiles(paths: readonly string[]): readonly ServiceEntry[] {
   const { configs, faults } = readConfigFiles(paths);
   if (faults.length > 0) throw new Error(faults.join("\n"));
-  // Skip `.hcl` files. Callers of this legacy API do not expect their entries, which `readServices`
-  // may reject.
+  // Skip `.hcl` files. Callers of this legacy API expect entries from JSON files only, and
+  // `readServices` may reject the Consul-style entries of an `.hcl` file.
   const known = configs.filter(({ file }) => !/\.hcl$/i.test(file));
   return known.flatMap(({ config }) => config.services ?? []);
 }
@@ -233,7 +234,10 @@ export class RemoteChecks {
     this.#instances = new SidecarChecks(definitionsOf(services), options);
   }
 
-  /** Replaces the services, unless the new services exceed the size limit for tags. */
+  /**
+   * Replaces the services. The old services are kept if the new ones do not fit into the size limit
+   * for a member's tags.
+   */
   reload(services: readonly DeclaredService[]): void {
     this.#instances.reload(definitionsOf(services));
   }
@@ -245,9 +249,10 @@ export class RemoteChecks {
 }
 
 /**
- * Computes the tags that announce the services in their initial `critical` state. Throws a
- * `RangeError` if the services would need a service document, because `ServiceChecks` can only
- * publish port tags.
+ * Computes the tags that announce the services in their initial `critical` state.
+ *
+ * @throws {RangeError} if the services do not fit into port tags. An agent would fall back to a
+ *   service document, but `ServiceChecks` cannot publish one.
  */
 function announceCritical(services: readonly DeclaredService[], tags: Tags): Announcement {
   const { state } = applyOrThrow(newMember(), { kind: "start", services: entriesOf(services) });

@@ -8,8 +8,8 @@ import { UNSUPPORTED_COMMAND } from "../rpc/commands/command.ts";
 import type { Backend, Unsubscribe } from "../rpc/server/requests/backend.ts";
 
 /**
- * The members of `Backend` that an application's backend may omit, because no release has required
- * them.
+ * The properties of `Backend` that an application's backend may omit. They must stay optional, so
+ * that backends written for earlier releases keep working.
  */
 type OptionalMember = keyof CallHost | "hasRoomForEvent" | "roomForEvent" | "subscribeLosses";
 
@@ -20,8 +20,9 @@ export interface RpcBackend extends Omit<Backend, OptionalMember> {
   /** If absent, clients are told that the service commands are not supported. */
   readonly services?: ServiceCalls | undefined;
   /**
-   * Called when a client reads the catalogue. From then on the catalogue fetches service documents,
-   * so the agent can log instance changes from the catalogue instead of from member tags.
+   * Called when a client reads the service catalogue. The first read makes the catalogue start
+   * fetching service documents. The agent uses this call to switch its log of instance changes from
+   * member tags to the more detailed catalogue.
    */
   noteCatalogueReader?(): void;
   /**
@@ -33,9 +34,9 @@ export interface RpcBackend extends Omit<Backend, OptionalMember> {
   roomForEvent?(): Promise<void>;
   /** Returns the agent's readiness, or `undefined` if it is unknown. */
   readiness?(): Readiness | undefined;
-  /** Like `subscribeEvents`, but reports user events that never reached the agent. */
+  /** Calls `handler` when the agent finds that it has missed user events. */
   subscribeLosses?(handler: (event: LossEvent) => void): Unsubscribe;
-  /** Serves the catalogue to consumers in other processes. @internal */
+  /** The service catalogue that RPC clients read. @internal */
   readonly catalogue?: CallHost["catalogue"] | undefined;
   /** @internal */
   readonly runningAgent?: CallHost["runningAgent"] | undefined;

@@ -8,6 +8,6 @@ export {
   NO_ROOM,
 } from "../rpc/commands/command.ts";
 export {
-  /** @deprecated Use the `address` of a member. */
+  /** @deprecated Use a member's `address` property, which is already a string. */
   addressText,
 } from "../rpc/client/client-records.ts";

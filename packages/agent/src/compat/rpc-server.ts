@@ -1,4 +1,7 @@
-/** The public `startRpcServer`, which accepts a backend written against any release. */
+/**
+ * The public `startRpcServer`. It fills in the features that an application's backend lacks, so
+ * that backends written for earlier releases keep working.
+ */
 import {
   type RpcServer,
   checkServerOptions,
@@ -21,16 +24,17 @@ export interface RpcServerOptions {
   /** The token that clients must send. An empty string disables authentication. Default: empty. */
   readonly authKey?: string;
   /**
-   * A restricted token in addition to `authKey`. Clients with this token have read access. On this
-   * agent only, they can also register instances, send heartbeats and drain.
-   * An empty string disables the token. Default: empty.
+   * A second token with fewer permissions than `authKey`. It grants read access. It also allows
+   * service registration, heartbeats and drains, but only on this agent. An empty string disables
+   * the token. Default: empty.
    */
   readonly servicesToken?: string;
   /**
-   * The maximum number of connected clients. At the limit, a new client evicts the oldest client
-   * that has not authenticated. Without `authKey`, it evicts the oldest client that has not
-   * completed the handshake. If there is no client to evict, the new client is disconnected.
-   * Default 1024.
+   * The maximum number of connected clients. Default 1024.
+   *
+   * At the limit, the server makes room for a new client by disconnecting the oldest client that
+   * has not authenticated. If `authKey` is empty, it picks the oldest client that has not completed
+   * the handshake. If there is no such client, the new client is disconnected.
    */
   readonly connectionLimit?: number;
   /**
@@ -50,8 +54,8 @@ export interface RpcServerOptions {
  * @throws the system error if listening fails, such as `EADDRINUSE`.
  */
 export async function startRpcServer(options: RpcServerOptions): Promise<RpcServer> {
-  // Validate before calling `completeBackend`, which returns an object even if `backend` is missing
-  // and would therefore hide that mistake.
+  // Validate the options first. `completeBackend` returns an object even if `options.backend` is
+  // missing, so a later check would not notice that mistake.
   checkServerOptions(options);
   const backend = completeBackend(options.backend);
   // Read each option by name. Spreading `options` would lose inherited properties, such as an

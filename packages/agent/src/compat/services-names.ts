@@ -20,7 +20,7 @@ export {
   INSTANCE_LIMIT,
   /** @deprecated Use `instancesOf` of `@x/serf/services`, which reads a member's tags. */
   WITHHELD_TAG,
-  /** @deprecated Use `tags` and `document` of the state that `applyChange` of `@x/services` returns. */
+  /** @deprecated Call `applyChange` of `@x/services`, and read `state.tags` and `state.document`. */
   announcement,
   /** @deprecated Use `applyChange` of `@x/services`, which validates names, fields and limits. */
   checkInstances,
@@ -30,7 +30,7 @@ export {
   documentAnswer,
   /** @deprecated Use `startDrain`, `endDrain`, `isDrained` and `drainReason` of `@x/serf/services`. */
   drainTagName,
-  /** @deprecated Use `tags` and `document` of the state that `applyChange` of `@x/services` returns. */
+  /** @deprecated Call `applyChange` of `@x/services`, and read `state.tags` and `state.document`. */
   encodeDocument,
   /** @deprecated Use `client.services` of an RPC client. */
   forwardedCalls,
@@ -66,15 +66,15 @@ export {
   serviceTagName,
   /** @deprecated Use the `serving` property of a service in the catalogue. */
   wouldBeUsable,
-  /** @deprecated Use `tags` and `document` of the state that `applyChange` of `@x/services` returns. */
+  /** @deprecated Call `applyChange` of `@x/services`, and read `state.tags` and `state.document`. */
   type AnnouncedInstance,
-  /** @deprecated Use `tags` and `document` of the state that `applyChange` of `@x/services` returns. */
+  /** @deprecated Call `applyChange` of `@x/services`, and read `state.tags` and `state.document`. */
   type Announcement,
-  /** @deprecated Use `tags` and `document` of the state that `applyChange` of `@x/services` returns. */
+  /** @deprecated Call `applyChange` of `@x/services`, and read `state.tags` and `state.document`. */
   type AnnouncementInput,
   /** @deprecated Use `followServices` of `@x/serf/services/node`, which reads tags and documents. */
   type DocumentTag,
-  /** @deprecated Use `tags` and `document` of the state that `applyChange` of `@x/services` returns. */
+  /** @deprecated Call `applyChange` of `@x/services`, and read `state.tags` and `state.document`. */
   type HashedDocument,
   /** @deprecated Use `followServices` of `@x/serf/services/node`, which reads tags and documents. */
   type MemberNews,

@@ -117,8 +117,8 @@ export function readAgentFlags(words: readonly string[]): AgentFlags {
 }
 
 /**
- * Builds the warning that an argument is not a flag, and is therefore ignored along with all later
- * arguments. The warning quotes only known flag names, because any other text may be a key or
+ * Builds the warning about an argument that is not a flag. The agent ignores such an argument and
+ * all later ones. The warning quotes only known flag names, because any other text may be a key or
  * token.
  *
  * Deviation: HashiCorp Serf ignores these arguments silently.
@@ -152,12 +152,12 @@ function readTags(texts: readonly string[], faults: string[]): Readonly<Record<s
 }
 
 /**
- * Parses the value of a duration flag into units of `unitMs` milliseconds.
+ * Parses the value of a duration flag, such as `1m30s`.
  *
  * Deviation: the error message includes the flag's name, which HashiCorp Serf's message does not.
  *
- * @returns the duration, or `undefined` if the text is invalid, in which case a message is added to
- *   `faults`.
+ * @returns the duration in milliseconds divided by `unitMs`. If the text is invalid, adds a message
+ *   to `faults` and returns `undefined`.
  */
 function readDuration(
   flag: string,

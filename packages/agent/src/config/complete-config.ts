@@ -9,7 +9,8 @@ import { fieldKeys } from "./config-keys.ts";
 const FIELDS = Object.fromEntries(fieldKeys.map(({ field }) => [field, argumentKinds.unchecked]));
 
 /**
- * Fills in defaults and drops unknown fields, warning about any that look misspelt.
+ * Returns a copy of `config` with defaults filled in and unknown fields dropped. Emits a warning if
+ * an unknown field looks like a misspelling of a known one.
  *
  * @throws {TypeError} naming a field of the wrong type.
  */

@@ -90,7 +90,11 @@ function decodeDuration(key: string, text: string, errors: DecodeErrors): number
   }
 }
 
-/** Decodes the keys of one object: the file itself (prefix empty) or the object under `mdns`. */
+/**
+ * Decodes the keys of one JSON object into `config`.
+ *
+ * @param prefix - `""` for the file's top-level object, or `"mdns."` for the nested `mdns` object.
+ */
 function decodeGroup(
   object: JsonObject,
   prefix: string,
@@ -128,7 +132,8 @@ function decodeGroup(
   if (unused.size > 0) {
     const group = prefix.replace(/\.$/, "");
     const names = [...unused].sort();
-    // Deviation: we suggest similar keys, which HashiCorp Serf does not.
+    // Deviation: for an unknown key, we suggest a similarly spelt valid key. HashiCorp Serf does
+    // not.
     const absentKeys = configKeys
       .filter(isInGroup)
       .map(({ key }) => key.slice(prefix.length))

@@ -36,9 +36,9 @@ export interface ConfigFiles {
   /** Warnings about invalid encoding, duplicate keys and ignored parts of `.hcl` files. */
   readonly notices: readonly string[];
   /**
-   * The `.hcl` files whose service or check definitions were skipped because of an error. Without
-   * its check, a dead service could look healthy. The agent starts despite these files, but
-   * validation and reload must fail.
+   * The `.hcl` files in which a service or check was skipped because of an error. These files do
+   * not prevent startup. They do make `serf validate` and reloads fail, because a dead service
+   * could look healthy if its check was skipped.
    */
   readonly brokenFiles: readonly BrokenFile[];
 }
@@ -130,7 +130,7 @@ const DUPLICATE_KEY_WARNING_LIMIT = 10;
  */
 function readValue(file: string, text: string, notices: string[]): JsonValue {
   if (text.trim() === "") {
-    // HashiCorp Serf prints only "EOF".
+    // The message starts with "EOF" to match HashiCorp Serf, which prints only that word.
     throw new JsonError("EOF: the file is empty. It must contain a JSON object, such as {}");
   }
   const repeated = new Set<string>();

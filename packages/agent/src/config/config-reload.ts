@@ -6,9 +6,9 @@ import { fieldKeys } from "./config-keys.ts";
 
 /** The settings that differ between two configurations. */
 export interface ConfigChanges {
-  /** The settings that a reload applies. */
+  /** The keys of the changed settings that a reload applies. */
   readonly reloadedKeys: readonly string[];
-  /** The settings that keep their old value until a restart. */
+  /** The keys of the changed settings that keep their old value until a restart. */
   readonly restartKeys: readonly string[];
 }
 
@@ -16,7 +16,10 @@ export interface ConfigChanges {
 export interface ReloadOutcome extends ConfigChanges {
   /** Warnings about the configuration. */
   readonly notices: readonly string[];
-  /** The error messages. Empty if the reload succeeded. */
+  /**
+   * The error messages. Any error means that the reload failed, except for an invalid log level,
+   * which does not stop the other settings from being applied.
+   */
   readonly faults: readonly string[];
 }
 

@@ -19,12 +19,16 @@ const INTERVAL_MS = { min: 200, max: 86_400_000 } as const;
  * second member. The maximum is the largest value that `@x/swim` accepts.
  */
 const MULTIPLIER = { min: 3, max: 1_000 } as const;
-/** A member must be able to pause for this long without being declared failed. */
+/**
+ * The length of a process pause that a member must survive without being declared failed. Timing
+ * settings that would not tolerate such a pause are rejected.
+ */
 const TOLERATED_PAUSE_MS = 1_000;
 
 /**
- * Returns the effective failure detection timing. An unset value comes from the profile, except
- * that the probe timeout defaults to half of an explicitly set probe interval.
+ * Returns the effective failure detection timing. Unset values come from the timing profile (`lan`,
+ * `wan` or `local`). There is one exception: if the probe interval is set, the probe timeout
+ * defaults to half of that interval.
  */
 export function detectionTiming(config: CompleteAgentConfig): DetectionTiming {
   const defaults = profileTiming(config.profile as SwimProfile);

@@ -1,5 +1,6 @@
 /**
- * Creates help texts from the tables of flags, so that every flag is in the help.
+ * Generates the command-line help from the flag definitions, so that no flag can be missing from
+ * it.
  *
  * Source: CLI specification §2 (every flag with its default).
  */

@@ -45,9 +45,15 @@ export function valueFlag(
 
 /** The result of parsing a command line. */
 export interface ParsedFlags {
-  /** The last value of each flag: boolean, text, integer, or milliseconds for durations. */
+  /**
+   * The value of each flag, keyed by the flag's name. Durations are in milliseconds. If a flag is
+   * repeated, its last value wins. List flags are in `lists` instead.
+   */
   readonly values: ReadonlyMap<string, boolean | string | number>;
-  /** The values of list flags in order, under the flag's name or its `sharedList`. */
+  /**
+   * The values of each list flag, in command-line order. The key is the flag's `sharedList` if it
+   * has one, and otherwise its name.
+   */
   readonly lists: ReadonlyMap<string, readonly string[]>;
   /** The positional arguments after the flags. */
   readonly positional: readonly string[];

@@ -1,10 +1,10 @@
 /**
  * Loads Consul-style service and check definitions from `.hcl` files.
  *
- * An `.hcl` file in a configuration directory must never prevent startup, because the directory may
- * have been set up for an agent that ignores such files. An invalid entry is therefore skipped with
- * a warning. If skipping it could leave an instance without its health check, the agent still
- * starts, but validation and reload fail.
+ * An `.hcl` file in a configuration directory must never prevent startup. HashiCorp Serf ignores
+ * such files, so an existing directory may contain files that were not meant for the agent. An
+ * invalid definition is therefore skipped with a warning. If skipping it could leave an instance
+ * without its health check, the agent still starts, but `serf validate` and reloads fail.
  */
 import { type JsonValue, readFirstJson } from "@x/serf/node/internal";
 import {
@@ -22,8 +22,8 @@ import { consulEntries, consulKeyAdvice } from "./consul-keys.ts";
 import { HclError, parseHcl } from "./hcl-parser.ts";
 
 /**
- * The maximum number of services and checks in one file, which is more than a member can use. The
- * limit bounds the cost of validating the entries one by one.
+ * The maximum number of services and checks in one file. It is higher than the number that a member
+ * can have, and serves only to bound the cost of validating the definitions one by one.
  */
 const ENTRY_LIMIT = 512;
 /** The maximum number of ignored keys listed in a warning. */
@@ -32,15 +32,15 @@ const LISTED_KEY_LIMIT = 20;
 /** Matches the start of a service or check block, even if its opening brace is missing. */
 const DEFINITION_START = /(?:^|[\s{},"])(?:service|check)s?"?\s{0,80}(?:[=:]\s{0,80})?(?:[{[]|$)/i;
 
-/** Features that the process loading the service definitions does not support. */
+/** Restrictions on the service and check definitions that the calling command can accept. */
 export interface EntryRestrictions {
   /** Rejects TTL checks. Set by `serf check`, which cannot receive heartbeats. */
   readonly refusesTtl?: boolean | undefined;
 }
 
 /**
- * A service or check from an `.hcl` file in a configuration directory. It is optional in that the
- * agent skips it, instead of failing, if it is invalid.
+ * A service or check from an `.hcl` file in a configuration directory. "Optional" means that an
+ * invalid entry is skipped instead of preventing startup.
  */
 export interface OptionalEntry {
   readonly file: string;
@@ -54,7 +54,7 @@ export interface BrokenFile {
   readonly fault: string;
 }
 
-/** Formats the startup warning for a skipped file. */
+/** Formats the startup warning for an `.hcl` file in which a definition was skipped. */
 export function brokenFileText({ fault }: BrokenFile): string {
   return `${fault}. The definition is skipped, so a service may be reported as passing without its health check`;
 }
@@ -80,7 +80,7 @@ export function readHclEntries(
   text: string,
   notices: string[],
 ): readonly ServiceEntry[] {
-  // JSON is valid HCL.
+  // An `.hcl` file may also contain JSON, because JSON is valid HCL.
   const content = text.trimStart().startsWith("{") ? readFirstJson(text) : parseHcl(text);
   const others: string[] = [];
   const entries = Object.entries(content as Record<string, JsonValue>).flatMap(([key, value]) => {
@@ -104,14 +104,16 @@ export function readHclEntries(
 }
 
 /**
- * Finds the invalid entries. An instance and its checks are accepted or rejected together, because
- * a dead instance could look healthy without one of its checks.
+ * Finds the services and checks in `optional` that are invalid and must be skipped. A service and
+ * its checks are accepted or rejected together. If only an invalid check were skipped, a dead
+ * instance could look healthy.
  *
- * @param config - the rest of the configuration, which the entries must not conflict with. If
- *   `config.services` is itself invalid, the entries are validated without it.
- * @param found - collects the errors. An error in a check that belongs to none of the services in
- *   `optional` is added to `brokenFiles`, and any other error to `notices`.
- * @returns the entries that startup would reject.
+ * @param config - the rest of the configuration. An entry that conflicts with it is rejected. If
+ *   `config.services` is itself invalid, those services are left out of the comparison.
+ * @param found - collects the errors. Most are added to `notices`. The exception is an invalid
+ *   check whose service is not in `optional`. That service may run without its check, so the error
+ *   is added to `brokenFiles`.
+ * @returns the entries to skip.
  */
 export function rejectedEntries(
   optional: readonly OptionalEntry[],
@@ -162,7 +164,10 @@ export function rejectedEntries(
   return rejected;
 }
 
-/** Groups each instance with its checks. Every remaining check forms its own group. */
+/**
+ * Groups each service definition with the checks whose `service_id` refers to it. A check that
+ * matches none of these services forms a group of its own.
+ */
 function groupByInstance(
   optional: readonly OptionalEntry[],
 ): readonly (readonly OptionalEntry[])[] {

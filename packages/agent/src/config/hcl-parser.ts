@@ -30,7 +30,10 @@ const WORD = /[\p{L}_][\p{L}\p{N}_.-]*/uy;
 const NUMBER = /-?(?:0|[1-9]\d*)(?:\.\d+)?(?:e[+-]?\d+)?(?![\w.])/iy;
 const BOOLEAN = /(?:true|false)(?![\w.-])/y;
 const PLAIN_TEXT = /[^"\\\n$]+|\$(?!\{)/y;
-/** Matches `${…}`, which Consul keeps verbatim, including any quotes inside it. */
+/**
+ * Matches a `${…}` placeholder in a string. As in Consul, a placeholder is not expanded, and a
+ * quote inside it does not end the string.
+ */
 const PLACEHOLDER = /\$\{[^{}\n]*\}/y;
 const ESCAPE = /\\(?:[abfnrtv"\\]|u[\da-fA-F]{4}|U000[\da-fA-F]{5})/y;
 const ESCAPED: Readonly<Record<string, string>> = {
@@ -143,7 +146,8 @@ class HclParser {
   }
 
   /**
-   * Reads a heredoc. `<<-` strips the closing marker's indentation if every line starts with it.
+   * Reads a heredoc. In the `<<-` form, the indentation of the closing marker is removed from each
+   * line, provided that all lines have at least that indentation.
    */
   #heredoc(opening: string): string {
     const anchor = opening.replaceAll(/\W/g, "");
@@ -185,7 +189,11 @@ class HclParser {
   }
 }
 
-/** Adds a value, merging repeated blocks into an array. Returns false for any other duplicate. */
+/**
+ * Stores `value` under `key`. If several blocks have the same key, they are collected in an array.
+ *
+ * @returns false if the key is a duplicate and its values are not blocks.
+ */
 function add(values: Map<string, JsonValue>, key: string, value: JsonValue): boolean {
   const earlier = values.get(key);
   if (earlier === undefined) return values.set(key, value).has(key);

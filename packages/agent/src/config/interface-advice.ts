@@ -1,4 +1,7 @@
-/** Recognises attempts to select a network interface through `bind` or `advertise`. */
+/**
+ * Suggests `-iface` to users who put a network interface, such as `eth0`, in `bind` or `advertise`.
+ * Those settings expect an address.
+ */
 import { networkInterfaces } from "node:os";
 
 /**
@@ -27,7 +30,8 @@ function isLocalInterface(name: string): boolean {
   try {
     return Object.hasOwn(networkInterfaces(), name);
   } catch {
-    // A sandbox may forbid listing interfaces, which must not hide the original error.
+    // A sandbox may forbid listing interfaces. Go without the hint in that case, so that the user
+    // still sees the error about the invalid address.
     return false;
   }
 }

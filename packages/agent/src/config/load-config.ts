@@ -50,14 +50,20 @@ export interface LoadedConfig {
   readonly origin: (field: keyof AgentConfig, item?: unknown) => string;
 }
 
-/** A configuration with its errors. Values that could not be parsed keep their defaults. */
+/**
+ * A configuration that may be invalid, together with the errors found in it. A value that could not
+ * be parsed is treated as unset.
+ */
 export interface ExaminedConfig extends LoadedConfig {
   readonly faults: readonly string[];
 }
 
 /** An `ExaminedConfig` with details about the loaded and skipped files. */
 export interface ExaminedFiles extends ExaminedConfig {
-  /** Files that startup skips, but that make validation and reload fail. */
+  /**
+   * The `.hcl` files in which a service or check was skipped because of an error. They do not
+   * prevent startup, but they make `serf validate` and reloads fail.
+   */
   readonly brokenFiles: readonly BrokenFile[];
   /** How many configuration files were loaded. */
   readonly fileCount: number;

@@ -8,7 +8,8 @@ import { decodeName } from "@x/swim/wire/internal";
 
 /**
  * Returns the command-line arguments with their original bytes. Each byte that is not valid UTF-8
- * is represented by a lone surrogate, as `decodeName` does for member names.
+ * is represented by a lone surrogate, so that 0xFF becomes `\udcff`. Member names use the same
+ * representation.
  *
  * @param words - the last arguments of the command line, as Node has decoded them.
  * @param readCommandLine - returns the NUL-terminated arguments. Defaults to reading `/proc`.

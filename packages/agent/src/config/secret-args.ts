@@ -1,8 +1,9 @@
 /**
  * Protects encryption keys and tokens that are passed as command-line arguments.
  *
- * Any local user can read a process's command line. A key can therefore be read from a file
- * (`@PATH`) or standard input (`-`), and a literal key is masked at startup.
+ * Any local user can read a process's command line. To keep a key off the command line, the
+ * operator can pass `@PATH` to read it from a file, or `-` to read it from standard input. A key
+ * that is passed directly is masked at startup.
  */
 import { readFileSync, writeFileSync } from "node:fs";
 import { isSecretSource, readSecret } from "../formats/input-file.ts";
@@ -21,8 +22,9 @@ export function maskSecrets(words: readonly string[]): string[] {
 }
 
 /**
- * Masks keys and tokens in the process list, except on Windows. They remain visible for the few
- * milliseconds before this call.
+ * Masks the keys and tokens in this process's command line, as shown by `ps`. They are still
+ * visible for the few milliseconds between the start of the process and this call. Masking has no
+ * effect on Windows.
  */
 export function hideSecrets(): void {
   const given = process.argv.slice(2);
@@ -34,12 +36,13 @@ export function hideSecrets(): void {
     ...process.argv.slice(1),
   ];
   process.title = maskSecrets(words).join(" ");
-  // Setting the title also changes the short process name, which `pidof` and `killall` use.
+  // Setting the title also overwrites the short process name. Restore that name, so that `pidof`
+  // and `killall` still find the process.
   try {
     if (name !== undefined) writeFileSync("/proc/self/comm", name.trim());
   } catch {
-    // The write fails if the executable has file capabilities, because `/proc/self/comm` then
-    // belongs to root. The secrets have been hidden regardless.
+    // If the executable has Linux file capabilities, `/proc/self/comm` belongs to root and the
+    // write fails. Ignore the error, because the secrets are already hidden.
   }
 }
 
@@ -52,9 +55,10 @@ function readProcSelf(file: "cmdline" | "comm"): string | undefined {
 }
 
 /**
- * Replaces an `-encrypt` value of `@PATH` or `-` with the key read from that source.
+ * Returns the arguments with the encryption key inlined: the value of `-encrypt=@PATH` is replaced
+ * with the key from that file, and the value of `-encrypt=-` with the key from standard input.
  *
- * @throws the same errors as `readSecret`.
+ * @throws if the key cannot be read, is empty, or is neither UTF-8 nor UTF-16.
  */
 export async function readEncryptWord(words: readonly string[]): Promise<readonly string[]> {
   const index = words.findLastIndex((word) => /^--?encrypt(?:=|$)/.test(word));

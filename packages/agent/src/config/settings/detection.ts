@@ -3,15 +3,16 @@ import { setting, type Settings } from "./setting.ts";
 
 /** The failure detection settings of `AgentConfig`. */
 export interface DetectionConfig {
-  /** The time between probes in milliseconds. The default, 0, uses the profile's value. */
+  /** The time between probes in milliseconds. The default, 0, takes the value from `profile`. */
   readonly probeIntervalMs?: number;
   /**
-   * The direct ping timeout in milliseconds. The default, 0, uses half of `probeIntervalMs` if that
-   * is set, and otherwise the profile's value.
+   * How long a probe waits for the ack to its direct ping, in milliseconds. The default, 0, means
+   * half of `probeIntervalMs`. If that is unset too, the value comes from `profile`.
    */
   readonly probeTimeoutMs?: number;
   /**
-   * The minimum suspicion timeout, in probe intervals. The default, 0, uses the profile's value.
+   * How many probe intervals a suspected member has to prove that it is alive. The timeout grows in
+   * clusters of more than 10 members. The default, 0, takes the value from `profile`.
    */
   readonly suspicionMultiplier?: number;
 }

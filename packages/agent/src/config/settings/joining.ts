@@ -11,9 +11,12 @@ export interface JoiningConfig {
    */
   readonly startJoin: readonly string[];
   /**
-   * Members to join, with retries until one responds. An entry is an address, a host name or SRV
-   * name (`_serf._tcp.example.com`) that is resolved on every attempt, or `file:PATH` or
-   * `exec:COMMAND` to read addresses from a file or from a command's output. Default: empty.
+   * Members to join, with retries until one responds. Default: empty. Each entry is one of:
+   *
+   * - an address.
+   * - a host name or SRV name (`_serf._tcp.example.com`), which is resolved on every attempt.
+   * - `file:PATH`, to read addresses from a file.
+   * - `exec:COMMAND`, to read addresses from a command's output.
    */
   readonly retryJoin: readonly string[];
   /** Interval between `retryJoin` attempts, at least 1 s. Default 30,000 ms. */
@@ -24,8 +27,8 @@ export interface JoiningConfig {
    */
   readonly retryMaxAttempts: number;
   /**
-   * Stops polling the `retryJoin` seeds after the first successful join, as HashiCorp Serf does.
-   * Default false.
+   * Stop using `retryJoin` after the first successful join, as HashiCorp Serf does. Otherwise the
+   * agent keeps checking `retryJoin` for members that it does not know yet. Default false.
    */
   readonly retryJoinOnce?: boolean;
   /** Replay user events that were sent before the join. Default false. */

@@ -2,8 +2,9 @@
 import { legacySetting, setting, type Settings } from "./setting.ts";
 
 /**
- * The valid range of `packet_size`. The minimum fits an encrypted update about a member with 512
- * bytes of tags and a 128-byte name. The maximum is the UDP payload limit over IPv4.
+ * The valid range of `packet_size`, in bytes. The minimum is large enough for an encrypted update
+ * about a member that has 512 bytes of tags and a 128-byte name. The maximum is the largest UDP
+ * payload over IPv4.
  */
 export const PACKET_BYTES = { min: 800, max: 65_507 } as const;
 
@@ -121,7 +122,7 @@ export const networkSettings: Settings<NetworkConfig> = {
   protocol: setting("protocol", "count", 5, {
     flag: "-protocol=<n>",
     help: "Serf protocol version to use, 2 to 5.",
-    // HashiCorp Serf also treats -1 as unset.
+    // Treat 0 and negative versions such as -1 as unset, as HashiCorp Serf does.
     ignores: (version) => Number(version) <= 0,
   }),
   enableCompression: setting("enable_compression", "boolean", true, {

@@ -11,7 +11,7 @@
 /** The type of a setting's value, which determines how it is parsed from files and flags. */
 export type SettingKind =
   | "text"
-  /** A boolean. Passing its flag inverts the default. */
+  /** A boolean. Its command-line flag sets it to the opposite of its default. */
   | "boolean"
   /** A whole number. */
   | "count"
@@ -43,9 +43,12 @@ export interface Setting<Value = unknown> {
   readonly help: string;
   /** The flag as shown in help, such as `-bind=<addr>`. Omit it for a file-only setting. */
   readonly flag?: `-${string}`;
-  /** Overrides `help` for the flag. */
+  /** The description to show in the command-line help, if it should differ from `help`. */
   readonly flagHelp?: string;
-  /** The values that help and completion offer. `config-validation.ts` rejects invalid values. */
+  /**
+   * The values to list in the help text and in shell completion. Listing them here does not enforce
+   * them: validation is in `config-validation.ts`.
+   */
   readonly choices?: readonly string[];
   /** Describes the default if printing `defaultValue` would be misleading. */
   readonly shownDefault?: string;
@@ -54,11 +57,11 @@ export interface Setting<Value = unknown> {
   /** Whether the value is a secret, which is redacted in output and error messages. */
   readonly isSecret?: true;
   /**
-   * Returns true for values that are treated as unset, and so do not override an earlier value.
+   * Returns true if a value should be treated as unset. Such a value overrides neither the default
+   * nor a value from an earlier file.
    *
-   * Omit this for new settings, so that 0, `false` and `""` work like any other value. Existing
-   * configuration files rely on those three values being ignored, as they are in HashiCorp Serf.
-   * The settings concerned are declared with {@link legacySetting}.
+   * {@link legacySetting} uses this to ignore 0, `false` and `""`. HashiCorp Serf ignores these
+   * values, and existing configuration files rely on that. Omit it for new settings.
    */
   readonly ignores?: (value: unknown) => boolean;
 }
