@@ -38,9 +38,11 @@ export class ValueOrigins {
   }
 
   /**
-   * Returns a warning for each 0, `false` or `""` that is treated as unset with a surprising
-   * result. There are two such cases: the value fails to override an earlier value, or the value is
-   * 0 and a non-zero default applies instead.
+   * Returns warnings about settings whose value is 0, `false` or `""`. Such a value is treated as
+   * unset, which can surprise the user. A warning is returned in two cases:
+   *
+   * - The value was meant to override an earlier value, which stays in effect.
+   * - The value is 0, and a non-zero default applies instead.
    */
   ignoredValues(merged: PartialAgentConfig): readonly string[] {
     const sources = [...this.#files.map(({ config }) => config), this.#flags];
@@ -65,8 +67,9 @@ export class ValueOrigins {
     const flag = flagName(setting);
     if (flag !== undefined && setsField(this.#flags)) return ` (flag -${flag})`;
     const file = this.#files.findLast(({ config }) => setsField(config))?.file;
-    // An entry that was written under Consul's `service` or `check` key has the form
-    // `{ service: … }` or `{ check: … }`. Cite that key instead of `services`.
+    // The `services` setting also collects definitions from the Consul-style keys `service` and
+    // `check`, wrapped as `{ service: … }` or `{ check: … }`. For those, name the key that the user
+    // actually wrote.
     const [wrapperKey, other] =
       field === "services" && typeof item === "object" ? Object.keys(item ?? {}) : [];
     const written =

@@ -13,11 +13,14 @@ export interface WriteAccessError {
 }
 
 /**
- * The process that will write the file, if that is not this process. It may have different
- * permissions and a different view of the file system.
+ * Describes another process whose write access is being checked. It may have different permissions
+ * from this process, and a different view of the file system.
  */
 export interface WriterProcess {
-  /** Translates a path of the other process into a path that this process can open. */
+  /**
+   * Converts a path as the other process sees it to a path at which this process finds the same
+   * file.
+   */
   readonly locate: (path: string) => string;
   readonly mayWrite: (stats: Stats) => boolean;
 }
@@ -59,7 +62,8 @@ export async function writeAccessError(
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException;
     if (code === "EROFS") return { kind: "read-only", place, text: "read-only file system" };
-    // A permission error here is conclusive only if this process is the writer.
+    // The error shows only that this process lacks permission. If another process will write the
+    // file, that process may still have permission, so rethrow instead of reporting `denied`.
     if ((code === "EACCES" || code === "EPERM") && writer === undefined) return denied(place);
     throw error;
   }

@@ -8,7 +8,10 @@
  */
 import { createSocket, type RemoteInfo, type Socket } from "node:dgram";
 
-/** Longest accepted packet, in bytes. Source: RFC 6762 §17, without the headers. */
+/**
+ * The maximum accepted size of an mDNS message, in bytes, not counting the IP and UDP headers.
+ * Source: RFC 6762 §17.
+ */
 export const MDNS_PACKET_BYTES_LIMIT = 9_000;
 
 const HEADER_BYTES = 12;

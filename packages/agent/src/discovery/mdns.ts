@@ -21,8 +21,9 @@ const MULTICAST_PORT = 5353;
 /** The maximum number of discovered hosts to remember, as protection against floods. */
 export const DISCOVERED_HOST_LIMIT = 1024;
 /**
- * A host is forgotten after it has ignored this many consecutive queries (an hour by default), so
- * that the addresses of terminated machines do not use up `DISCOVERED_HOST_LIMIT`.
+ * A discovered host is forgotten if it does not respond to this many consecutive mDNS queries,
+ * which takes an hour by default. Otherwise terminated machines would accumulate until
+ * `DISCOVERED_HOST_LIMIT` is reached.
  */
 const HOST_EXPIRY_QUERIES = 60;
 
@@ -73,7 +74,8 @@ export class MdnsDiscovery {
     this.#options = options;
     this.#listeners = listeners;
     this.#queriers = queriers;
-    // The local host never expires, so the agent never tries to join itself.
+    // The agent joins only hosts that it does not know yet. Record its own address as known, with
+    // no expiry, so that it never tries to join itself.
     this.#knownHosts.set(
       joinHostPort(options.advertised.address, options.advertised.port),
       Infinity,

@@ -15,8 +15,9 @@ import type { Diagnosis } from "./rules/finding.ts";
 /** Options of `diagnose`. */
 export interface DiagnoseOptions {
   /**
-   * The agent's RPC address, which appears in suggested remedies. For a HashiCorp Serf agent, files
-   * and limits are checked only if the address is local.
+   * The agent's RPC address, for use in the suggested commands. If the agent is HashiCorp Serf, the
+   * address is also used to find its process. That agent's files and resource limits can be checked
+   * only if the address is on this machine.
    */
   readonly rpcAddress?: string;
   /** Cancels the call. */
@@ -63,8 +64,8 @@ export async function diagnoseOverRpc(
     return diagnosisOf(await examine(doctorTarget), rpcAddress);
   } finally {
     monitor.close();
-    // Make one more round trip to consume everything that the agent has sent. Otherwise the agent
-    // would log a lost connection.
+    // Send one more request and wait for its response, so that all log lines in flight are read
+    // first. If the caller disconnected with data unread, the agent would log a lost connection.
     await client.stats(cancellable).catch(() => undefined);
   }
 }

@@ -8,7 +8,10 @@ import type { SwimReport } from "@x/swim";
 /** Emitted when a large fraction of the members fail together or recover. */
 export interface PartitionEvent {
   readonly kind: "member-partition" | "member-partition-healed";
-  /** The members that failed or, for `member-partition-healed`, the members that recovered. */
+  /**
+   * For `member-partition`, the members that failed. For `member-partition-healed`, the members
+   * that recovered.
+   */
   readonly members: readonly Member[];
 }
 
@@ -19,8 +22,8 @@ export interface SuspicionEvent {
 }
 
 /**
- * Emitted when this member has missed user events. Like every event that we add to HashiCorp
- * Serf's, it has the shape of a member event, but its `members` array is empty.
+ * Emitted when this member has missed user events. `members` is always empty. The field exists
+ * because every event kind that HashiCorp Serf lacks is given the shape of a member event.
  */
 export interface LossEvent {
   readonly kind: "user-events-lost";
@@ -40,9 +43,11 @@ export type AgentEvent = SerfEvent | PartitionEvent | SuspicionEvent;
 export type EventOrLoss = AgentEvent | LossEvent;
 
 /**
- * A listener for agent events. Method syntax makes the parameter bivariant, so a listener typed for
- * `SerfEvent` is also accepted. Such a listener receives partition and suspicion events as member
- * events with an unfamiliar `kind`.
+ * A listener for agent events.
+ *
+ * The type is declared as a method, because TypeScript checks method parameters less strictly
+ * (bivariance). This lets callers pass a listener that is typed only for `SerfEvent`. To such a
+ * listener, partition and suspicion events look like member events with an unknown `kind`.
  */
 export type AgentEventHandler = { handle(event: AgentEvent): void }["handle"];
 

@@ -13,7 +13,10 @@ import { nameForLog } from "../log/log-line.ts";
  * queries are counted instead of logged.
  */
 export const EVENT_LINE_LIMIT = 500;
-/** The window for `EVENT_LINE_LIMIT`, in milliseconds. */
+/**
+ * The period, in milliseconds, in which at most `EVENT_LINE_LIMIT` user events and queries are
+ * logged.
+ */
 export const EVENT_WINDOW_MS = 10_000;
 
 /** Formats an event for the log, such as `member-join`, `user-event: deploy` or `query: load`. */
@@ -64,9 +67,9 @@ export class EventFanout {
   }
 
   /**
-   * Begins shutdown. From here on, only user events and `user-events-lost` events are delivered.
-   * Dropping those would lose them for good, because a restarted agent would not receive them
-   * again.
+   * Stops delivering member events and queries, because the agent is shutting down. User events and
+   * `user-events-lost` events are still delivered, since the agent would not receive them again
+   * after a restart.
    */
   beginStop(): void {
     this.#isStopping = true;
@@ -80,7 +83,8 @@ export class EventFanout {
 
   handle(event: EventOrLoss): void {
     if (this.#isClosed) return;
-    // Do not log this event, because the report that it was created from is already logged.
+    // The agent already logs the loss when the member reports it, so deliver this event without
+    // logging it again.
     if (event.kind === "user-events-lost") {
       for (const handler of this.#lossHandlers) handler(event);
       return;

@@ -7,8 +7,8 @@ export interface CertificateDates {
 }
 
 /**
- * Returns the validity period of the leaf certificate in a chain. The other certificates are
- * ignored, because a client may reach a trusted root through different intermediate certificates.
+ * Returns the validity period of the leaf certificate in a chain. The intermediate certificates are
+ * ignored. Even if one has expired, a client may still verify the leaf through a different chain.
  *
  * @param pem - a certificate chain, with the leaf first.
  * @throws OpenSSL's error if the text holds no certificate.

@@ -1,2 +1,5 @@
-/** Makes untrusted text safe to print. The libraries escape their log lines in the same way. */
+/**
+ * Re-exports the function that escapes control characters and invalid UTF-8 in untrusted text. The
+ * libraries use the same function for their log lines.
+ */
 export { harmless } from "@x/swim/formatting/internal";

@@ -18,9 +18,9 @@ export const namedKinds: ReadonlySet<string> = new Set([
 ]);
 
 /**
- * Internal queries, which match only a filter that lists them by name. A client with the restricted
- * services token can send some of these queries with an arbitrary payload. If they matched `*` or
- * `query`, that client could pass its own input to event handler scripts.
+ * The names of internal queries. A filter matches such a query only by its name, never through `*`
+ * or `query`. This protects handler scripts from untrusted input: a client that has only the
+ * restricted services token can send some of these queries with any payload.
  */
 const INTERNAL_QUERIES: ReadonlySet<string> = new Set([
   "serf.check",

@@ -71,7 +71,11 @@ function syntaxError(text: string): string | undefined {
   return text.includes("]", isBracketed ? hostEnd : 0) ? "unexpected ']' in address" : undefined;
 }
 
-/** Explains how to write an IPv6 address that has no brackets, with or without a port. */
+/**
+ * Returns a hint to append to the error for an IPv6 address that lacks brackets, such as
+ * `: use [::1]:7946`. If the last group could be either a port or part of the address, the hint
+ * shows both forms.
+ */
 function bracketAdvice(text: string): string {
   const lastColon = text.lastIndexOf(":");
   const [host, port] = [text.slice(0, lastColon), text.slice(lastColon + 1)];

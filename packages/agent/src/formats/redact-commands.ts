@@ -1,8 +1,9 @@
 /**
  * Redacts the agent's shell commands for clients that have a restricted token.
  *
- * Commands often contain credentials, which also appear in their error messages. The agent reports
- * two kinds of command: event handlers and the `exec:` entries of `retry_join`.
+ * A command often contains credentials, and so does any error message that quotes it. Two kinds of
+ * command can appear in the agent's responses: event handlers and the `exec:` entries of
+ * `retry_join`.
  */
 
 const REDACTED = "(hidden)";

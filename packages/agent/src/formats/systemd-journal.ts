@@ -40,7 +40,7 @@ function isJournal(descriptor: number): boolean {
       .fstatSync(descriptor, { bigint: true });
     return journal === `${dev}:${ino}`;
   } catch {
-    // The stream is closed.
+    // `fstatSync` throws if the descriptor is closed.
     return false;
   }
 }

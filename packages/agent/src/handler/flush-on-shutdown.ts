@@ -19,8 +19,8 @@ export async function stopAndFlushEvents(
   closeRpc: () => Promise<void>,
 ): Promise<void> {
   const deadlineMs = performance.now() + FLUSH_TIMEOUT_MS;
-  // User events that the member could not send before closing are already logged, so ignore them
-  // here.
+  // `onUnsent` receives the user events that the member could not send before closing. They are
+  // already logged elsewhere, so the callback does nothing.
   const stop = (): Promise<void> => serf.close({ onUnsent: () => undefined });
   // Stopping the member prevents new events, and flushes the events that were being coalesced.
   const stopAndFinish = async (): Promise<void> => {

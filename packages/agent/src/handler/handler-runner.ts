@@ -45,13 +45,15 @@ export interface HandlerRunnerOptions {
 /** A warning is logged when a script runs longer than this. */
 const SLOW_SCRIPT_MS = 1_000;
 /**
- * The longest time that a script's response to a query waits for the scripts that are configured
- * before it. They have priority, because a member can respond only once.
+ * How long a script's response to a query may be held back while earlier scripts are still running.
+ * A member can respond to a query only once, and scripts that come earlier in the configuration
+ * have priority.
  */
 const RESPONSE_TURN_TIMEOUT_MS = 60_000;
 
 /**
- * An event queued for one script. A query also carries the script's place in the response order.
+ * An event that is waiting for one script. For a query, `turn` makes the script's response wait for
+ * the scripts that come earlier in the configuration.
  */
 interface QueuedEvent {
   readonly event: EventOrLoss;
@@ -195,8 +197,8 @@ export class HandlerRunner {
     }
     if (outcome.failure !== undefined) this.#logFailure(script, outcome, text);
     else if (kind === "query" && outcome.output.length > 0) {
-      // Respond after the scripts configured before this one have had their chance to respond. Do
-      // not await that here, because this script's next event would then wait for other scripts.
+      // Scripts that come earlier in the configuration get the first chance to respond. Wait for
+      // them in the background, because `await` would also hold up this script's next event.
       void turn?.comes(Math.min(event.timeoutMs / 2, RESPONSE_TURN_TIMEOUT_MS)).then(() => {
         this.#respond(event, outcome.output);
         turn.end();

@@ -9,7 +9,10 @@
 
 /** A script's place in the order in which scripts may respond to one query. */
 export interface ResponseTurn {
-  /** Resolves when all earlier handlers have finished, or after `timeoutMs`. */
+  /**
+   * Waits for this script's turn to respond. Resolves when all scripts that are configured before
+   * it have finished with the query, or after `timeoutMs`.
+   */
   readonly comes: (timeoutMs: number) => Promise<void>;
   /**
    * Lets the next handler respond. Call it once the script has responded, or once it is clear that

@@ -19,7 +19,7 @@ import type { LogLevel } from "../log/log-level.ts";
 import { outcomeText } from "./readiness-tracker.ts";
 import { attemptLine } from "./retry-join.ts";
 
-/** The settings that restart the poller when a reload changes them. */
+/** If a configuration reload changes any of these settings, the seed poller is restarted. */
 const POLLER_SETTINGS = [
   "retryJoin",
   "retryIntervalMs",
@@ -33,7 +33,10 @@ type Outcomes = readonly AddressOutcome[];
 
 /** The parts of the agent that `JoinRetries` uses. */
 export interface JoinRetriesOptions {
-  /** Joins the addresses, with HashiCorp Serf's log lines and error messages. */
+  /**
+   * Makes one attempt to join the addresses. Its log lines and error messages match HashiCorp
+   * Serf's.
+   */
   readonly join: (
     addresses: readonly string[],
     options: {
@@ -81,7 +84,8 @@ export class JoinRetries {
   }
 
   /**
-   * Notifies the poller that a join has succeeded, whatever started it, so that the retries end.
+   * Ends the join retries. Called after any successful join, including one that `retry_join` did
+   * not start.
    */
   noteJoined(): void {
     this.#poller?.noteJoined();
@@ -141,8 +145,9 @@ export class JoinRetries {
   }
 
   /**
-   * Joins the seeds found so far, so that a slow lookup does not delay them. A successful join ends
-   * the retries through `noteJoined`.
+   * Called when some `retry_join` entries are slow to resolve. Joins the addresses that have
+   * already been resolved, without waiting for the rest. If this join succeeds, `noteJoined` is
+   * called and the retries end.
    */
   #joinMeanwhile(slow: readonly string[], { addresses, origins }: SeedList): void {
     const { join, log } = this.#options;

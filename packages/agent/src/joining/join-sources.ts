@@ -24,12 +24,17 @@ export const ADDRESS_LIMIT = 100;
  * After this timeout, an `exec:` command is killed and the attempt continues without its addresses.
  */
 const COMMAND_TIMEOUT_MS = 30_000;
-/** After this delay, the addresses found so far are reported without waiting for slower entries. */
+/**
+ * If some lookups are still running after this delay, `onSlow` receives the addresses found so far.
+ */
 const SLOW_MS = 1_000;
 /** The maximum size of a seed file or of a command's output. */
 export const SOURCE_LIMIT_BYTES = 1_048_576;
 
-/** The length of the longest valid `name/host:port`, including both separators. */
+/**
+ * The maximum length of a join address in the form `name/host:port`: 255 characters for the member
+ * name, 253 for the host, 5 for the port and 2 for the separators.
+ */
 const MAX_ADDRESS_LENGTH = 255 + 253 + 5 + 2;
 
 /** Options for resolving `retry_join` entries. */
@@ -47,8 +52,8 @@ export interface JoinSourceOptions {
 }
 
 /**
- * Matches `file:` and `exec:` entries, except `file:7946` and the like, which are a host and a
- * port.
+ * Matches an entry of the form `file:PATH` or `exec:COMMAND`. An entry such as `file:7946` does not
+ * match, because it means port 7946 on a host named `file`.
  */
 const SOURCE_PATTERN = /^(file|exec):(?!\d*$)(.+)$/s;
 

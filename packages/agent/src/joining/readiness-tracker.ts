@@ -18,9 +18,12 @@ import { durationText } from "@x/swim/formatting/internal";
 /** The settings that provide addresses to join. */
 export type JoinSetting = "start_join" | "retry_join" | "discover";
 
-/** The number of most recent join outcomes that are kept per setting. */
+/**
+ * The maximum number of join outcomes that are kept for each of `start_join`, `retry_join` and
+ * `discover`. The oldest outcomes are dropped first.
+ */
 export const OUTCOME_LIMIT = 256;
-/** The maximum number of addresses listed in the readiness reason. */
+/** The maximum number of addresses in the message that explains why the agent is not ready. */
 const LISTED_ADDRESS_LIMIT = 3;
 
 const OUTCOME_DESCRIPTIONS: Readonly<Record<AddressOutcome["kind"], string>> = {
@@ -50,7 +53,10 @@ export interface ReadinessTrackerOptions {
 /** Derives an agent's readiness from its join outcomes and membership changes. */
 export class ReadinessTracker {
   readonly #options: ReadinessTrackerOptions;
-  /** Join outcomes by setting and address. An entry that did not resolve is keyed by its text. */
+  /**
+   * The latest result of joining each address, grouped by the setting that provided the address. If
+   * a configured entry did not resolve to an address, the entry itself is the key.
+   */
   readonly #outcomes = new Map<JoinSetting, Map<string, AddressOutcome>>();
   readonly #suspects = new Set<string>();
   /**
@@ -77,8 +83,9 @@ export class ReadinessTracker {
       this.#outcomes.size > 0 || config.discover !== "" || this.#missing.length > 0;
     this.#hadReachedNoPeer = this.#hasJoinTargets && !this.#hasMetOthers;
     this.#wasWaiting = this.#hadReachedNoPeer;
-    // With nobody to join, tell the member that there are no seeds, so that it becomes ready. It
-    // could otherwise keep waiting because of a snapshot that lists only this member's former name.
+    // If there is nothing to join, pass the member an empty seed list, which makes it ready.
+    // Otherwise it could keep waiting for a peer from its snapshot, even if the only such peer is
+    // this agent under a former name.
     if (!this.#hasJoinTargets) serf.noteSeeds?.([]);
     // `serf.ready` rejects when the agent stops, which needs no handling here.
     serf.ready.then(
@@ -101,18 +108,22 @@ export class ReadinessTracker {
   }
 
   /**
-   * The part of the readiness that the service catalogue depends on. The cost of reading it does
-   * not grow with the size of the cluster.
+   * The subset of `readiness` that the service catalogue needs. Unlike `readiness`, it is cheap to
+   * read however large the cluster is.
    */
   get knowledge(): AgentKnowledge {
-    // An agent that expects no peers need not wait for a push/pull. That shortcut does not apply
-    // with mDNS, because discovery never finishes and may still find a peer.
+    // `#hasExchanged` tells the catalogue that a push/pull has completed. If the agent expects no
+    // peers, set it straight away, so that the catalogue does not wait for one. Never do so with
+    // mDNS discovery, which may find a peer at any time.
     this.#hasExchanged ||= this.#options.config.discover === "" && !this.#expectsPeers();
     const [isReady, hasExchanged] = [this.#options.serf.isReady, this.#hasExchanged];
     return { isReady, isInDoubt: this.#hasReachedNoPeer(), reason: this.#reason(), hasExchanged };
   }
 
-  /** Calls the listener when `knowledge` may have changed. */
+  /**
+   * Registers a listener that is called whenever the value of the `knowledge` getter may have
+   * changed.
+   */
   subscribeKnowledge(listener: () => void): void {
     this.#knowledgeListeners.add(listener);
   }
@@ -123,14 +134,20 @@ export class ReadinessTracker {
     return () => this.#listeners.delete(listener);
   }
 
-  /** Replaces a setting's outcomes after an attempt to join all of its addresses. */
+  /**
+   * Records the results of an attempt to join every address of a setting such as `retry_join`. All
+   * earlier results for that setting are discarded.
+   */
   replaceOutcomes(setting: JoinSetting, outcomes: readonly AddressOutcome[]): void {
     if (outcomes.length === 0) this.#outcomes.delete(setting);
     else this.#outcomes.set(setting, new Map());
     this.addOutcomes(setting, outcomes);
   }
 
-  /** Records an attempt to join some of a setting's addresses. */
+  /**
+   * Records the results of joining some of the addresses of a setting such as `retry_join`. Earlier
+   * results for its other addresses are kept.
+   */
   addOutcomes(setting: JoinSetting, outcomes: readonly AddressOutcome[]): void {
     const known = this.#outcomes.get(setting) ?? new Map<string, AddressOutcome>();
     for (const outcome of outcomes) {
@@ -143,7 +160,8 @@ export class ReadinessTracker {
   }
 
   /**
-   * Clears the recorded failures of addresses that responded to any join, including a manual join.
+   * Updates the stored outcome of each configured address that has just responded, which clears an
+   * earlier failure. The outcomes may come from any join, including a manual `serf join`.
    */
   noteAnswers(outcomes: readonly AddressOutcome[]): void {
     for (const known of this.#outcomes.values()) {
@@ -156,8 +174,8 @@ export class ReadinessTracker {
   }
 
   /**
-   * Updates the live members and the suspects from a report. Reports are used instead of member
-   * events because they arrive immediately, whereas events are delayed by coalescing.
+   * Tracks live and suspected members from the local member's diagnostic reports. Member events
+   * would be too slow for this, because coalescing delays them, whereas reports arrive immediately.
    */
   handleReport(report: SerfReport | SwimReport): void {
     if (report.kind === "member-suspected") {
@@ -199,9 +217,9 @@ export class ReadinessTracker {
   }
 
   /**
-   * Called when the member becomes ready. If `#wasWaiting` is still set, the cause must be that
-   * `ready_timeout` has expired, because every other cause clears that flag first. In that case, a
-   * warning is logged.
+   * Called when the member becomes ready. Logs a warning if it became ready only because
+   * `ready_timeout` expired. `#wasWaiting` identifies that case, because every other way of
+   * becoming ready clears the flag first.
    */
   #noteReady(): void {
     if (!this.#wasWaiting) return;
@@ -212,8 +230,9 @@ export class ReadinessTracker {
   }
 
   /**
-   * Called after the join outcomes or the missing members change. Passes the outcomes to the
-   * member, which may then become ready, and notifies the listeners.
+   * Passes the join outcomes to the local member, which may become ready as a result, and notifies
+   * the listeners. Called when the outcomes change, or when the agent stops waiting for a member
+   * from its snapshot.
    */
   #reevaluate(): void {
     const { config, serf } = this.#options;
@@ -246,8 +265,8 @@ export class ReadinessTracker {
 
   #expectsPeers(): boolean {
     if (this.#missing.length > 0) return true;
-    // A setting without outcomes has not finished its first join attempt, so it may still yield
-    // peers.
+    // An empty map means that the first join attempt for that setting has not finished, and may
+    // still find a peer.
     return [...this.#outcomes.values()].some(
       (known) => known.size === 0 || [...known.values()].some(({ kind }) => kind !== "only-itself"),
     );
@@ -257,8 +276,8 @@ export class ReadinessTracker {
     const all = new Map([...this.#outcomes.values()].flatMap((known) => [...known]));
     const outcomes = [...all.values()];
     if (outcomes.every(hasResponded)) return outcomes;
-    // If a live member has an address whose last join attempt failed, report that address as
-    // joined. The member may have started later and joined the cluster on its own.
+    // Report an address as joined if a live member is using it, even if the last attempt to join it
+    // failed. That member may have started after the attempt, and joined the cluster by itself.
     return outcomes.map((outcome) =>
       !hasResponded(outcome) && this.#liveNamesByAddress.has(outcome.address)
         ? { ...outcome, kind: "joined", message: "" }

@@ -12,7 +12,10 @@ export interface RetryJoinOptions {
   readonly intervalMs: number;
   /** The maximum number of retries after the first attempt. 0 means unlimited. */
   readonly maxAttempts: number;
-  /** Whether user events from before the join are delivered. Only used for the log. */
+  /**
+   * Whether the join replays earlier user events. This value only appears in a log message, and
+   * does not affect the join.
+   */
   readonly isReplaying: boolean;
   /** Makes one attempt, and resolves to the number of members contacted. */
   readonly join: (addresses: readonly string[]) => Promise<number>;
@@ -30,7 +33,10 @@ export interface RetryJoinOptions {
    * default, the member is assumed to be alone.
    */
   readonly hasCompany?: () => boolean;
-  /** Keeps retrying if a join reaches only the local member. Default `false`. */
+  /**
+   * Whether to keep retrying if the only member that a join reaches is the local member. Defaults
+   * to `false`.
+   */
   readonly mustFindOthers?: boolean;
   /** Returns numbers in [0, 1). */
   readonly random: () => number;

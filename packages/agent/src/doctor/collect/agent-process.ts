@@ -33,8 +33,8 @@ export async function findAgentProcess(rpcAddress: string): Promise<AgentProcess
     const pid = ownerOf(listeningSockets(addresses, parsePort(port)));
     return pid === undefined ? undefined : describe(pid);
   } catch {
-    // The system is not Linux, the address is a Unix socket, or another user owns the process. The
-    // caller reports which checks were skipped.
+    // Errors are expected if the system is not Linux, the address is a Unix socket, or another user
+    // owns the process. The doctor then lists the checks that it had to skip.
     return undefined;
   }
 }
@@ -87,8 +87,8 @@ function ownerOf(sockets: ReadonlySet<string>): number | undefined {
  */
 function describe(pid: number): AgentProcess | undefined {
   const text = readFileSync(`/proc/${pid}/cmdline`, "utf8").replace(/\0+$/, "");
-  // If the agent has overwritten its command line with a process title (see `secret-args.ts`), the
-  // arguments are separated by spaces instead of NULs.
+  // Arguments are normally separated by NULs. They are separated by spaces if the agent has
+  // overwritten its command line to hide secrets (`secret-args.ts`).
   const words = text.split(text.includes("\0") ? "\0" : " ");
   if (!words.includes("agent")) return undefined;
   // Resolve paths through `/proc`, because a container or systemd's sandbox may give the agent a

@@ -55,8 +55,8 @@ export async function examine(doctorTarget: DoctorTarget): Promise<Examination> 
 }
 
 /**
- * Runs all tests once. `returned` names the members that stopped, restarted or rejoined during the
- * tests, and whose results were therefore discarded.
+ * Runs all tests once. If a member stops, restarts or rejoins during the tests, its results are
+ * discarded and its name is listed in `returned`.
  */
 async function examineOnce(
   doctorTarget: DoctorTarget,
@@ -160,7 +160,8 @@ async function testNetwork(
       `Connectivity to ${restCount} members: only ${TARGET_LIMIT} were tested, starting with those that had failed or were slow to acknowledge a query.`,
     );
   }
-  // Skip a former member whose address now belongs to a live member, which would respond instead.
+  // Do not connect to a member that is no longer alive if a live member has taken over its address.
+  // The connection would succeed, but would reach the wrong member.
   const taken = new Set(living.map(at));
   const tried = doctorTarget.isHere
     ? targets.filter((member) => isLiving(member) || !taken.has(at(member)))
@@ -190,10 +191,11 @@ async function testNetwork(
 }
 
 /**
- * Detects agents that stopped or restarted during the tests. Such a member keeps the status `alive`
- * but passes only some tests, which would otherwise be mistaken for the effect of a firewall.
+ * Finds the members whose agent stopped or restarted during the tests. Such a member is still
+ * listed as `alive`, but passes some tests and fails others. Without this check, the doctor would
+ * blame a firewall.
  *
- * @returns the members that failed a test and whose port has since opened or closed.
+ * @returns the members that failed a test and whose TCP port has since opened or closed.
  */
 async function findRestarted(paths: readonly Path[]): Promise<ReadonlySet<string>> {
   const faulty = paths.filter(
@@ -242,8 +244,12 @@ function endpointOf(text: string): readonly ConnectionTestTarget[] {
 }
 
 /**
- * Lists the non-member addresses to test: addresses from name conflicts, possible real addresses of
- * unresponsive members, and seeds that could not be joined.
+ * Lists the addresses that get a TCP connection test although no live member advertises them:
+ *
+ * - The address of the other agent in a name conflict.
+ * - IP addresses that keep connecting to this agent, combined with the ports of unresponsive
+ *   members. One of those members may be advertising a wrong address.
+ * - Seeds that could not be joined.
  */
 function nonMemberAddresses(
   members: readonly ObservedMember[],

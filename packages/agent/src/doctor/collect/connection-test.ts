@@ -35,7 +35,7 @@ export function testConnection({
   port,
 }: ConnectionTestTarget): Promise<ConnectionTestResult> {
   return new Promise((resolve) => {
-    // A member can advertise any port, even 0, which nothing can listen on.
+    // A member may advertise port 0. No process can listen on that port, so do not try to connect.
     if (port === 0) return resolve({ tcp: "refused", sourceAddress: undefined });
     let isConnected = false;
     let sourceAddress: string | undefined;

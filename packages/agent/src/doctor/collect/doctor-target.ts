@@ -11,7 +11,10 @@ export interface PathTestInput {
   readonly members: readonly ObservedMember[];
   /** The members to test. */
   readonly targets: readonly ObservedMember[];
-  /** The acks of a ping query that is gossiped to all members while the tests run. */
+  /**
+   * The members that acked a ping query gossiped to the whole cluster. The query runs concurrently
+   * with the other tests.
+   */
   readonly heard: Promise<Acks>;
   /** The results of the TCP connection tests, by member name. */
   readonly contacts: Promise<ReadonlyMap<string, TcpOutcome>>;
@@ -20,8 +23,8 @@ export interface PathTestInput {
 /** The agent under examination. */
 export interface DoctorTarget {
   /**
-   * Whether the doctor runs on the agent's machine, so that its own TCP connections test the
-   * agent's network.
+   * Whether the doctor runs on the agent's machine. Only then does a TCP connection from the doctor
+   * show whether the agent can reach an address.
    */
   readonly isHere: boolean;
   /** The agent's operating system process. Undefined if it was not found on this machine. */

@@ -1,7 +1,9 @@
 /**
- * Lists this machine's nftables chains, so that a suggested firewall rule targets the right chains.
+ * Lists this machine's nftables chains, so that a suggested firewall rule can be added to every
+ * chain that needs it. If several base chains are attached to a hook such as `input`, a packet gets
+ * through only if all of them accept it.
  *
- * Source: nft(8). A packet must be accepted by every base chain of its hook.
+ * Source: nft(8).
  */
 import { execFile } from "node:child_process";
 import { promisify } from "node:util";

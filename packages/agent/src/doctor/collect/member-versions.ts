@@ -21,7 +21,11 @@ export interface MemberProgram {
   /** Distinguishes different builds of the same version. */
   readonly build?: string;
   /**
-   * How the member's encryption keys persist across a restart: `file`, `configured` or `unsaved`.
+   * Whether the member's encryption keys survive a restart.
+   *
+   * - `file`: the member saves every key change in a keyring file.
+   * - `configured`: the member has only `encrypt_key`, and its keys have not changed.
+   * - `unsaved`: the member has only `encrypt_key`, and a restart would undo a key change.
    */
   readonly keys?: KeyKeeping;
 }
@@ -72,7 +76,10 @@ export async function fetchPrograms(
   return programs;
 }
 
-/** Parses a response defensively, because a catch-all query handler can return any output. */
+/**
+ * Parses a response to the version query. The text can be anything, because it may come from a
+ * member's handler script that responds to every query.
+ */
 function readProgram(text: string): MemberProgram {
   const printed = VERSION_OUTPUT.exec(text)?.[1];
   if (printed !== undefined) return { version: printed };

@@ -12,8 +12,8 @@ export interface SizeTest {
   /** The agent's `packet_size`. */
   readonly ownBytes: number;
   /**
-   * The members to test in each direction. Small datagrams are known to reach the `outward`
-   * members, and to arrive from the `inward` members.
+   * The members to which large datagrams are sent. `inward` lists the members that are asked to
+   * send large datagrams to this agent. In both cases, small datagrams are known to get through.
    */
   readonly outward: readonly string[];
   readonly inward: readonly string[];
@@ -26,13 +26,13 @@ export interface SizeTest {
 
 type Direction = "outward" | "inward";
 
-/** HashiCorp Serf always uses this packet size. */
+/** The default `packet_size`. It is also the fixed packet size of HashiCorp Serf. */
 const DEFAULT_PACKET_BYTES = defaultAgentConfig.packetSizeBytes;
 /** The largest probe size. It stays below 9,216 bytes, because members reject larger queries. */
 const MAX_PROBE_BYTES = 9_000;
 /**
- * Inbound probes are this much smaller than the peer's packet size. The peer would send a response
- * that is any closer to its limit over TCP, which would not test UDP.
+ * When a peer is asked to send a full-size datagram, the requested size is this many bytes below
+ * its `packet_size`. Without this margin, the peer would switch to TCP, and UDP would go untested.
  */
 const INBOUND_RESERVE_BYTES = 5;
 /**
@@ -49,17 +49,21 @@ const CANDIDATE_SIZES = [
  */
 const ROUNDS = 3;
 const ROUND_TIMEOUT_MS = 700;
-/** The timeout doubles after a round in which no size got through, up to this many times. */
+/**
+ * The maximum number of times that the probe timeout is doubled. It is doubled after each round in
+ * which some member responded to none of the probe sizes.
+ */
 const MAX_TIMEOUT_DOUBLINGS = 3;
 /**
- * The maximum number of members whose working packet size is measured in one test. Any other
- * affected members are assumed to have the same MTU.
+ * The maximum number of members for which one test searches for a working packet size. If more
+ * members lose large packets, the rest are assumed to have the smallest size that was found.
  */
 const MEASURED_LIMIT = 8;
 /**
- * The maximum number of inbound probes in flight to one peer. Each is requested over TCP, so this
- * matches the per-peer connection limit in `reliable-queue.ts` of `@x/swim`. A lost request holds
- * its connection for ten seconds, so any requests queued behind it would block later rounds.
+ * The maximum number of concurrent `inward` probes per peer. Each of these probes sends a request
+ * over TCP, and `@x/swim` opens at most this many connections to one peer (`reliable-queue.ts`).
+ * Further requests would be queued. They could then hold up later rounds, because a lost request
+ * occupies its connection for ten seconds.
  */
 const MAX_CONCURRENT_REQUESTS = 8;
 
@@ -67,9 +71,9 @@ const MAX_CONCURRENT_REQUESTS = 8;
 export interface PassingSizes {
   /** A working packet size for each member whose path drops large packets in either direction. */
   readonly passing: ReadonlyMap<string, number>;
-  /** Members for which a direction could not be tested. */
+  /** The members for which the test was inconclusive in at least one direction. */
   readonly undecided: readonly string[];
-  /** Whether any path in `passing` also drops large TCP messages. */
+  /** Whether large TCP messages to any of the members in `passing` are lost too. */
   readonly areStreamsLost: boolean;
 }
 
@@ -111,8 +115,9 @@ export async function findPassingSizes(test: SizeTest): Promise<PassingSizes> {
 }
 
 /**
- * Maps each member that failed the full-size probe to a working size, or to the reason why none was
- * found.
+ * The result for each member that failed the full-size probe: the largest packet size that gets
+ * through, or the reason why that size is unknown. `request-lost` means that the TCP request for
+ * the probe did not reach the member.
  */
 type Losses = Map<string, number | "request-lost" | "unclear">;
 
@@ -129,8 +134,9 @@ async function findLosses(
   const sizes = [fullBytes, ...CANDIDATE_SIZES.filter((bytes) => bytes < fullBytes)];
   const losses = await measure(probe, path, suspects.slice(0, MEASURED_LIMIT), sizes);
   if (path === "inward") {
-    // Control test: an inbound probe is requested over TCP, and that request is larger than the
-    // datagram that it asks for. Check whether the path lost the request rather than the datagram.
+    // An `inward` probe sends a TCP request that asks the peer for a datagram, and the request is
+    // larger than that datagram. A failed probe may therefore mean that the request was lost. To
+    // rule that out, send a TCP message as large as the smallest request that failed.
     const controls = [...losses].map(async ([name, bytes]) => {
       if (typeof bytes !== "number") return;
       const packetBytes = sizes.findLast((size) => size > bytes) ?? fullBytes;
@@ -157,7 +163,10 @@ async function measure(
   names: readonly string[],
   sizes: readonly number[],
 ): Promise<Losses> {
-  /** For each member, the largest size that got through in each successful round. */
+  /**
+   * Maps each member to one entry per round: the largest packet size that got through. Rounds in
+   * which nothing got through have no entry.
+   */
   const rounds = new Map(names.map((name): [string, number[]] => [name, []]));
   const batchCount = path === "inward" ? Math.ceil(sizes.length / MAX_CONCURRENT_REQUESTS) : 1;
   const batches = Array.from({ length: batchCount }, (_, batch) =>

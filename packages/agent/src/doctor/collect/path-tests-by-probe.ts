@@ -17,7 +17,7 @@ export interface ProbeParts {
   readonly ask: Ask;
   /** The agent's `packet_size`. */
   readonly packetSizeBytes: number;
-  /** How many TCP connections the member has accepted so far. */
+  /** Returns the number of inbound TCP connections that the local member has accepted so far. */
   readonly acceptedCount: () => number;
 }
 
@@ -25,9 +25,9 @@ type Programs = () => Promise<ReadonlyMap<string, MemberProgram>>;
 
 const RELAY_FACTOR = 3;
 /**
- * Up to this cluster size, all members are asked to relay the ack of a member that cannot be
- * reached directly. A random choice of relays often misses the few members that can reach both that
- * member and this agent.
+ * The largest cluster in which an indirect ping uses every member as a relay. Larger clusters use
+ * `RELAY_FACTOR` random relays. Using every member is more reliable, because only a few of them may
+ * be able to reach both the target and this agent.
  */
 const FULL_RELAY_LIMIT = 16;
 /**
@@ -91,15 +91,17 @@ export async function probePaths(
     if (refusal !== undefined)
       return { udp: "lost", refusal, hasNoKey: isUnencryptedResponse(failure) };
     if (unreachable.includes(name)) {
-      // A gossiped query reaches the member through other members, but the member sends its ack
-      // directly. That ack therefore shows that the path from the member to this agent works.
+      // A gossiped query can arrive by way of other members, but its ack is always sent directly.
+      // So if the member acked the gossiped query, the path from the member to this agent works.
       const [outward, isHeard] = [relayed.has(name), !relayed.has(name) && gossiped.has(name)];
       const worksWithOthers = outward || isHeard || indirectAcks.has(name);
       return { udp: stateOf({ outward, inward: isHeard }), worksWithOthers };
     }
-    // Suppose that the member acked the gossiped query although none of its datagrams arrive. Then
-    // the ack must have come over TCP. A member acks over TCP only after this agent's retry reaches
-    // it over UDP, so the outbound path works.
+    // There are two kinds of evidence that this agent's datagrams reach the member:
+    // - The member acked a direct probe through relays.
+    // - The member acked the gossiped query, although its own datagrams do not arrive here. That
+    //   ack must have come over TCP. A member uses TCP for an ack only after it has received a
+    //   retransmission of the query, which this agent sends over UDP.
     const isReached = relayed.has(name) || (gossiped.has(name) && !inward.has(name));
     const worksWithOthers = inward.has(name) ? gossiped.has(name) : relayed.has(name);
     return { udp: stateOf({ outward: isReached, inward: inward.has(name) }), worksWithOthers };
@@ -112,16 +114,19 @@ export async function probePaths(
     testInboundTcp(probe, programs, names.slice(0, DIAL_BACK_LIMIT), inward);
   let acceptsTcp = await testDialBack(clear);
   if (acceptsTcp === undefined && lossy.length > 0 && acceptedCount() === acceptedBefore) {
-    // A path that drops large datagrams may also drop large TCP messages. Ask only members that can
-    // receive the request, and count an inbound connection even if its message is lost.
+    // Repeat the inbound TCP test with the members whose paths may drop large datagrams. Those
+    // paths may drop large TCP messages too, which would look like a blocked port. So first check
+    // which members can receive the large request. Then count any new inbound connection as a
+    // success, even if the response on that connection is lost.
     const request: Probe = { path: "stream", packetBytes: STREAM_BYTES };
     const reached = await probe(lossy.slice(0, DIAL_BACK_LIMIT), request);
     const hasDialledBack = await testDialBack([...reached.keys()]);
     acceptsTcp = acceptedCount() > acceptedBefore || hasDialledBack;
   }
   const known = passing.size === 0 ? undefined : await programs();
-  // The inbound test asks a member to relay a message to this agent. A member that does not know
-  // this agent's current name and address rejects that request, so its path stays untested.
+  // List the members whose large packets could not be tested. These include members that never
+  // responded to an `inward` probe. That probe asks the member to relay a message back to this
+  // agent, and the member rejects it unless it knows this agent's current name and address.
   const untested = [
     ...undecided,
     ...[...acked.keys()].filter((name) => answers(name) && !inward.has(name)),
@@ -149,7 +154,8 @@ async function pingIndirectly(
   for (let attempt = 0; attempt < INDIRECT_ATTEMPTS; attempt += 1) {
     const only = targets.filter((name) => !acked.has(name));
     for (const name of (await pingAll(ask, alive, { relayFactor, only })).keys()) acked.add(name);
-    // Stop if only the local member has acked, because then there is no peer to forward a retry.
+    // If no peer has acked, this agent is cut off from all of them, so another attempt is
+    // pointless.
     if (acked.size <= 1) break;
   }
   return acked;
@@ -167,12 +173,15 @@ function refusalOf(failure: string): UdpPath["refusal"] {
 }
 
 /**
- * Tests whether peers can open TCP connections to this agent, by requesting a response that is too
- * large for a datagram. HashiCorp Serf sends a fragmented datagram instead, so its results are
- * inconclusive. If some member does not respond, a version query finds out which implementation
- * each member runs.
+ * Tests whether peers can open TCP connections to this agent. Each peer is asked for a response
+ * that is too large for a datagram, which this implementation sends over TCP.
  *
- * @param relaying - the members that have passed the same test with a datagram.
+ * HashiCorp Serf sends a fragmented datagram instead, which proves nothing about TCP. If some peers
+ * do not respond, the function therefore queries which implementation each peer runs, and ignores
+ * those that run HashiCorp Serf.
+ *
+ * @param relaying - the peers that responded when asked for a small response. A missing response
+ *   counts as a failure only for these peers.
  * @returns `undefined` if the test is inconclusive.
  */
 async function testInboundTcp(

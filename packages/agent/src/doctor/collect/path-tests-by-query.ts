@@ -17,28 +17,32 @@ const RELAY_FACTOR = 3;
 /** The minimum number of failed direct pings within 30 s that indicates a broken path. */
 const LOST_PINGS = 2;
 /**
- * Half of the 30 pings that an agent sends in 30 s by default. Divided by the number of peers, it
- * raises the `LOST_PINGS` threshold in a small cluster, where each peer is pinged often. A path
- * there counts as broken only if at least half of its pings fail.
+ * Half of the 30 pings that an agent sends in 30 s by default. A path counts as broken only if at
+ * least half of its pings fail, which is this number divided by the number of peers. With three
+ * peers, for example, five pings to the same peer must fail. `LOST_PINGS` is the lower bound.
  */
 const HALF_OF_PINGS = 15;
 
 /**
- * The combined length of the agent's name and the tag filter that pads the large test query. This
- * length keeps the query just within the default size limit of 1,024 bytes, even with an IPv6
+ * Determines the size of the large ping query, which tests whether large packets get through. The
+ * query contains the agent's name, and is padded with a tag filter until the two together have this
+ * length. The whole query then just fits the default size limit of 1,024 bytes, even with an IPv6
  * address.
  */
 const LARGE_FILTER_CHARACTERS = 860;
-/** The packet size that is assumed to work if the padded query is lost. */
+/**
+ * The packet size that the doctor reports as working if a member acks small ping queries but not
+ * large ones. It is an assumption, because these tests cannot measure the real limit.
+ */
 const ASSUMED_PASSING_BYTES = 850;
 /**
- * The timeout multiplier for the large test query, which takes longer to spread than a small query:
- * 0.3 to 0.8 s among four members on a busy machine.
+ * The large ping query gets this multiple of the normal timeout, because it spreads more slowly
+ * than a small query. Among four members on a busy machine, it takes 0.3 to 0.8 s.
  */
 const LARGE_TIME_FACTOR = 2;
 /**
- * A member is reported as losing large packets after this many consecutive rounds in which it acks
- * a small query on time, but not a large query.
+ * The number of consecutive test rounds that a member must fail to be reported as losing large
+ * packets. It fails a round if its ack is on time for a small query, but not for a large query.
  */
 const LARGE_ROUNDS = 3;
 
@@ -56,8 +60,8 @@ export async function queryPaths(
 ): Promise<PathTests> {
   const alive = members.filter(isLiving).map(({ name }) => name);
   const ping: Ping = (options) => pingAll(doctorTarget.ask, alive, options);
-  // Send the queries sequentially, because concurrent queries would share packets and change their
-  // size.
+  // Wait for each query to finish before sending the next. Gossip would pack concurrent queries
+  // into the same packet, which would then not have the size that is being tested.
   const direct = await heard;
   const relayFactor = Math.min(RELAY_FACTOR, alive.length - 1);
   const relayed = alive.every((name) => direct.has(name)) ? direct : await ping({ relayFactor });
@@ -95,9 +99,11 @@ export async function queryPaths(
 }
 
 /**
- * Builds a tag filter whose only purpose is to make the ping query large. A payload cannot do that,
- * because agents accept the ping query only without one. The filter matches every member, even one
- * without the tag, and is random so that compression cannot shrink it.
+ * Builds a tag filter that pads the ping query to a large size. A payload cannot serve as padding,
+ * because agents accept the ping query only if its payload is empty.
+ *
+ * The filter matches every member, including members without the tag. Its content is random, so
+ * that compression cannot shrink it.
  */
 function largeFilter(agentName: string): Readonly<Record<string, string>> {
   const length = Math.max(1, LARGE_FILTER_CHARACTERS - Buffer.byteLength(agentName));
@@ -106,8 +112,8 @@ function largeFilter(agentName: string): Readonly<Record<string, string>> {
 }
 
 /**
- * Returns the members that miss large queries, or `undefined` if `query_size_limit` prevents the
- * test.
+ * Returns the members that ack small queries on time but not large ones. Returns `undefined` if the
+ * agent's `query_size_limit` is too low to send the large query.
  */
 async function findLargeLosses(
   names: readonly string[],
@@ -125,7 +131,8 @@ async function findLargeLosses(
       throw error;
     }
     const late = suspects.filter((name) => !isPrompt(large, name));
-    // If a small query is late too, the member is busy, or its packets are lost whatever their size.
+    // Control test: keep only the members that ack a small query on time. The rest are busy, or
+    // lose packets of every size.
     const small = late.length === 0 ? large : await ping({ only: late });
     suspects = late.filter((name) => isPrompt(small, name));
   }

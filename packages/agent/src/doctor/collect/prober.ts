@@ -6,14 +6,18 @@ import type { QueryOptions, RunningSerf } from "@x/serf/node";
 import { DIAL_PARALLELISM } from "./connection-test.ts";
 import { PING_QUERY } from "./reachability-query.ts";
 
-/** The path to probe, and the timeouts to use. */
+/**
+ * The options of a connectivity probe: the kind of test (`path`), packet size, relays and timeouts.
+ */
 export interface Probe extends Omit<NonNullable<QueryOptions["probe"]>, "names"> {
   readonly relayFactor?: number;
   /** The timeout of each attempt. */
   readonly timeoutsMs?: readonly number[];
 }
 
-/** A member's reaction to a probe: either an ack or a rejected handshake. */
+/**
+ * The result of probing a member that responded, either with an ack or by rejecting the handshake.
+ */
 export interface ProbeResult {
   readonly delayMs: number;
   /** Why the handshake failed, as `code: message`. */
@@ -32,12 +36,15 @@ export type Prober = (
  */
 const PROBE_TIMEOUTS_MS: readonly number[] = [500, 700, 2_000];
 
-/** Creates a prober, which rejects if the local member has shut down or cannot send queries. */
+/**
+ * Creates a function that probes members. That function returns a rejected promise if the local
+ * member has shut down or cannot send queries.
+ */
 export function createProber(serf: Pick<RunningSerf, "query">): Prober {
   return async (names, { relayFactor = 0, timeoutsMs = PROBE_TIMEOUTS_MS, ...what }) => {
     const results = new Map<string, ProbeResult>();
-    // Outward probes can use larger batches, because they do not open a TCP connection to each
-    // member.
+    // An `outward` probe is a single datagram, whereas every other kind opens a TCP connection.
+    // More `outward` probes can therefore run at once.
     const batchSize = what.path === "outward" ? 2 * DIAL_PARALLELISM : DIAL_PARALLELISM;
     for (const timeoutMs of timeoutsMs) {
       const silent = names.filter((name) => !results.has(name));

@@ -18,7 +18,9 @@ export type Ask = (query: DoctorQuery) => AsyncIterable<RpcAnswer> & { close(): 
 /** The acknowledgements of a query, by member name. */
 export type Acks = ReadonlyMap<string, Ack>;
 
-/** A member's fastest acknowledgement. */
+/**
+ * A member's ack of the ping query. If the query was sent several times, this is the fastest ack.
+ */
 export interface Ack {
   readonly delayMs: number;
   /** Whether the ack arrived quickly enough to rule out a retransmission. */
@@ -47,8 +49,9 @@ const ATTEMPTS = 2;
  */
 const ATTEMPTS_IF_LATE = 3;
 /**
- * An ack is on time if it arrives within this fraction of the query timeout. A later ack was
- * probably lost at first, and resent over TCP after a retry.
+ * An ack is on time if it arrives within this fraction of the query timeout. A later ack probably
+ * means that the first ack was lost, and that the member resent it over TCP when the query was
+ * retransmitted.
  */
 const TIMELY_ACK_FRACTION = 0.4;
 

@@ -32,24 +32,24 @@ export type UdpState = "works" | "outward-lost" | "inward-lost" | "lost";
 
 /** The results of the UDP tests between the agent and one member. */
 export interface UdpPath {
-  /** Absent if UDP could not be tested. */
+  /** The directions in which UDP works. Absent if UDP could not be tested. */
   readonly udp?: UdpState;
   /**
-   * Whether the member can exchange datagrams with other members in the direction that fails with
-   * this agent.
+   * Whether the UDP problem is specific to this agent. For example, this agent's datagrams do not
+   * reach the member, but datagrams from other members do.
    */
   readonly worksWithOthers?: boolean;
   /** The latency of the fastest acknowledgement. */
   readonly delayMs?: number;
   /** Set if the peer is running but rejects this agent's encryption key or label. */
   readonly refusal?: "key" | "label";
-  /** Whether the key was rejected because the peer does not use encryption. */
+  /** Whether the peer has no encryption key at all. Meaningful only if `refusal` is `key`. */
   readonly hasNoKey?: boolean;
   /** A packet size that gets through. Set only if the path drops full-size datagrams. */
   readonly passingBytes?: number | undefined;
 }
 
-/** The UDP and TCP test results for one member. */
+/** The results of testing the network path between the agent and one member, over UDP and TCP. */
 export type Path = UdpPath & { readonly member: ObservedMember; readonly tcp: TcpOutcome };
 
 /** The results of the connectivity tests. */
@@ -120,19 +120,22 @@ export interface Examination extends Omit<PathTests, "paths"> {
   readonly paths: readonly Path[];
   readonly isEncrypted: boolean;
   /**
-   * The members whose encryption keys have changed since startup, and that have no keyring file to
-   * save them in.
+   * The names of the members that would lose a key change on restart. Their encryption keys have
+   * changed since startup, but they have no keyring file.
    */
   readonly unsavedKeyHolders: readonly string[];
   /** The highest of the agent's three Lamport clocks. */
   readonly lamportTime: number;
   readonly healthScore: number;
-  /** Undefined if the agent does not report its readiness. */
+  /** Whether the agent is ready and, if not, why. Undefined if the doctor runs over RPC. */
   readonly readiness: Readiness | undefined;
   readonly joinAttempts: readonly JoinAttempt[];
   /** The `ip:port` addresses that accept connections but do not belong to a live member. */
   readonly answeringAddresses: ReadonlySet<string>;
-  /** Non-member IP addresses that repeatedly connect to the agent. */
+  /**
+   * The IP addresses that repeatedly open TCP connections to the agent, but that no member
+   * advertises. Such an address may be the real address of a member that advertises a wrong one.
+   */
   readonly callers: readonly string[];
   /** The network of the agent's machine. Absent if the doctor runs on another machine. */
   readonly network: LocalNetwork | undefined;
@@ -148,7 +151,10 @@ export interface Examination extends Omit<PathTests, "paths"> {
    * examination.
    */
   readonly log: readonly LogLine[];
-  /** The services, including the details that members report for unhealthy instances. */
+  /**
+   * The services in the catalogue. Unhealthy instances include details, such as check output, that
+   * were fetched from their members.
+   */
   readonly services: readonly ServiceJson[];
   readonly missingDocuments: readonly MissingDocument[];
   /** Why the service list is incomplete. Absent or empty if the list is complete. */

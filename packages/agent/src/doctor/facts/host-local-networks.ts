@@ -11,16 +11,20 @@ const HOST_LOCAL_NETWORKS: readonly (readonly [name: string, addresses: RegExp])
   ["libvirt's default network", /^192\.168\.122\./],
 ];
 
-/** Returns the name of the host-local network that contains the address, if any. */
+/**
+ * If the address is in a range that other machines usually cannot reach, returns a description of
+ * that range, such as "the loopback network".
+ */
 export function hostLocalNetworkOf(address: string): string | undefined {
   return HOST_LOCAL_NETWORKS.find(([, addresses]) => addresses.test(address))?.[0];
 }
 
 /**
- * Whether the address is a loopback, Docker bridge or link-local address. Any machine can have such
- * an address, so it does not prove that the machine has connectivity in that IP family.
+ * Whether the address is a loopback, Docker bridge or link-local address. Even a machine without a
+ * network can have these, so they are no evidence of working IPv4 or IPv6 connectivity.
  */
 export function isOnEveryMachine(address: string): boolean {
-  // The virtual machine NAT and libvirt ranges are excluded, because real networks use them too.
+  // Check only the first three ranges. The other two (virtual machine NAT and libvirt) are also
+  // used by real networks.
   return HOST_LOCAL_NETWORKS.slice(0, 3).some(([, addresses]) => addresses.test(address));
 }

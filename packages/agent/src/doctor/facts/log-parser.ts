@@ -12,8 +12,8 @@ import type { AddressOutcome } from "@x/swim/node";
 /** One record of the log. It may have several lines. */
 export interface LogLine {
   /**
-   * The record's age, measured from the newest record. The newest record is always current, because
-   * the examination itself makes the agent write to its log.
+   * How many seconds before the newest log record this record was written. That is close to its
+   * true age, because running the doctor always adds a fresh record to the log.
    */
   readonly ageSeconds: number;
   /** The text after the timestamp, such as `[INFO] agent: Serf agent starting`. */
@@ -30,8 +30,8 @@ const RECORD = /^(\d{4})\/(\d\d)\/(\d\d) (\d\d):(\d\d):(\d\d) (\[[A-Z]+\] .*)$/s
  */
 export const RECENT_SECONDS = 30;
 /**
- * A peer that has opened this many TCP connections recently probably cannot reach the agent over
- * UDP. Peers fall back to TCP for each UDP ping that fails.
+ * The number of recent TCP connections from one peer that suggests that the peer cannot reach the
+ * agent over UDP. A peer opens a TCP connection as a fallback whenever one of its UDP pings fails.
  */
 const FREQUENT_PEER_CONNECTIONS = 3;
 
@@ -44,7 +44,8 @@ export function readLog(records: readonly string[]): readonly LogLine[] {
     return [{ ms: Date.UTC(year, month - 1, day, hour, minute, second), text: match[7] ?? "" }];
   });
   const newestMs = lines.at(-1)?.ms ?? 0;
-  // Timestamps are in local time, so the difference can be negative when daylight saving time ends.
+  // Take the absolute value, because timestamps are in local time. After the clocks go back, an
+  // older record can have a later timestamp.
   return lines.map(({ ms, text }) => ({ ageSeconds: Math.abs(newestMs - ms) / 1_000, text }));
 }
 
@@ -58,12 +59,15 @@ function countRecent(log: readonly LogLine[], pattern: RegExp): ReadonlyMap<stri
   return counts;
 }
 
-/** For each member, how many direct pings were not answered recently. */
+/** Counts the agent's recent UDP pings that timed out, by the name of the pinged member. */
 export function failedPings(log: readonly LogLine[]): ReadonlyMap<string, number> {
   return countRecent(log, /^\[DEBUG\] memberlist: Failed (?:UDP )?ping: (.+) \(timeout reached\)$/);
 }
 
-/** Returns the members that flap damping has recently held in the failed state. */
+/**
+ * Finds the members that flap damping has recently kept marked as failed. Maps each member name to
+ * the number of log lines that say so.
+ */
 export function heldMembers(log: readonly LogLine[]): ReadonlyMap<string, number> {
   return countRecent(log, /^\[WARN\] serf: (.+) has failed [\w ]+: it counts as failed until /);
 }

@@ -35,9 +35,9 @@ export function diagnosisOf(examination: Examination, rpcAddress?: string): Diag
   const { host, members, self, services } = examination;
   const serf = agentCommand(rpcAddress);
   const cluster = clusterFindings(examination, serf);
-  // Two kinds of cluster finding can explain why a service fails, so they are listed before the
-  // service findings: a problem with this agent, and a failed member that hosts a service with no
-  // usable instance left.
+  // Findings that may explain a service outage are listed before the service findings. These are
+  // findings about this agent, and findings about a failed member that hosts a service with no
+  // usable instance.
   const lost = services.flatMap(({ usable, instances }) => (usable === 0 ? instances : []));
   const causes = new Set(lost.filter(({ state }) => state === "failed").map(({ name }) => name));
   const isCause = ({ member }: Finding): boolean =>
@@ -58,7 +58,8 @@ export function diagnosisOf(examination: Examination, rpcAddress?: string): Diag
       total: currentInstanceCount(instances),
     })),
     unchecked: [
-      // Omit the note that the agent is alone if a finding, such as a failed join, explains why.
+      // A finding about this agent, such as a failed join, already explains why it has no peers. In
+      // that case, omit the general note that the agent is alone.
       ...(cluster.some(({ member }) => member === self.name)
         ? []
         : singleMemberNotes(examination, serf)),

@@ -1,7 +1,10 @@
 /** The findings of `serf doctor` and the dashboard, as plain data. */
 import type { LastResort } from "@x/serf/services";
 
-/** The kind of problem. Programs may depend on it; later versions may add kinds. */
+/**
+ * A machine-readable identifier for the kind of problem. Existing values are stable, but later
+ * versions may add new ones.
+ */
 export type FindingKind =
   | "udp-blocked"
   | "tcp-blocked"
@@ -39,8 +42,8 @@ export interface Finding {
   /** The name of the affected member, or an address if the affected peer is not a member. */
   readonly member: string;
   /**
-   * The affected service on that member, if any. If several are affected, this is the first that
-   * failed.
+   * The name of the affected service, if any. If the finding covers several services, this is the
+   * service that failed first.
    */
   readonly service?: string;
   /** The problem in one sentence. */
@@ -50,7 +53,8 @@ export interface Finding {
   /** Set if the evidence quotes the agent's log, which some clients lack permission to read. */
   readonly quotesLog?: true;
   /**
-   * A command that fixes the problem or finds its cause. A trailing comment says where to run it.
+   * A shell command that fixes the problem or helps to find its cause. It ends with a `#` comment
+   * that says on which machine to run it.
    */
   readonly fix: string;
 }

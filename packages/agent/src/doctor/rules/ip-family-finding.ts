@@ -1,8 +1,9 @@
 /**
  * Detects members that advertise an IPv4 address to IPv6-only members, or vice versa.
  *
- * Such members can still join through a seed's host name or second address. Gossip then goes to the
- * unreachable advertised address, which resembles a firewall or a partition.
+ * The join can still succeed, if it uses a seed's host name or an address in the other IP family.
+ * Gossip, however, is sent to the advertised address and never arrives. The symptoms resemble those
+ * of a firewall or a partition.
  */
 import { type Examination, isLiving, type Path } from "../facts/examination.ts";
 import { isOnEveryMachine } from "../facts/host-local-networks.ts";
@@ -43,20 +44,22 @@ export function findIpFamilyMismatch(
   const sameFamily = paths.filter(
     ({ member, tcp }) => familyOf(member.address) === own && isLiving(member) && tcp === "answers",
   );
-  // The IP family is not the cause if this machine has no network, or also loses packets within its
-  // own family.
+  // An IPv4/IPv6 mismatch is not the cause if this machine has no routable address at all, or if
+  // UDP also fails with all reachable members that use the same IP version as this agent.
   if (usable.length === 0 || (sameFamily.length > 0 && sameFamily.every(isUnheard)))
     return undefined;
-  // If this machine has no address in the members' IP family, judge by the TCP test alone. The UDP
-  // result would mislead, because other members can relay datagrams from a member that is
-  // unreachable.
+  // `foreign` holds the members that use the other IP version. If this machine has no address of
+  // that version, use only the TCP result to decide whether they are unreachable. The UDP test can
+  // succeed even then, because other members relay their acks.
   const broken = foreign.filter((path) =>
     address === undefined ? path.tcp === "unanswered" : path.tcp === "answers" && isUnheard(path),
   );
   if (broken.length === 0) return undefined;
   const { names, places } = groupOf(broken);
-  // The remedy starts with a leave. Otherwise the restarted agent would still respond at its old
-  // address, and lose a name conflict against itself.
+  // The suggested fix runs `serf leave` before the restart. Otherwise the cluster would still list
+  // the agent at its old address, where the restarted agent may still respond. The old and new
+  // addresses would then look like two agents with the same name, and the new one would lose the
+  // conflict.
   const texts =
     address === undefined
       ? {

@@ -5,8 +5,8 @@ import type { Finding } from "./finding.ts";
 import { remedy, restartWith } from "./remedies.ts";
 
 /**
- * Reports the members whose keys have changed since startup and that have no keyring file to save
- * them in.
+ * Reports the members that would lose a key change on restart. Their encryption keys have changed
+ * since startup, but they have no keyring file.
  */
 export function keyFindings({ unsavedKeyHolders }: Examination): readonly Finding[] {
   if (unsavedKeyHolders.length === 0) return [];

@@ -16,7 +16,10 @@ import {
   restartWith,
 } from "./remedies.ts";
 
-/** Returns the local problem that explains every broken path, if there is one. */
+/**
+ * Checks whether this agent is cut off from the cluster by its own advertised address, encryption
+ * key or label. Returns the finding for that cause, if any.
+ */
 export function findLocalRootCause(
   examination: Examination,
   serf: AgentCommand,
@@ -32,9 +35,9 @@ function addressFinding(examination: Examination): Finding | undefined {
   );
   if (network === undefined || isHeard || acceptsTcp === true) return undefined;
   const { interfaces, sourceAddress, tcp } = network;
-  // An advertised address that no local interface has is normal behind NAT. If the address was set
-  // with `advertise`, it therefore counts as wrong only if there are other members and none of them
-  // responds.
+  // Check whether the advertised address is missing from this machine's interfaces. That is normal
+  // for an agent behind NAT that sets `advertise`. For such an agent, report the address only if
+  // there are other members and none of them responds.
   const isVanished =
     !interfaces.has(self.address) &&
     tcp !== "answers" &&
@@ -72,8 +75,9 @@ export function addressFlags({ self, settings }: Examination, address: string): 
 }
 
 /**
- * Reports this agent's key or label as wrong if most responding members reject it. The few members
- * that accept it may just have the same misconfiguration.
+ * Reports that this agent has the wrong encryption key or label, if most of the responding members
+ * reject it. This applies even if a few members accept it, because they may be misconfigured in the
+ * same way.
  */
 function rejectionFinding(examination: Examination, serf: AgentCommand): Finding | undefined {
   const { isEncrypted, joinAttempts, paths, self, settings } = examination;
@@ -84,8 +88,9 @@ function rejectionFinding(examination: Examination, serf: AgentCommand): Finding
     const names = members.map(({ member }) => member.name);
     if (members.length > heardCount + 1) return names;
     if (heardCount > 0) return [];
-    // With only two members there is no majority. Blame this agent if it is the newcomer: its peer
-    // is known only from the snapshot, or its join was rejected.
+    // With only two members, there is no majority to show which one is misconfigured. Blame this
+    // agent if it is the one trying to join. That is the case if it knows the peer only from its
+    // snapshot, or if it has no peer yet and a seed rejected its join.
     if (members.length === 1) return members[0]?.member.status === "missing" ? names : [];
     return joinAttempts.filter((attempt) => attempt.kind === kind).map(placeOf);
   };
@@ -132,7 +137,8 @@ function isClusterUnencrypted({ joinAttempts, paths }: Examination): boolean {
   const members = paths.filter(
     ({ member, refusal }) => refusal === "key" && member.status !== "left",
   );
-  // Prefer the path tests, which are more recent than the join attempts.
+  // Use the doctor's own test results if there are any, because they are more recent than the
+  // errors from the agent's join attempts.
   if (members.length > 0) return members.every(({ hasNoKey }) => hasNoKey === true);
   return joinAttempts.every(
     ({ kind, message }) => kind !== "wrong-key" || isUnencryptedResponse(message),
@@ -147,8 +153,8 @@ const JOIN_FAILURES: readonly (readonly [JoinAttempt["kind"], what: string, firs
 ];
 
 /**
- * Reports configured seeds that the agent has not joined. Other rules cover the addresses of known
- * members.
+ * Reports configured seeds that the agent has failed to join. A seed that is already a known member
+ * is skipped, because the connectivity findings cover it.
  */
 export function joinFindings(examination: Examination, serf: AgentCommand): readonly Finding[] {
   const { answeringAddresses, joinAttempts, members, paths, readiness, self } = examination;
@@ -182,7 +188,8 @@ export function joinFindings(examination: Examination, serf: AgentCommand): read
     const [attempt] = failed;
     if (attempt === undefined) continue;
     const place = placeOf(attempt);
-    // `serf join` takes no files, commands or SRV names.
+    // `serf join` does not accept `file:`, `exec:` or SRV entries, so for those the suggested
+    // command has a placeholder instead.
     const isList = isCommand(attempt) || /^(?:file:|_)/.test(place);
     return make(
       `This agent cannot join its cluster${notReady}: ${what} ${formatNameList(failed.map(placeOf))}.`,
@@ -209,8 +216,8 @@ export function joinFindings(examination: Examination, serf: AgentCommand): read
 const IMPLAUSIBLE_LAMPORT_TIME = 2 ** 40;
 
 /**
- * Reports a Lamport clock that has adopted an invalid time. The jump is permanent, and spreads to
- * members that join later.
+ * Reports a Lamport clock that has jumped to an implausibly high value received from another
+ * member. The clock never goes back, and members that join later adopt the same value.
  */
 export function clockFindings({ lamportTime, self }: Examination): readonly Finding[] {
   if (!(lamportTime >= IMPLAUSIBLE_LAMPORT_TIME)) return [];

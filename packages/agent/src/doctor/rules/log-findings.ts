@@ -15,20 +15,20 @@ interface LogRule {
    * is the member name or address that the line is about.
    */
   readonly pattern: string;
-  /** The maximum age of a matching line. */
+  /** Log lines older than this many seconds are ignored. */
   readonly withinSeconds: number;
   /**
-   * Builds the finding for one subject.
+   * Builds the finding for one member or address that the matching log lines mention.
    *
-   * @param groups - the capture groups of the latest line about that subject.
+   * @param groups - the capture groups of the latest line about that member or address.
    * @returns `undefined` if the problem is resolved, or another rule reports it.
    */
   readonly finding: (groups: string[], facts: Examination) => Omit<Finding, "evidence"> | undefined;
 }
 
 /**
- * How long a peer with the wrong key or label is reported after its last attempt. This covers three
- * `retry_join` attempts at the default interval.
+ * After a peer with the wrong key or label has tried to connect, the doctor reports that peer for
+ * this many seconds. The period spans three `retry_join` attempts at the default interval.
  */
 const RETRY_SECONDS = 90;
 /** A cluster merge is reported for this long, and is then assumed to be intentional. */
@@ -47,18 +47,19 @@ const RULES: readonly LogRule[] = [
       [name = "", mine = "", theirs = ""],
       { answeringAddresses, members, network, paths, self },
     ) {
-      // Not a conflict: this agent restarted at a new address, and received gossip about its old
-      // address.
+      // If the other claimant of this agent's name does not accept connections, there is no real
+      // conflict. This agent has restarted at a new address, and received gossip about its old one.
       if (name === self.name && network !== undefined && !answeringAddresses.has(theirs))
         return undefined;
-      // The conflict is resolved, because a live member now has the address that was logged as
-      // "Theirs".
+      // `theirs` is the address that the agent rejected for this name. If a live member has that
+      // address by now, the conflict is resolved.
       if (members.some((member) => isLiving(member) && at(member) === theirs)) return undefined;
-      // The member has probably moved. Its new address is accepted once the old address is declared
-      // failed.
+      // If the member is unreachable at its known address, it has probably moved to `theirs`. The
+      // agent will accept the new address once it has declared the member failed.
       if (paths.some(({ member, udp }) => member.name === name && udp !== "works"))
         return undefined;
-      // If this agent is part of the conflict, it cannot tell which side had the name first.
+      // If the duplicate name is this agent's own, suggest renaming either agent. The log does not
+      // show which one had the name first.
       const place =
         name === self.name ? `here or on ${quoteIfNeeded(theirs)}` : `on ${quoteIfNeeded(theirs)}`;
       return {
@@ -113,8 +114,8 @@ const RULES: readonly LogRule[] = [
 ];
 
 /**
- * Matches the rules against the log. Returns one finding for each rule and each member or address
- * that its lines mention.
+ * Searches the log for each rule's pattern. A rule produces at most one finding per member or
+ * address, however many lines match.
  */
 export function logFindings(examination: Examination): readonly Finding[] {
   const { log } = examination;

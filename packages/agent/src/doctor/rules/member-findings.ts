@@ -21,10 +21,10 @@ import {
 } from "./remedies.ts";
 import type { Symptom } from "./path-symptoms.ts";
 
-/** Paths that share a symptom and are reported as one finding. */
+/** Members that have the same symptom and are reported in one finding, with their test results. */
 export interface Group {
   readonly paths: readonly Path[];
-  /** The value of the finding's `member` field. */
+  /** All member names, separated by commas, for the finding's `member` field. */
   readonly member: string;
   /** The member names, escaped and abbreviated for use in sentences. */
   readonly names: string;
@@ -39,8 +39,8 @@ const SEPARATE_LIMIT = 3;
 /** If at least this fraction of the members is unreachable, a partition is likely. */
 const PARTITION_FRACTION = 0.25;
 /**
- * Limits both the number of addresses in a suggested `serf join` command and the number of findings
- * about wrong advertised addresses.
+ * The maximum number of addresses in a suggested `serf join` command. It is also the maximum number
+ * of findings about members that advertise a wrong address.
  */
 const COMMAND_LIMIT = 5;
 
@@ -55,7 +55,10 @@ function namesOf(paths: readonly Path[]): readonly string[] {
   return paths.map(({ member }) => member.name);
 }
 
-/** Returns one group per path, or a single group if there are more than `SEPARATE_LIMIT` paths. */
+/**
+ * Decides which members share a finding. Up to `SEPARATE_LIMIT` members each get their own group.
+ * If there are more, they all go into one group.
+ */
 export function groupsOf(paths: readonly Path[]): readonly Group[] {
   return paths.length > SEPARATE_LIMIT ? [groupOf(paths)] : paths.map((path) => groupOf([path]));
 }
@@ -105,8 +108,9 @@ export function memberFindings(
 }
 
 /**
- * Reports members that respond but are not listed as alive. Members that flap damping keeps marked
- * as failed get a separate finding, because a join would not help them.
+ * Reports members that respond but are not listed as alive, and suggests joining them. Flapping
+ * members get a different finding, because flap damping would keep them marked as failed even after
+ * a join.
  */
 function separatedMemberFindings(
   { log }: Examination,
@@ -150,8 +154,8 @@ function separatedMemberFinding(
 }
 
 /**
- * Reports members that do not respond at their address. Those whose address another member has
- * taken over get a separate finding.
+ * Reports members that do not respond at their address. If a different member is using that
+ * address, the finding says so instead of reporting the machine as down.
  */
 function goneFindings(
   examination: Examination,
@@ -225,9 +229,12 @@ function silentFindings(
 }
 
 /**
- * Reports that an unresponsive member advertises the wrong address. This needs evidence: either the
- * address is in a host-local network, or an agent keeps connecting from an address that no member
- * advertises.
+ * Reports that a member is unreachable because it advertises the wrong address. Returns `undefined`
+ * unless there is one of these signs:
+ *
+ * - The address is in a range that other machines cannot reach, such as Docker's bridge network.
+ * - Some agent keeps connecting from an address that no member advertises, which is probably the
+ *   member's real address.
  */
 function addressFinding(
   examination: Examination,
@@ -301,8 +308,8 @@ function downFinding(examination: Examination, group: Group, serf: AgentCommand)
   const { paths, member, names, places } = group;
   const isStopped = paths.every(({ tcp }) => tcp === "refused");
   const isMissing = paths.every((path) => path.member.status === "missing");
-  // The doctor cannot distinguish a machine that is off from a firewall that drops the agent's
-  // port.
+  // If the connection was not refused, the finding names two possible causes. The doctor cannot
+  // tell a machine that is off from a firewall that drops packets to the member's port.
   const port = paths[0]?.member.port;
   const [state, cause, help] = isStopped
     ? ["down", "the machine is up, but no agent is running", `start the agent on ${names}`]

@@ -1,6 +1,6 @@
 /**
- * Detects members whose advertised address points to this machine, so that the connectivity tests
- * never reached them.
+ * Detects remote members that advertise an address of this machine, such as 127.0.0.1. Packets for
+ * such a member never leave this machine, so all connectivity tests to it are meaningless.
  */
 import { pointsToLocalMachine } from "@x/serf/internal";
 import { type Examination, isLiving, isStillAlive, type Path } from "../facts/examination.ts";
@@ -21,8 +21,9 @@ export function findMisleadingAddresses(
   const isOwn = ({ member }: Path): boolean => at(member) === at(self);
   const works = (path: Path): boolean =>
     !isOwn(path) && isLiving(path.member) && path.udp === "works";
-  // If other members can reach this agent, its address is fine. A member with the same address is
-  // then just an earlier agent that this agent has replaced.
+  // A member may have the same address as this agent. If UDP works with any other member, the
+  // address really belongs to this agent. The member with the same address is then an old agent
+  // that this agent has replaced, so do not report it as misconfigured.
   const isSuccessor = all.some(works);
   const paths = all.filter(
     (path) =>

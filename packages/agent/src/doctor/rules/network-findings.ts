@@ -13,8 +13,8 @@ import { openFirewall, type FirewallOpening, remedy, restartWith } from "./remed
 import type { Symptom } from "./path-symptoms.ts";
 
 /**
- * A firewall rule without its port. `TCP_OUT` uses the peer's port, and all other rules use the
- * local port.
+ * A suggested firewall rule whose port number is filled in later. For `TCP_OUT`, that is the peer's
+ * gossip port. For all other rules, it is the gossip port of the machine that gets the rule.
  */
 type Rule = Omit<FirewallOpening, "value">;
 
@@ -24,8 +24,9 @@ const TCP_IN: Rule = { hook: "input", protocol: "tcp", field: "dport" };
 const TCP_OUT: Rule = { hook: "output", protocol: "tcp", field: "dport" };
 
 /**
- * A kind of packet loss: a function that describes the problem, followed by the firewall rules that
- * fix it. `who` is "this machine" or a list of members.
+ * A kind of packet loss. The first element builds the sentence that describes the problem, where
+ * `who` is "this machine" or a list of members. The remaining elements are the firewall rules that
+ * fix the problem.
  */
 type Loss = readonly [problem: (who: string) => string, ...rules: Rule[]];
 
@@ -35,8 +36,8 @@ const NO_UDP: Loss = [
   UDP_OUT,
 ];
 /**
- * Loss of UDP in both directions on this machine. The remedy opens inbound TCP too, because the
- * agent cannot tell whether its firewall blocks only UDP or the whole port.
+ * This machine's UDP traffic is lost in both directions. The suggested rules also allow inbound
+ * TCP, because the doctor cannot tell whether the firewall blocks only UDP or the whole port.
  */
 const NO_UDP_PERHAPS_TCP: Loss = [
   (who) =>
@@ -135,7 +136,10 @@ export function networkFindings(
   });
 }
 
-/** Reports blocked inbound TCP, which is tested for the agent as a whole instead of per path. */
+/**
+ * Reports that other members cannot open TCP connections to this agent. Unlike the other network
+ * tests, this test has a single result instead of one per member.
+ */
 export function localNetworkFindings(examination: Examination): readonly Finding[] {
   const evidence = "Members were asked to connect to this agent, and none could.";
   return examination.acceptsTcp === false ? [localLoss(examination, NO_TCP_IN, evidence)] : [];
@@ -190,7 +194,8 @@ function pathFinding(
   seen: string,
 ): Finding {
   const { member, names, paths } = group;
-  // If TCP fails too, assume that the firewall blocks the address instead of a port.
+  // If TCP fails as well as UDP, assume that a firewall blocks the sender's IP address, not just
+  // the UDP port.
   const isAll = paths.every(({ tcp }) => tcp === "unanswered");
   const [packets, evidence] = isAll
     ? ["Packets", `${seen} TCP connections fail too.`]

@@ -6,7 +6,7 @@ import { at } from "../facts/quoting.ts";
 export const SYMPTOMS = [
   "other-key",
   "other-label",
-  /** The agent is running, but not as a member of this cluster. */
+  /** An agent responds at the member's address, but the member is not listed as alive. */
   "apart",
   /** Nothing responds at the member's address. */
   "gone",
@@ -27,8 +27,9 @@ export const SYMPTOMS = [
 export type Symptom = (typeof SYMPTOMS)[number];
 
 /**
- * A member is slow, and risks being suspected, if its ack takes this much longer than the fastest
- * ack. The threshold is relative because uniform delay points to this machine or the network.
+ * A member is reported as slow if its ack takes this much longer than the fastest member's ack. The
+ * threshold is relative, because if all acks are equally late, the cause is probably this machine
+ * or the network.
  */
 const SLOW_ACK_MS = 1_000;
 
@@ -41,9 +42,10 @@ export function symptomsOf(examination: Examination): readonly (readonly [Sympto
   const symptomOf = (path: Path): Symptom | undefined => {
     const { delayMs = 0, member, passingBytes, refusal, tcp, udp } = path;
     if (member.status === "left") {
-      // Something may be listening at the address of a member that has left. It could be that
-      // member, or another cluster's agent that reuses the address. Such an agent has a different
-      // name, so it fails the UDP probe.
+      // Report a member that has left only if it still appears to be running. An open TCP port is
+      // not enough evidence, because an agent of another cluster may have reused the address. Such
+      // an agent has a different name, and so fails the UDP probe. The UDP probe is not required if
+      // this agent has tried to join that address.
       const isSame = udp !== "lost" || joinAddresses.has(at(member));
       return tcp === "answers" && refusal === undefined && isSame ? "apart" : undefined;
     }
@@ -51,7 +53,8 @@ export function symptomsOf(examination: Examination): readonly (readonly [Sympto
     // This agent has taken over the member's address, and the cluster has not noticed yet.
     if (at(member) === at(examination.self)) return "gone";
     if (refusal !== undefined) return `other-${refusal}`;
-    // A member that responds through relays is not down.
+    // The member is unreachable directly but responds through other members. Report packet loss,
+    // not a member that is down.
     if (udp === "lost" && path.worksWithOthers === true) return "lost";
     if (!isLiving(member) || udp === "lost") {
       if (tcp === "answers") return isLiving(member) ? "lost" : "apart";
@@ -64,8 +67,9 @@ export function symptomsOf(examination: Examination): readonly (readonly [Sympto
     return delayMs - fastestMs >= SLOW_ACK_MS ? "slow" : undefined;
   };
   const found = paths.map(symptomOf);
-  // When all inbound UDP is blocked, only members that can ack over TCP reveal the direction of the
-  // loss. Assume the same direction for the remaining members.
+  // If this machine blocks all inbound UDP, only the members that can resend their ack over TCP are
+  // classified as `inward-lost`. The rest are classified as `lost`, but have the same problem, so
+  // reclassify them.
   const isInboundBlocked =
     found.includes("inward-lost") && paths.every(({ udp }) => udp !== "works");
   const symptoms = found.map((symptom) =>

@@ -93,8 +93,8 @@ export function openFirewall(
 }
 
 /**
- * Builds the commands that change the key of an agent with a keyring file. Such an agent rejects
- * `-encrypt`.
+ * Builds the commands that install a new encryption key and make it the primary key. They are for
+ * an agent with a keyring file, which does not start if it is also given `-encrypt`.
  */
 export function installKey(serf: AgentCommand): string {
   return `${serf("keys", ["-install=KEY"])} && ${serf("keys", ["-use=KEY"])}`;

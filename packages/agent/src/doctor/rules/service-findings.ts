@@ -20,9 +20,11 @@ const OLD_DRAIN_MS = 86_400_000;
 const STATES: readonly string[] = ["critical", "held", "standby", "draining", "warning"];
 
 /**
- * Reports unhealthy and drained instances, services with several active instances, and missing
- * service documents. Instances with the same check output share one finding. Among findings for the
- * same state, the earliest failure comes first, as the likely root cause.
+ * Reports unhealthy and drained instances, active/standby services with more than one active
+ * instance, and missing service documents.
+ *
+ * Instances that have the same check output share one finding. The instance findings are sorted by
+ * state, and then by when the problem began, because the earliest failure is the likely root cause.
  */
 export function serviceFindings(examination: Examination, serf: AgentCommand): readonly Finding[] {
   const { nowMs, services } = examination;
@@ -45,8 +47,8 @@ export function serviceFindings(examination: Examination, serf: AgentCommand): r
 function needsFinding(each: AffectedInstance, nowMs: number): boolean {
   const [state, { instances, usable }] = [shownState(each), each.service];
   if (state === "draining") return usable === 0 || nowMs - startOf(each, nowMs) > OLD_DRAIN_MS;
-  // Standbys are reported if the service has no usable instance. The exception is a service with a
-  // critical instance, because the finding for that instance already covers the outage.
+  // Report a standby only if its service has no usable instance. Even then, skip the standby if the
+  // service has a critical instance, because that instance's finding already reports the outage.
   if (state === "standby")
     return usable === 0 && !instances.some((it) => shownState(it) === "critical");
   return STATES.includes(state);
@@ -121,8 +123,9 @@ function when(word: string, time: string | undefined): string {
 }
 
 /**
- * Advises promoting a standby only if all members are reachable. An unreachable member may still
- * run the active instance, which would cause split brain.
+ * Returns the advice for a service that has standbys but no active instance. Promoting a standby is
+ * advised only if all members are reachable. An unreachable member may still be running the active
+ * instance, so a promotion could cause split brain.
  */
 function promotion({ members, paths, readiness }: Examination): string {
   const seesAllMembers =
@@ -166,8 +169,8 @@ function documentFindings({ members, missingDocuments, paths }: Examination): re
 }
 
 /**
- * Lists the reasons why services may be missing, such as a failed member that cannot send its
- * document.
+ * Returns notes that explain why the service list may be incomplete, for example because a failed
+ * member cannot send its service document.
  */
 export function documentNotes({
   members,
@@ -177,7 +180,8 @@ export function documentNotes({
 }: Examination): readonly string[] {
   const failed = members.filter(({ status }) => status === "failed").map(({ name }) => name);
   const names = failed.filter((name) => missingDocuments.some((each) => each.members.has(name)));
-  // Avoid repeating the note from `singleMemberNotes` that the agent is alone.
+  // If the agent has no peers, `singleMemberNotes` already says so. Do not add a second note that
+  // blames the incomplete service list on the same cause.
   const isAlreadyNoted = readiness === undefined && members.length === 1;
   return [
     ...(incomplete === "" || isAlreadyNoted

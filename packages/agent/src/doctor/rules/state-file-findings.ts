@@ -7,8 +7,9 @@ import { remedy } from "./remedies.ts";
 /** Reports failed writes, failed reloads, and files that were quarantined or skipped at startup. */
 export function stateFileFindings({ fileFaults, host, self }: Examination): readonly Finding[] {
   const { unwritten = [], setAside = [], broken = [], reloadFailedAt } = fileFaults ?? {};
-  // Service state files are named after the snapshot or tags file. If that file is unwritable too,
-  // skip the state file, because `hostFindings` reports the same cause with a better remedy.
+  // The path of a service state file is the path of the snapshot or tags file plus a suffix. If the
+  // snapshot or tags file is unwritable too, do not report the state file. `hostFindings` already
+  // reports the same cause, with a better remedy.
   const isExplained = (path: string): boolean =>
     host?.unwritable.some((each) => path.startsWith(each.path)) === true;
   return [
