@@ -17,7 +17,7 @@ import { CONFIRM_QUERY } from "../rpc/commands/service-queries.ts";
 /** The maximum number of services in a response, which keeps it within the size limit. */
 const NAME_LIMIT = 5;
 
-/** The drain to confirm. */
+/** The payload of the query. It identifies the drain that consumers are asked about. */
 export interface ConfirmRequest extends DrainTarget {
   readonly member: string;
 }
@@ -93,7 +93,8 @@ export function emptyServices(catalogue: CatalogueView, drain: ConfirmRequest): 
 
 /**
  * Whether the catalogue shows the drain. An instance that is absent from the catalogue does not
- * count as drained, because an announcement from before the drain could still arrive and add it.
+ * count as drained. An announcement from before the drain could still arrive, and the instance
+ * would then receive traffic.
  */
 function showsDrain(catalogue: CatalogueView, { member, service, id }: ConfirmRequest): boolean {
   if (id === undefined)

@@ -42,7 +42,7 @@ export interface InstanceDetails {
   readonly drain?: Drain | undefined;
 }
 
-/** An instance of the catalogue, or of a member's port tags. */
+/** An instance to fetch details for. It has no `id` if it was read directly from a port tag. */
 type QueriedInstance = ServiceInstance & { readonly id?: string };
 
 /**
@@ -67,15 +67,18 @@ export async function fetchCheckOutputs<Instance extends ServiceInstance>(
 }
 
 /**
- * Like {@link fetchCheckOutputs}, but also fetches timestamps and drains for up to 64 instances.
+ * Fetches the details of instances that are draining or not passing. In addition to the check
+ * output that {@link fetchCheckOutputs} returns, it fetches timestamps and drains for up to 64
+ * instances.
  */
 export function fetchInstanceDetails<Instance extends ServiceInstance>(
   instances: readonly Instance[],
   ask: AskCluster,
 ): Promise<ReadonlyMap<Instance, InstanceDetails>> {
   const notable = instances.filter((each) => each.check !== "passing" || each.state === "draining");
-  // Only a limited number of instances are queried individually, so put those from service
-  // documents first. A separate query fetches the check output of port tag instances anyway.
+  // Only the first `QUERIED_INSTANCE_LIMIT` instances get their own query, so give priority to
+  // instances from service documents. Instances from port tags still get their check output from a
+  // per-service query.
   const first = notable.toSorted((left, right) => +hasDocument(right) - +hasDocument(left));
   return fetchDetails(notable, first, ask);
 }
@@ -106,10 +109,11 @@ function hasDocument({ member }: ServiceInstance): boolean {
 }
 
 /**
- * Fetches details with one query per service for instances declared by port tags, and one query per
- * instance for `singles`.
+ * Fetches instance details with two kinds of query, and merges the results.
  *
- * @param singles - the instances to query individually, highest priority first.
+ * @param instances - those that are declared by port tags get their check output from one query per
+ *   service.
+ * @param singles - the instances that get their own details query, highest priority first.
  */
 async function fetchDetails<Instance extends QueriedInstance>(
   instances: readonly Instance[],

@@ -1,4 +1,6 @@
-/** Encodes state file errors as entries in the agent's statistics, where the doctor reads them. */
+/**
+ * Encodes state file errors as entries in the agent's statistics, where `serf doctor` reads them.
+ */
 import type { Tags } from "@x/serf";
 
 /** The suffix that is appended to a damaged file to quarantine it. */
@@ -18,8 +20,8 @@ export interface StateFileErrors {
   /** The paths of configuration files whose services or checks were skipped at startup. */
   readonly broken?: readonly string[];
   /**
-   * The time of the last reload, if it failed. The errors are omitted because they may quote the
-   * configuration, and every token can read the statistics.
+   * The time of the last reload, if that reload failed. Its error messages are left out, because
+   * they may quote the configuration and any RPC token is enough to read the statistics.
    */
   readonly reloadFailedAt?: string | undefined;
 }
@@ -39,7 +41,7 @@ export function stateFileErrorStats({
   ]);
 }
 
-/** The inverse of `stateFileErrorStats`. */
+/** Extracts the file errors from the `agent` section of the statistics. */
 export function readStateFileErrors(stats: Tags): StateFileErrors {
   const having = (start: string): StateFileErrors["unwritten"] =>
     Object.entries(stats).flatMap(([key, fault]) =>

@@ -41,21 +41,25 @@ export function findDescendants(pid: number, { hasEnded }: { hasEnded: boolean }
 /**
  * Lists the PIDs in `/proc`.
  *
- * @param after - if given, only processes that started after the process with this PID are listed.
- *   The filter matters because the search runs after every script check, and reading the status of
+ * @param after - a PID. If given, only processes that started after that process are listed. This
+ *   saves time: descendants are searched for after every script check, and reading the status of
  *   all processes can take many milliseconds.
  */
 function listProcesses(after: number | undefined): number[] {
   try {
-    // In a container, `/proc` may belong to a different PID namespace.
+    // In a container, `/proc` may belong to a different PID namespace. Its PIDs would then refer to
+    // the wrong processes, so list none.
     if (Number(readlinkSync("/proc/self")) !== process.pid) return [];
     const all = readdirSync("/proc").map(Number).filter(Number.isInteger);
     if (after === undefined) return all;
-    // PIDs increase until they wrap around, so use the most recent PID to detect a wrap.
+    // Later processes have higher PIDs, until the counter wraps around. `/proc/loadavg` gives the
+    // most recently assigned PID. If that is below `after`, the counter has wrapped, so the PIDs up
+    // to `newest` are later processes too.
     const newest = Number(readFileSync("/proc/loadavg", "utf8").split(" ")[4]);
     return all.filter((pid) => pid > after || (newest < after && pid <= newest));
   } catch {
-    // Without `/proc` or a free file descriptor, only the command's process group can be killed.
+    // `/proc` is missing, or no file descriptor is free. Report no processes, so that the caller
+    // kills only the command's process group.
     return [];
   }
 }

@@ -52,8 +52,9 @@ export interface ShellRun extends Pick<ShellOptions, "env" | "mergesOutput"> {
   readonly timeoutMs: number;
   readonly signal?: AbortSignal | undefined;
   /**
-   * The signal that stops the command and its descendants. SIGTERM is later followed by SIGKILL.
-   * Default SIGKILL.
+   * The signal that stops the command and its descendants. Default SIGKILL. After SIGTERM, any
+   * remaining processes get SIGKILL once the command has exited and its output has closed, or after
+   * `stopWaitMs`.
    */
   readonly stopSignal?: "SIGKILL" | "SIGTERM";
   /** How long to wait for the command to exit after `stopSignal`. By default, there is no limit. */
@@ -113,7 +114,8 @@ export async function runShell(command: string, run: ShellRun): Promise<ShellOut
     child = startShell(command, {
       env,
       mergesOutput,
-      // A process group is only needed to stop the command with everything it started.
+      // Give the command its own process group if it can time out or be aborted, so that its
+      // children can be killed with it.
       hasOwnGroup: run.timeoutMs > 0 || signal !== undefined,
       stdio: [input === undefined ? "ignore" : "pipe", "pipe", "pipe"],
     });
@@ -179,7 +181,7 @@ function waitForExit(
       if (run.whenFull !== "stop" || output.totalBytes <= run.limitBytes) return;
       stop(`printed more than ${run.limitBytes} bytes`);
     });
-    // Node also emits `close` after a failed start.
+    // A command that fails to start emits `close` but not `exit`, so `close` must end the wait too.
     child.once("close", end).once("exit", () => {
       if (leftovers === "wait" || isInGrace()) return;
       if (leftovers === "leave") disarm();
@@ -225,8 +227,8 @@ class OutputBuffer {
 }
 
 /**
- * Starts `command`. As with `spawn`, a failed start is an `error` event, and the child then may
- * have no streams.
+ * Starts `command` in the system's shell. As with `spawn`, a failure to start is usually reported
+ * through the child's `error` event, and the child's streams may then be missing.
  *
  * @throws {Error} if the system does not accept the command or the environment.
  */
@@ -259,12 +261,14 @@ export function killShell(
 ): void {
   if (child.pid === undefined) return;
   if (system.platform === "win32") {
-    // The PID of an exited process may already have been reused.
+    // Do not run `taskkill` if the shell has exited, because its PID may belong to another process
+    // by now.
     if (child.exitCode !== null || child.signalCode !== null) return;
     const args = ["/pid", String(child.pid), "/t", "/f"];
     const options = { env: system.env, windowsHide: true, timeout: TASKKILL_LIMIT_MS };
     execFile("taskkill", args, options, (error) => {
-      // Do not warn if `kill` fails too, which means that the shell has already exited.
+      // If `taskkill` failed, kill only the shell and warn about its children. If that fails as
+      // well, the shell has already exited, so no warning is needed.
       if (error === null || !child.kill(signal)) return;
       const detail = error.message.trim().replaceAll(/\s+/g, " ");
       process.emitWarning(

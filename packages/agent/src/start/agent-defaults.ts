@@ -21,8 +21,8 @@ export interface AgentStartOptions extends Partial<Omit<AgentParts, "config" | "
   /** The agent's configuration. Omitted fields get their defaults. */
   readonly config?: Partial<AgentConfig>;
   /**
-   * Suppresses the warning about unused settings. Set by a caller, such as `startNode`, that
-   * applies the settings which `Agent.start` does not.
+   * Suppresses the warnings about settings that `Agent.start` ignores. `startNode` sets this,
+   * because it applies those settings itself.
    *
    * @internal
    */

@@ -23,10 +23,7 @@ export interface AgentSetup {
   readonly keyKeeping: () => KeyKeeping | undefined;
 }
 
-/**
- * Tracks the ways in which a running agent differs from its configuration and keyring files on
- * disk.
- */
+/** Tracks whether the configuration and keyring files on disk match what the running agent uses. */
 export interface AgentFiles {
   /**
    * The `.hcl` files whose services or checks were skipped at startup because of errors.
@@ -67,7 +64,8 @@ export async function setUpAgent(config: AgentConfig, log: Log): Promise<AgentSe
  * @param keyring - the keyring returned by `setUpAgent`.
  */
 export function agentFiles({ keyringFile }: AgentConfig, keyring: Keyring | undefined): AgentFiles {
-  // The first key is the primary key. The order of the remaining keys does not matter.
+  // Builds a string for comparing two keyrings. The strings are equal if the keyrings have the same
+  // primary (first) key and the same other keys, in any order.
   const textOf = (keys: readonly Uint8Array[] = []): string =>
     [keys.slice(0, 1).map(encodeBase64), ...new Set(keys.map(encodeBase64).sort())].join();
   return {
@@ -128,7 +126,8 @@ export async function readTags({ tags, tagsFile: path }: AgentConfig, log: Log):
  */
 export async function readKeyring(config: AgentConfig, log: Log): Promise<Keyring | undefined> {
   const { encryptKey, keyringFile: path } = config;
-  // The size of `encrypt_key` is checked later, by member startup, with HashiCorp Serf's message.
+  // Without a keyring file, the agent uses `encrypt_key`. That key is not validated here, because
+  // starting the member rejects a key of the wrong size with HashiCorp Serf's message.
   if (path === "") return undefined;
   if (encryptKey !== "") throw setupError("Encryption key not allowed while using a keyring");
   try {

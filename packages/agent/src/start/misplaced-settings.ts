@@ -30,9 +30,11 @@ PLACES.set("logger", "log");
 const KEY_PLACES = ["config.encryptKey", "config.keyringFile"];
 
 /**
- * Warns about settings outside `config`, misnamed settings inside it, and an empty encryption key.
+ * Emits warnings for three mistakes in an agent's options: a setting that is passed next to
+ * `config` instead of inside it, a misnamed setting, and an empty encryption key.
  *
- * @throws {TypeError} if a misplaced key would leave the member unencrypted.
+ * @throws {TypeError} if an encryption key or keyring is misplaced, so that the member would run
+ *   unencrypted.
  */
 export function checkMisplacedSettings(
   call: string,
@@ -49,9 +51,9 @@ export function checkMisplacedSettings(
     );
   }
   warnOfMisplacing(call, beside, PLACES);
-  // Decide whether the caller intends to encrypt, so that an empty key causes a warning. Passing
+  // An empty encryption key deserves a warning only if the caller meant to encrypt. Passing
   // `encryptKey` without `keyringFile` shows that intent. Passing both as empty strings does not,
-  // because that is what a copy of the default configuration contains.
+  // because a copy of the default configuration looks like that.
   const meansKey =
     key !== undefined || ("encryptKey" in config && config.keyringFile === undefined);
   const protections = {

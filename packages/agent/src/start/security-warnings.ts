@@ -25,8 +25,9 @@ const SPECIAL_NETWORKS = `
 const LOOPBACK = "127.0.0.0/8 ::1/128";
 
 /**
- * Returns a warning if the RPC server has no token, and either listens on a non-loopback address or
- * would expose the encryption keys to local users.
+ * Returns a warning if the RPC server needs a token but has none. A token is needed if the server
+ * listens on a non-loopback address. It is also needed if gossip is encrypted, because any local
+ * user could read the keys over RPC.
  */
 export function rpcWarnings(exposure: Exposure): readonly string[] {
   const { rpcHost, rpcAddress, hasToken, isEncrypted } = exposure;

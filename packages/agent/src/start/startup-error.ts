@@ -35,8 +35,8 @@ export function describeStartupError(
   context: { readonly bind: ResolvedAddress; readonly snapshotPath: string },
 ): StartupFailure {
   const { code, path, syscall, message } = error as NodeJS.ErrnoException;
-  // An error with a path must be about the snapshot, because the tags and keyring files have
-  // already been read.
+  // A file system error must come from the snapshot. The other files, for tags and keys, were read
+  // before `startSerf` was called.
   if (path !== undefined && context.snapshotPath !== "") {
     const reason = `open ${context.snapshotPath}: ${errnoText(error)}`;
     const text = `Failed to setup snapshot: failed to open snapshot: ${reason}`;

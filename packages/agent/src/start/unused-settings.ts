@@ -12,7 +12,10 @@ const CALLS = {
 } as const;
 type LaterField = keyof typeof CALLS;
 
-/** Settings that an `Agent` never applies, because only the gateway listens on these addresses. */
+/**
+ * Settings that an `Agent` ignores. They are listen addresses of the gateway, which `Agent.start`
+ * does not start.
+ */
 const NEVER_USED: readonly Field[] = ["httpAddress", "dnsAddress", "consulAddress"];
 
 /**
@@ -35,7 +38,10 @@ export class UnusedSettings {
   #isSet: (field: Field) => boolean = () => false;
   #timer: NodeJS.Timeout | undefined;
 
-  /** Warns immediately about unsupported settings, and after a delay about missing start calls. */
+  /**
+   * Warns immediately about settings that `Agent.start` ignores. Also starts a timer that warns if
+   * a setting in `CALLS` is set but the application has not called the corresponding method.
+   */
   watch(config: CompleteAgentConfig, { log, metrics }: AgentStartOptions): void {
     const isSet = (field: Field): boolean => {
       const value = config[field];
@@ -53,10 +59,11 @@ export class UnusedSettings {
   }
 
   /**
-   * Records that the application has called the method that applies `field`.
+   * Records that the application has called the method that applies `field`, such as `startJoin()`.
    *
-   * @param work - the result of that call. The warning timer is stopped until it settles, because
-   *   the application may await it before making its next call.
+   * @param work - the promise returned by that call. The warning about the remaining settings is
+   *   postponed until the promise settles, because the application may await it before calling
+   *   their methods.
    */
   noteUsed(field: LaterField, work?: Promise<unknown>): void {
     this.#waiting.delete(field);

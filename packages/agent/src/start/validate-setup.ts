@@ -29,14 +29,15 @@ const CHECKS: readonly (readonly [keyof AgentConfig, Check])[] = [
       checkMemberOptions({ name: config.nodeName, validateNames: config.validateNodeNames }),
   ],
   ["protocol", ({ protocol }) => checkMemberOptions({ protocolVersion: protocol })],
-  // Clamp a negative limit to 0, because `findConfigErrors` already reports it.
+  // `findConfigErrors` already reports a negative limit. Clamp it to 0 to avoid a duplicate error.
   [
     "userEventSizeLimit",
     (config) => checkMemberOptions({ userEventSizeLimit: Math.max(0, config.userEventSizeLimit) }),
   ],
   ["label", ({ label }) => checkMemberOptions({}, label)],
   ["tags", ({ tags }) => checkMemberOptions({ tags })],
-  // Drain tags are excluded, because startup shortens them if they exceed the size limit.
+  // Check the tags without the drain tags. Drain tags cannot make startup fail, because the agent
+  // shortens them if they exceed the size limit.
   [
     "tagsFile",
     async (config) =>

@@ -2,9 +2,9 @@
  * The `SNAPSHOT.drain` file, which persists drain tags in the format of a tags file.
  *
  * If the agent has a tags file, drains are stored there too. The two files can disagree, because
- * the operator may add or remove the tags file between restarts. The drain file therefore has one
- * extra key. Its value is the path of the most recent tags file, and its name says which file takes
- * precedence:
+ * the operator may add or remove the tags file between restarts. To say which file takes
+ * precedence, the drain file contains one of two extra keys. The value of either key is the path of
+ * the most recently used tags file.
  *
  * - `copy_of`: the drain file is only a copy, so the tags file wins.
  * - `newer_than`: the tags file may be stale, so the drain file wins.
@@ -21,8 +21,9 @@ export interface DrainFile {
   /** The path of the tags file that the agent most recently used, if any. */
   readonly tagsPath?: string | undefined;
   /**
-   * Whether the tags file held the same drains when this file was written. If so and the files
-   * differ at startup, the tags file is newer and takes precedence.
+   * Whether the tags file held the same drains when the drain file was written. If true, any
+   * difference at startup means that the tags file changed later, so the tags file takes
+   * precedence.
    */
   readonly isCopy: boolean;
 }
@@ -46,7 +47,8 @@ export function parseDrainFile(text: string): DrainFile {
  * not exist.
  */
 export function formatDrainFile({ drains, tagsPath, isCopy }: DrainFile): string | undefined {
-  // Write the file even if there are no drains, to override a stale drain in the tags file.
+  // If the tags file may be stale, write the drain file even when there are no drains. Otherwise a
+  // restart could restore an ended drain from the tags file.
   if (tagsPath !== undefined && !isCopy) return formatTagsFile({ ...drains, newer_than: tagsPath });
   if (Object.keys(drains).length === 0) return undefined;
   return formatTagsFile(tagsPath === undefined ? drains : { ...drains, copy_of: tagsPath });

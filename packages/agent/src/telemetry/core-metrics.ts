@@ -30,7 +30,9 @@ export const SUBJECT_LENGTH_LIMIT = 128;
 type Recorder = (value: number) => void;
 
 /**
- * Records the cores' metrics. A report without a dedicated metric is counted under `reports.KIND`.
+ * Records the measurements and diagnostic reports of the SWIM and Serf cores as metrics. A report
+ * that has no dedicated metric increments the counter `reports.KIND`, where `KIND` is the report's
+ * kind.
  */
 export class CoreMetrics {
   readonly #metrics: Metrics;
@@ -97,7 +99,8 @@ export class CoreMetrics {
         this.#metrics.gauge(["memberlist", "health", "score"], report.score);
         break;
       case "message-received":
-        // The `message-received-bytes` sample already covers this report.
+        // Do not count this report, because the `message-received-bytes` sample already counts each
+        // message.
         break;
       case "response-dropped":
         if (report.reason === "duplicate-ack") {

@@ -7,8 +7,8 @@ import type { SerfQuantity } from "@x/serf";
 import type { MetricKind } from "./metrics.ts";
 
 /**
- * The quantities measured by the protocol cores that map directly to one metric. `core-metrics.ts`
- * has special handling for the remaining quantities.
+ * The measurements of the protocol cores that each map to exactly one metric. The excluded
+ * measurements need extra logic, which is in `core-metrics.ts`.
  */
 export type NamedQuantity = Exclude<
   SerfQuantity,

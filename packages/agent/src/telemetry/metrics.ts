@@ -39,7 +39,7 @@ export interface MetricSink {
 
 /** Length of an interval, in milliseconds. */
 export const METRIC_INTERVAL_MS = 10_000;
-/** How many intervals are kept: one minute. */
+/** How many intervals are kept. Together they cover one minute. */
 export const METRIC_INTERVAL_LIMIT = 6;
 /**
  * The maximum number of names stored per kind. Additional metrics are only forwarded to the sinks.
@@ -89,7 +89,8 @@ const SEPARATORS = /[:|\s]/;
 /** Joins the parts of a metric name, replacing the characters that statsd uses as separators. */
 export function metricName(parts: readonly string[]): string {
   const name = parts.join(".");
-  // Test first, because it is five times faster than `replaceAll` and names rarely need escaping.
+  // Check with `test` before replacing. It is five times faster than `replaceAll`, and few names
+  // contain a separator.
   return SEPARATORS.test(name) ? name.replaceAll(/[:|\s]/g, "_") : name;
 }
 
@@ -106,8 +107,8 @@ export class Metrics {
   readonly #past = new MetricTables(0);
   readonly #gauges = new Map<string, number>();
   /**
-   * The number of intervals started so far. Recorders use it to detect that a new interval has
-   * begun.
+   * The number of intervals started so far. The functions returned by `recorder` use it to detect
+   * that a new interval has begun.
    */
   #intervalCount = 0;
   readonly #now: () => number;
@@ -149,8 +150,9 @@ export class Metrics {
   recorder(kind: "counter" | "sample", parts: readonly string[]): (value: number) => void {
     const name = metricName([SERVICE, ...parts]);
     const group = kind === "counter" ? "counters" : "samples";
-    // Remember the interval by number. A reference would let an idle recorder keep an expired
-    // interval in memory.
+    // Cache the series, along with the number of the interval that it belongs to. Storing the
+    // interval object instead would keep an expired interval in memory for as long as this function
+    // is unused.
     let intervalCount = 0;
     let series: MetricSeries | undefined;
     return (value) => {
@@ -213,8 +215,8 @@ export class Metrics {
     this.#intervalCount += 1;
     this.#intervals.push(interval);
     const oldestMs = startMs - (METRIC_INTERVAL_LIMIT - 1) * METRIC_INTERVAL_MS;
-    // Limit the count as well as the age, because intervals would not expire if the clock were set
-    // back.
+    // Expire intervals by count as well as by age. If the clock is set back, the existing intervals
+    // appear to be in the future, so the age limit alone would not remove them.
     while (
       this.#intervals.length > METRIC_INTERVAL_LIMIT ||
       (this.#intervals[0]?.startMs ?? startMs) < oldestMs

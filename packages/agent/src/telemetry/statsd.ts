@@ -160,7 +160,8 @@ class PacketSender {
     this.#nextLookupMs = Number.POSITIVE_INFINITY;
     try {
       const found = await this.#lookup(this.#host);
-      // UDP does not reveal which address works, so prefer IPv4, which most daemons listen on.
+      // A host may have several addresses, and UDP gives no feedback on which one the daemon
+      // listens on. Prefer IPv4, which most daemons use.
       this.#target = found.find(({ family }) => family === 4) ?? found[0];
     } catch (error) {
       if (this.#target === undefined) this.#outage.begin(error as Error);

@@ -1,8 +1,9 @@
 /**
  * The query through which an agent reports its implementation and version.
  *
- * The name does not start with `_serf_`, because HashiCorp Serf refuses to send such queries. A
- * HashiCorp Serf agent responds only if it has the handler `query:serf.version=serf version`.
+ * The query's name lacks the `_serf_` prefix of internal queries, because HashiCorp Serf does not
+ * let clients send a query with that prefix. A HashiCorp Serf agent responds only if it has the
+ * handler `query:serf.version=serf version`.
  */
 import { programBuild } from "../config/program-build.ts";
 import { programVersion } from "../config/program-version.ts";

@@ -22,8 +22,8 @@ const HEAD_BYTES = 257 * 1_024;
 /** Reading stops once the body exceeds this size. */
 const BODY_BYTES = 65_536;
 /**
- * How long to wait for the body after the headers. The body is read even if the status is enough,
- * because servers log errors if the client disconnects early.
+ * How long to wait for the body after the headers. The status alone decides the check's result, but
+ * the body is read anyway, because servers log errors if a client disconnects early.
  */
 const BODY_WAIT_MS = 100;
 /**

@@ -107,9 +107,9 @@ function outputTail(text: string): string {
 }
 
 /**
- * Returns the state for a check that failed with this message. If the agent ran out of file
- * descriptors, the result is `undefined`, which does not count as a failure. Otherwise, too many
- * clients of the agent could take a healthy service out of rotation.
+ * Returns the state for a check that failed with the given message. This is `critical`, unless the
+ * agent itself ran out of file descriptors. In that case the result is `undefined`, which does not
+ * count as a failure, so that an overloaded agent does not take a healthy service out of rotation.
  */
 function failureState(failure: string): "critical" | undefined {
   return /\bE[MN]FILE\b/.test(failure) ? undefined : "critical";

@@ -1,6 +1,6 @@
 /**
- * Runs one health check periodically and reports each result. The caller derives the instance's
- * state.
+ * Runs one health check periodically and reports each result. Turning the results into an instance
+ * state is left to the caller.
  */
 import type { CheckResult, CheckSettings, Probe } from "@x/services/internal";
 import { failedResult, type ProbeRun, runProbe } from "./probes.ts";

@@ -32,7 +32,10 @@ export function readDefinitionFiles(
 ): {
   readonly definitions: readonly (InstanceDefinition | LoneCheck)[];
   readonly notices: readonly string[];
-  /** Files whose definitions were skipped. This is tolerated only at startup. */
+  /**
+   * The files whose definitions were skipped because of errors. `serf check` starts without them,
+   * but they make a reload or `serf register` fail.
+   */
   readonly brokenFiles: readonly BrokenFile[];
 } {
   const { configs, faults, notices, brokenFiles } = readConfigFiles(paths, {

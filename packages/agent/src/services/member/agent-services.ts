@@ -58,8 +58,9 @@ export class AgentServices {
   #started: MemberState;
   #hasSkipped = false;
   /**
-   * The running member and its tag announcer, set by `attach`. No state file is written before
-   * then, because startup may still fail and the files may belong to another agent.
+   * The running member and its tag announcer, or `undefined` until `attach` is called. No state
+   * file is written before that call. Startup may still fail, for example because another agent is
+   * already running with the same files.
    */
   #running: { readonly serf: RunningSerf; readonly announcer: TagAnnouncer } | undefined;
   #lastTagChange: Promise<unknown> = Promise.resolve();
@@ -165,7 +166,9 @@ export class AgentServices {
   /** Applies a change at once, and resolves when its new checks have run. @throws {RejectedChangeError} */
   register(change: RegisteringChange): Promise<AcceptedChange> {
     this.#adoptExternalTags();
-    // Listing the network interfaces is slow, so determine the host only for the first instance.
+    // `host` is the default host for health checks. Finding it is slow, because it lists the
+    // network interfaces, so do it only for the first instance. Later registrations reuse that
+    // host.
     const host = this.state.instances.length === 0 ? this.#host() : undefined;
     return this.#driver.register({ ...change, host });
   }
@@ -186,10 +189,11 @@ export class AgentServices {
   }
 
   /**
-   * Updates the member's tags other than those generated for its services, writing the tags file
-   * first. Resolves when the local member has the new tags.
+   * Updates the member's tags, except those that are generated for its services. The tags file is
+   * written first. Resolves when the local member has the new tags.
    *
-   * @returns `told`, a promise that resolves when the tags have been broadcast.
+   * @param next - computes the new tags from the current tags. It is called more than once.
+   * @returns an object whose `told` promise resolves when the tags have been broadcast.
    * @throws an error whose message is meant for the operator.
    */
   changeTags(next: (previous: Tags) => Tags): Promise<{ readonly told: Promise<void> }> {
@@ -198,11 +202,11 @@ export class AgentServices {
       this.#adoptExternalTags();
       await this.#store.writeTagsAhead(applyOrThrow(this.state, change()).state);
       try {
-        // Recompute the change, because the state may have changed during the write.
+        // Call `change` again, because the tags may have changed while the file was being written.
         this.apply(change());
         const told = this.announce({ isRepeated: true });
-        // Avoid an unhandled rejection, since the caller awaits this promise only after the write
-        // below.
+        // The caller receives `told` only after the `save` below. Attach a handler so that a
+        // broadcast failure during that save is not an unhandled rejection.
         told.catch(() => undefined);
         return { told };
       } finally {
@@ -256,7 +260,8 @@ export class AgentServices {
   }
 
   /**
-   * Builds the `ServiceList` that `announceService` uses in an application that embeds the agent.
+   * Exposes the agent's services as a `ServiceList`. When an application that embeds the agent
+   * calls `announceService`, its instance is added through this list.
    */
   #embeddedServiceList({ documents }: TagAnnouncer): ServiceList {
     const driver = this.#driver;
@@ -269,8 +274,9 @@ export class AgentServices {
       documents,
       apply: (change) => RejectedChangeError.asRangeError(() => apply(change)),
       announce: () => this.announce({ isRepeated: true }),
-      // Validate the new tags, but apply only the instance withdrawals. The caller sets the tags on
-      // the member, and `#adoptExternalTags` picks them up later.
+      // Withdraw the given instances, and compute the member's complete tags. The new `tags` are
+      // validated but not stored here: the caller sets them on the Serf member, and
+      // `#adoptExternalTags` later copies them into the state.
       fit: (tags, withdrawn) =>
         RejectedChangeError.asRangeError(() => {
           const changes = withdrawn.map((id): MemberChange => ({ kind: "withdraw", id }));
@@ -310,7 +316,8 @@ export class AgentServices {
     if (this.#running === undefined || this.#isClosed) return;
     const { announcer } = this.#running;
     const { tags, saved, otherTags } = this.state;
-    // For these changes, the caller announces immediately and waits for the broadcast.
+    // The code that applies a tag or drain change announces it itself and waits for the broadcast.
+    // Only the other kinds of change are announced here.
     const isByCaller = ["tags", "drain", "end-drain"].includes(change.kind);
     if (tags !== before.tags && !isByCaller) {
       this.#adoptExternalTags();
@@ -340,10 +347,12 @@ export class AgentServices {
   }
 
   /**
-   * Builds the response to a details query about the member itself (an empty ID) or about a service
-   * that is declared only by a tag. The response contains only the drain. Queries about a service
-   * are left unanswered if `serf check` manages the services, because that process responds to
-   * them.
+   * Responds to an instance details query with only the drain. This is the fallback for IDs that
+   * match none of the agent's instances: an empty ID, which means the whole member, or a service
+   * that is declared only by a tag.
+   *
+   * Returns `undefined` for a service if another process, such as `serf check`, announces this
+   * member's services. That process sends the response instead.
    */
   #drainResponse({ name, payload }: QueryEvent, byteLimit: number): Uint8Array | undefined {
     const { otherTags, drains } = this.state;

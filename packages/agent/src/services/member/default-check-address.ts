@@ -48,7 +48,8 @@ export function predictAdvertiseAddress({ bind, advertise }: AgentNetwork): stri
     }).address;
   } catch (error) {
     if (!(error instanceof SwimError)) throw error;
-    // Any address will do, because member startup is about to fail with the same error.
+    // The return value does not matter. Starting the member will hit the same `SwimError` and
+    // report it.
     return "127.0.0.1";
   }
 }

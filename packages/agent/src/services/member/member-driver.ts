@@ -1,9 +1,9 @@
 /**
- * The I/O driver for the pure state machine in `applyChange`. It holds the current state, runs
- * health checks and timers, and writes the log.
+ * Runs one member's services by performing the I/O for the pure state machine in `applyChange`. The
+ * driver holds the current state, runs health checks and timers, and writes the log.
  *
- * The driver's owner announces and persists each new state. The owner is `agent-services.ts` in
- * this agent, or `sidecar-checks.ts` next to any other agent.
+ * The class that creates the driver is responsible for announcing and persisting each new state.
+ * That class is `AgentServices` inside an agent, or `SidecarChecks` in a `serf check` process.
  */
 import {
   type AcceptedChange,
@@ -36,12 +36,12 @@ const FIRST_RESULT_WAIT_MS = 10_000;
  */
 const REGISTER_WAIT_MS = 1_000;
 
-/** A change that applies a complete configuration. */
+/** A change that replaces all configured services, at startup or on a reload. */
 export type DeclaringChange = Extract<MemberChange, { readonly kind: "start" | "reload" }>;
 
 /**
- * A client request that may start new checks. This includes a deregistration, which can restore a
- * check from the configuration.
+ * A client request that may start new health checks. Deregistrations are included, because removing
+ * a registered entry can bring back a configured check that the entry had overridden.
  */
 export type RegisteringChange = Extract<
   MemberChange,
@@ -54,12 +54,12 @@ export interface ChecksModule {
   readonly definitionWarnings: typeof definitionWarnings;
 }
 
-/** The callbacks and options that the driver's owner provides. */
+/** The callbacks and options of a `MemberDriver`. */
 export interface MemberPorts {
   readonly log: WriteLine;
   /**
-   * Whether to log drains. Default `false`. This is useful only if the driver's owner starts the
-   * drains itself, and so knows more about them than their tags show.
+   * Whether to log drains. Default `false`. An agent enables this, because it starts the drains
+   * itself and knows their details. `serf check` does not, because it sees only the drain tags.
    */
   readonly logsDrains?: boolean;
   /** Called synchronously after each state change. */
@@ -90,7 +90,10 @@ export function newMember(settings: Omit<MemberSettings, "hash"> = {}): MemberSt
 export class MemberDriver {
   readonly #ports: MemberPorts;
   readonly #logs: Readonly<Record<MemberNote["topic"], WriteLine | undefined>>;
-  /** The running checks of both the current and the pending state, by check key. */
+  /**
+   * The running checks, by check key. This includes the checks of `#pendingState`, the
+   * configuration that `declare` is about to apply.
+   */
   readonly #running = new Map<string, RunningCheck>();
   #state: MemberState;
   #pendingState: MemberState | undefined;
@@ -153,20 +156,26 @@ export class MemberDriver {
   }
 
   /**
-   * Applies a change immediately, in call order, and then waits briefly for its new checks to run.
+   * Applies a registration or deregistration, and then waits up to `REGISTER_WAIT_MS` for the first
+   * results of any new checks. Concurrent calls are applied in call order.
    *
    * @throws {RejectedChangeError}
    */
   async register(change: RegisteringChange): Promise<AcceptedChange> {
     await this.#loadChecks();
     const before = this.#state;
-    // Reuse any results that a pending reload already has for the same checks.
+    // A reload in progress may already have run some of the checks that this change adds. Reuse
+    // those results.
     const accepted = this.apply({ ...change, firstResults: this.#lastResults() });
     await this.#awaitNewChecks(before, accepted.state, REGISTER_WAIT_MS);
     return accepted;
   }
 
-  /** Reruns the script checks that are not passing, and treats each result as the check's first. */
+  /**
+   * Reruns the script checks that are not passing, and waits up to `waitMs` for them. Each new
+   * result replaces the check's earlier results, so it takes effect at once and does not count as a
+   * flap.
+   */
   async retryScripts(waitMs: number): Promise<void> {
     const failing = checksOf(this.#state).filter(
       ({ definition, state }) => definition.kind === "script" && state !== "passing",

@@ -34,8 +34,9 @@ const NO_EXPIRY_WARNING = "the drain will not expire automatically if the agent 
 /** Creates the services API of one agent. */
 export function createServiceCalls(own: AgentServices, serf: RunningSerf): ServiceCalls {
   /**
-   * Finds the instances of a service that the agent does not manage, but that its tags announce,
-   * for example on behalf of `serf check`.
+   * Finds instances that appear in the member's tags but are not managed by the agent, such as
+   * those of `serf check`. Returns an empty array if the agent itself manages an instance of
+   * `service`.
    */
   const elsewhere = async ({ service }: DrainTarget): Promise<readonly NamedInstance[]> => {
     if (fieldsOf(own.state).some((each) => covers({ service }, each))) return [];
@@ -109,8 +110,9 @@ export function createServiceCalls(own: AgentServices, serf: RunningSerf): Servi
         const { state, warnings } = own.apply(change);
         const ended = before.drains.find((each) => !state.drains.includes(each));
         const [stored] = await Promise.all([own.save(), own.announce()]);
-        // Report the write error even if this call ended no drain. An earlier call may have ended
-        // the drain without saving that change, and its retry must not look like a success.
+        // Report the write error even if no drain was left to end. This call may be the retry of a
+        // call that ended the drain but failed to save. Without a warning, the retry would look
+        // like a success.
         const lost = writeErrorWarnings(drainWriteError(ended ?? target, stored));
         return {
           hasEnded: state.drains.length < before.drains.length,
@@ -121,7 +123,8 @@ export function createServiceCalls(own: AgentServices, serf: RunningSerf): Servi
       const { state } = own;
       const { drains, memberChecks } = state;
       const instances = listInstances(state, now());
-      // Wait for the tags, so that they are consistent with the returned list.
+      // Wait until the member's tags have been updated, so that a caller who reads the tags next
+      // does not see an older state than this list.
       await own.tagsApplied();
       return {
         instances,
@@ -132,7 +135,10 @@ export function createServiceCalls(own: AgentServices, serf: RunningSerf): Servi
   };
 }
 
-/** Returns the write error, if any, of the file that persists this drain. */
+/**
+ * Returns the write error, if any, that keeps a drain from being persisted. Member and service
+ * drains are stored as tags, whereas instance drains are stored in the instances file.
+ */
 function drainWriteError(drain: DrainTarget | undefined, stored: Stored): string | undefined {
   return drain?.id === undefined ? stored.tagsFault : stored.instancesFault;
 }
@@ -146,7 +152,10 @@ function writeErrorWarnings(
     : [`${writeError}. The agent keeps retrying. Until the write succeeds, ${result}.`];
 }
 
-/** Copies the entries, because the caller may mutate them while the checks module is loading. */
+/**
+ * Copies the service definitions. They are applied only after an asynchronous import, and the
+ * caller could mutate them in the meantime.
+ */
 function copyOf(entries: readonly ServiceInput[]): readonly unknown[] {
   if (!Array.isArray(entries)) {
     throw new ServiceError(

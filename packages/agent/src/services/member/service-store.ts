@@ -25,10 +25,14 @@ import type { StateFiles } from "./state-files.ts";
 export interface Stored {
   /** False if the agent has no state files, so that nothing is persisted. */
   readonly hasFiles: boolean;
-  /** The error that prevents member and service drains from being persisted. */
+  /**
+   * The write error of the tags file or the drain file, if any. These files persist member and
+   * service drains.
+   */
   readonly tagsFault: string | undefined;
   /**
-   * The error that prevents registrations, heartbeats and other drain data from being persisted.
+   * The write error of the instances file, if any. That file persists registrations, heartbeats,
+   * instance drains and the expiry times of drains.
    */
   readonly instancesFault: string | undefined;
 }
@@ -85,7 +89,7 @@ export class ServiceStore {
     return hasFiles && tagsFault === undefined;
   }
 
-  /** The file errors as statistics entries, for the doctor to read. */
+  /** The state file errors, as entries for the agent's statistics. `serf doctor` reads them. */
   get faults(): Tags {
     const files = [this.#tags ?? [], this.#drains ?? [], this.#instances ?? []].flat();
     return stateFileErrorStats({
@@ -119,7 +123,8 @@ export class ServiceStore {
   }
 
   /**
-   * Writes the tags file for a state that has not been applied yet.
+   * Writes the tags of `state` to the tags file before that state is applied, so that the change
+   * can be rejected if the write fails.
    *
    * @throws an error with HashiCorp Serf's message. The file then keeps the old tags.
    */

@@ -2,8 +2,9 @@
  * Runs health checks as a sidecar for an agent that cannot run them, and updates its tags over RPC.
  *
  * A reconciliation loop polls the agent's tags four times a second and corrects any differences.
- * This covers state changes as well as agent reloads and restarts. Events are not used, because
- * HashiCorp Serf delays them by up to three seconds.
+ * The loop publishes new check results, and also restores tags that an agent reload or restart has
+ * removed. It polls instead of subscribing to member events, because HashiCorp Serf delays those
+ * events by up to three seconds.
  */
 import type { Tags } from "@x/serf";
 import { answerBytes } from "@x/serf/internal";
@@ -67,8 +68,8 @@ type Definitions = readonly (InstanceDefinition | LoneCheck)[];
 export class SidecarChecks {
   readonly #options: RemoteChecksOptions;
   /**
-   * Runs the checks and holds the state of the instances. Of the agent's existing tags, that state
-   * includes only the drain tags. `#ownership` accounts for the rest.
+   * Runs the checks and holds the state of the instances. The driver is given only the agent's
+   * drain tags. The agent's other tags are taken into account later, by `#ownership.plan`.
    */
   readonly #driver: MemberDriver;
   readonly #documents = new RecentDocuments();
@@ -97,8 +98,9 @@ export class SidecarChecks {
   }
 
   /**
-   * Replaces the instances, unless they exceed the tag size limit. Unchanged checks keep their
-   * state.
+   * Schedules a switch to new service definitions. Checks whose definition is unchanged keep their
+   * state. If the new services do not fit in the agent's tags, an error is logged and the old
+   * definitions stay in use.
    *
    * @throws {RangeError} for a `ttl` check.
    */
@@ -136,8 +138,8 @@ export class SidecarChecks {
     let listener: RpcClient | undefined;
     try {
       const self = await localMember(client, signal);
-      // Declare the checks again on each connection, because a restarted agent may have a new
-      // address.
+      // Apply the definitions again on each connection. Checks target the agent's address by
+      // default, and a restarted agent may have a new address.
       const present = unexpired(this.#driver.state);
       await this.#driver.declare(reloadTo(this.#hasStarted ? present : this.#definitions, self));
       this.#documents.add(this.#driver.state.document);
@@ -219,8 +221,9 @@ export class SidecarChecks {
     } catch (error) {
       if (isConnectionError(error) || signal.aborted) throw error;
       this.#report(`Failed to set the tags: ${(error as Error).message}`);
-      // The update may have failed because the longer value `critical` exceeds the tag size limit.
-      // Delete the outdated tags, which is safer than leaving a failing service marked as passing.
+      // The update may have failed because a tag grew past the size limit when its state changed to
+      // `critical`. Delete the outdated tags, which is safer than leaving a failing service marked
+      // as passing.
       const now = await this.#readTags(client, signal);
       const deleted = this.#ownership
         .differences(now, set)
@@ -273,7 +276,7 @@ export class SidecarChecks {
       await client.updateTags({ set, deleted: this.#ownership.differences(tags, set) }, { signal });
       this.#options.log("INFO", "Stopped: every service is marked critical");
     } catch (error) {
-      // If the agent has already stopped, it no longer announces the services.
+      // An agent that cannot be reached has presumably stopped, so there are no services to mark.
       if (error instanceof RpcError && error.code === "dial-failed") return;
       const text = `Failed to mark the services critical: ${(error as Error).message}`;
       throw new Error(text, { cause: error });
@@ -296,7 +299,8 @@ export class SidecarChecks {
     try {
       this.#driver.apply({ kind: "tags", tags });
     } catch (error) {
-      // The drains exceed the tag size limit. `#reconcileTags` hits the same limit and logs it.
+      // The change is rejected if the drain tags exceed the tag size limit. Ignore that here,
+      // because `#reconcileTags` hits the same limit and logs the error.
       if (!(error instanceof RejectedChangeError)) throw error;
     }
   }
@@ -358,9 +362,11 @@ function isConnectionError(error: unknown): boolean {
 }
 
 /**
- * Wraps `ask` so that a query that the agent rejects yields no responses instead of throwing.
- * Agents on old protocol versions reject all queries. The tags of a running `serf check` then look
- * orphaned and are deleted, but that process sets them again.
+ * Wraps `ask` so that a rejected query yields no responses instead of throwing. An agent on an old
+ * protocol version rejects all queries.
+ *
+ * Without responses, the tags of another running `serf check` process are mistaken for leftovers
+ * and deleted. This is tolerable, because that process sets its tags again.
  */
 function ignoreRejectedQueries(ask: AskCluster): AskCluster {
   return async (query) => {

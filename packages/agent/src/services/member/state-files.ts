@@ -1,7 +1,8 @@
 /**
  * Locates and reads the files that persist an agent's services across restarts.
  *
- * - `SNAPSHOT.instances` holds `SavedServices`. Without a snapshot, it is `TAGSFILE.instances`.
+ * - `SNAPSHOT.instances` holds registrations, heartbeats and drain details (`SavedServices`). An
+ *   agent without a snapshot uses `TAGSFILE.instances` instead.
  * - `SNAPSHOT.drain` holds the drain tags, which are also in the tags file. See `drain-file.ts`.
  *
  * Each file exists only while it has content.
@@ -49,8 +50,9 @@ export interface StateFiles {
   readonly fileTags: Tags;
   readonly drainFile: DrainFile;
   /**
-   * The persisted tags, or `undefined` if there is no tags file and the drain file is damaged. In
-   * that case, the drains are restored from `saved`.
+   * The tags to restore, from the tags file and the drain file. `undefined` if the agent has no
+   * tags file and its drain file is damaged. The drains are then restored from the instances file
+   * (`saved`).
    */
   readonly keptTags: Tags | undefined;
   /** Warnings about files that are ignored at startup. */
@@ -58,7 +60,10 @@ export interface StateFiles {
   readonly damaged: readonly DamagedFile[];
 }
 
-/** Whether the path can store data. Operators sometimes pass the null device to disable a file. */
+/**
+ * Whether data written to the path would persist. False for an empty path, and for special files
+ * such as `/dev/null`, which operators sometimes pass to disable a file.
+ */
 export async function isPersistentPath(path: string): Promise<boolean> {
   if (path === "") return false;
   return refuseSpecialFile(path).then(
@@ -86,7 +91,8 @@ export async function readStateFiles(config: ServicesConfig, fileTags: Tags): Pr
       return parse(decodeText(readFileSync(path)).text);
     } catch (error) {
       const { code } = error as NodeJS.ErrnoException;
-      // An invalid directory is reported when the snapshot or tags file is opened.
+      // Treat an invalid path as a missing file. The snapshot or tags file is in the same
+      // directory, so a problem with that directory is reported when that file is opened.
       if (code === "ENOENT" || code === "ENOTDIR" || code === "ENAMETOOLONG") return missing;
       if (![RangeError, JsonError, TagsFileError].some((kind) => error instanceof kind)) {
         throw new Error(`Failed to read ${path}: ${errnoText(error)}`, { cause: error });
@@ -119,8 +125,9 @@ export async function readStateFiles(config: ServicesConfig, fileTags: Tags): Pr
 }
 
 /**
- * Warns if `TAGSFILE.instances` exists but is ignored, because a snapshot has been configured since
- * it was written. The file may be stale, so the operator must decide whether to restore it.
+ * Returns a warning if `TAGSFILE.instances` is left over from a time when the agent had no
+ * snapshot. An agent with a snapshot ignores that file. The file may be stale, so the operator must
+ * decide whether to restore it.
  */
 function unreadWarnings({ snapshotPath, tagsFile }: ServicesConfig): readonly string[] {
   const [old, used] = [`${tagsFile}.instances`, `${snapshotPath}.instances`];
@@ -129,7 +136,10 @@ function unreadWarnings({ snapshotPath, tagsFile }: ServicesConfig): readonly st
   return [`${old} is ignored because the agent has a snapshot. ${advice}`];
 }
 
-/** Builds the `start` change from the configuration and the persisted state. */
+/**
+ * Builds the `start` change, which initialises the `MemberState` from the configuration and the
+ * state files.
+ */
 export function startOf(
   { tags, services }: ServicesConfig,
   { saved, keptTags }: StateFiles,

@@ -20,21 +20,26 @@ import {
 } from "@x/services/internal";
 
 /**
- * The maximum length of the list of service names in `SERF_CHECK_TAG`, in characters. It applies
- * only if the services need a service document.
+ * Limits the comma-separated service names that this process lists in `SERF_CHECK_TAG`, in
+ * characters. The limit applies only when the process also needs a service document. Services
+ * beyond the limit get no port tag, and appear only in the document.
  */
 const LIST_LENGTH = 64;
 const RESPONSE_TIMEOUT_MS = 1_000;
 
-/** The instances that this process wants to announce. */
+/** The instances that this `serf check` process wants to announce. */
 export interface TagClaim {
   /** The service names of the instances. */
   readonly names: readonly string[];
-  /** @throws {RangeError} if the other tags leave no room. */
+  /**
+   * Builds the tags that announce the instances, given the agent's other tags.
+   *
+   * @throws {RangeError} if the other tags leave no room for the instances.
+   */
   readonly announce: (otherTags: Tags) => Announcement;
 }
 
-/** The tags that this process should set. */
+/** The tags that this `serf check` process should set on the agent. */
 export interface TagPlan extends Announcement {
   /**
    * Whether this process needs a service document but cannot publish it. A member can have only one
@@ -46,15 +51,21 @@ export interface TagPlan extends Announcement {
 /** Remembers which tags this process has set. */
 export class TagOwnership {
   /**
-   * The port tags of this process, including those of removed services until the tags are deleted.
+   * The names of the port tags that this process owns. The tag of a removed service stays in this
+   * set until it has been deleted from the agent.
    */
   readonly #portTags = new Set<string>();
-  /** The hashes of this process's documents that the agent may still be announcing. */
+  /**
+   * The hashes of the service documents that this process owns. An older hash stays in this list
+   * until the agent's tag has been updated, so that the tag is still recognised as this process's
+   * own.
+   */
   #hashes: readonly string[] = [];
 
   /**
-   * Adopts the tags that a previous process left behind, so that they get deleted. A tag is
-   * orphaned if no process responds to queries about it, which takes two seconds to establish.
+   * Takes ownership of the orphaned tags of an earlier `serf check` process, so that the next tag
+   * update deletes them. A tag counts as orphaned if no process responds to queries about its
+   * service or document. Waiting for those responses takes up to two seconds.
    *
    * @returns the names of the orphaned port tags.
    */

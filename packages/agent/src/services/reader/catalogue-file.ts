@@ -18,7 +18,10 @@ import { membersJson } from "../../formats/json.ts";
 
 const VERSION = 1;
 const NEW_FILE_MODE = 0o600;
-/** The minimum time between writes. Large files are also throttled to `BYTES_PER_MS` on average. */
+/**
+ * The minimum time between writes. After writing a large file, the pause is longer, so that the
+ * average write rate stays below `BYTES_PER_MS`.
+ */
 const MIN_WRITE_INTERVAL_MS = 3_000;
 const BYTES_PER_MS = 200;
 /**
@@ -36,8 +39,8 @@ export interface SavedCatalogue {
   /** Whether the list state was `complete` or `remembered` when the file was written. */
   readonly hasFullList: boolean;
   /**
-   * The node name that wrote the file, if it differs from the current name. Earlier releases did
-   * not record it.
+   * The name that the agent had when it wrote the file, if the agent has been renamed since. Also
+   * `undefined` for files from earlier releases, which did not record the name.
    */
   readonly formerName?: string | undefined;
 }

@@ -11,7 +11,10 @@ export interface CataloguePage extends Omit<LoggedChanges, "names"> {
   readonly memories: Memories<RpcMember>;
   readonly removed: readonly string[];
   readonly suspects: readonly string[];
-  /** The agent's `reconnect_timeout`, in milliseconds. */
+  /**
+   * How long a missing member stays in the catalogue, in milliseconds. This is the agent's
+   * `reconnect_timeout`.
+   */
   readonly absentMs: number;
   readonly knowledge: AgentKnowledge;
   readonly verdict: ListVerdict;
@@ -20,8 +23,8 @@ export interface CataloguePage extends Omit<LoggedChanges, "names"> {
 /** Restores the `Uint8Array` addresses of members that were serialised with `membersJson`. */
 export function withAddressBytes({ members, documents }: Memories<RpcMember>): Memories<RpcMember> {
   const revived = (member: RpcMember): RpcMember => {
-    // Copy the tags by spreading, which is safe even for a tag named like an `Object.prototype`
-    // property.
+    // Copy the tags by spreading, because assigning them one by one would lose a tag named
+    // `__proto__`.
     return {
       ...member,
       tags: { ...member.tags },

@@ -5,8 +5,9 @@
  * If the agent has its own catalogue, the replicator copies it once and then fetches deltas. It
  * long-polls for changes on a second connection, because a connection handles one call at a time.
  *
- * With any other agent, the replicator polls the full member list and fetches the service documents
- * itself. Events are not used, because such agents delay them by up to three seconds.
+ * If the agent has no catalogue, as with HashiCorp Serf, the replicator polls the full member list
+ * and fetches the service documents itself. It does not subscribe to member events, because such
+ * agents delay those events by up to three seconds.
  */
 import { CatalogueReader, tryTcp } from "@x/services/node/internal";
 import { longDelay, systemClock } from "@x/swim/internal";
@@ -24,14 +25,15 @@ import { ConnectionWatchdog } from "./connection-watchdog.ts";
 /** The agent is polled at this interval even without changes, which also detects a hung agent. */
 const POLL_INTERVAL_MS = 500;
 /**
- * Scales the poll interval with the cluster size if the agent has no catalogue, so that each poll
- * fetches the full member list. The interval is this time per member, but at least half of
- * `POLL_INTERVAL_MS`.
+ * The poll interval per member, for an agent without a catalogue. Each poll of such an agent
+ * fetches the full member list, so large clusters are polled less often: every 2 s with 1,000
+ * members. The interval is at least half of `POLL_INTERVAL_MS`.
  */
 const POLL_PER_MEMBER_MS = 2;
 /**
- * A cached full member list counts as fresh for at least this time per member, so that a larger
- * list is fetched less often.
+ * The minimum cache lifetime per member, for an agent without a catalogue. A large member list is
+ * expensive to fetch, so a list of 1,000 members is reused for at least 200 ms. A `maxAgeMs` of 0
+ * overrides this minimum.
  */
 const AGE_PER_MEMBER_MS = 0.2;
 /**
@@ -51,15 +53,16 @@ export interface CatalogueReplicatorOptions extends Dialer {
   /** Called for each new connection, before the members are read. */
   readonly onOpen?: (connection: ConnectionWatchdog) => Promise<void>;
   /**
-   * Called whenever `link` may have changed. `isLost` is true if the connection was closed or timed
+   * Called whenever the link status may have changed. The status says whether the agent is
+   * responding and its catalogue is ready. `isLost` is true if the connection was closed or timed
    * out.
    */
   readonly onLink: (link: ReaderLink, connection: { readonly isLost: boolean }) => void;
 }
 
 /**
- * Replicates one agent until `close`. While the agent is unreachable, the last catalogue stays
- * available and `link` explains why.
+ * Keeps a copy of one agent's catalogue up to date until `close` is called. While the agent is
+ * unreachable, the last copy stays available and `link` holds the connection error.
  */
 export class CatalogueReplicator {
   readonly reader: CatalogueReader<RpcMember>;
@@ -77,8 +80,8 @@ export class CatalogueReplicator {
   /** The member names received so far during a full sync. */
   #listed: Set<string> | undefined;
   /**
-   * The last member list of an agent without a catalogue. The client returns the same array while
-   * the list is unchanged.
+   * The member list from the last poll, or `undefined` if the agent has its own catalogue. Its
+   * length determines the poll interval and the cache lifetime.
    */
   #members: readonly RpcMember[] | undefined;
   #isNewConnection = true;
@@ -92,9 +95,11 @@ export class CatalogueReplicator {
     this.#options = options;
     this.reader = new CatalogueReader({
       clock: systemClock,
-      // Queries can share the main connection, because the agent accepts them immediately and
-      // streams the responses. A query with a relay factor is gossiped instead of being sent
-      // directly, because the RPC protocol cannot request both.
+      // Queries can share the main connection without blocking it, because the agent accepts them
+      // immediately and streams the responses.
+      //
+      // The RPC protocol cannot request both relayed responses and direct delivery. A query with a
+      // relay factor is therefore gossiped.
       ask: async ({ name, payload, filterNodes, timeoutMs, relayFactor = 0 }) =>
         this.remote.client?.query({ name, payload, filterNodes, timeoutMs, relayFactor }),
       isDirect: () => this.#isDirect(),
@@ -141,7 +146,12 @@ export class CatalogueReplicator {
     });
   }
 
-  /** Like `refresh`, but waits for a slow agent. @throws {RpcError} */
+  /**
+   * Refreshes the catalogue if it is older than `maxAgeMs`. Unlike `refresh`, it waits for a slow
+   * agent and rejects on failure.
+   *
+   * @throws {RpcError}
+   */
   async read(maxAgeMs: number): Promise<void> {
     if (!this.#isFresh(maxAgeMs)) await this.#read();
   }
@@ -179,8 +189,8 @@ export class CatalogueReplicator {
   }
 
   /**
-   * Polls until the connection closes. The first poll is delayed so that one-shot commands exit
-   * before it.
+   * Polls the agent until the connection closes. The first poll is delayed, so that a CLI command
+   * that reads the catalogue only once can exit without polling.
    */
   async #pollLoop(connection: ConnectionWatchdog, client: RpcClient): Promise<void> {
     const { signal } = this.#closing;
@@ -224,8 +234,8 @@ export class CatalogueReplicator {
   }
 
   /**
-   * Reads the catalogue, and reconnects after an unexpected error. Timeouts and disconnects are
-   * already reflected in `link`.
+   * Fetches the catalogue, and never rejects. An unexpected error causes a reconnect. Timeouts and
+   * disconnects are ignored here, because the watchdog and the reconnecting client handle them.
    */
   #readOrDrop(): Promise<void> {
     return this.#read().catch((error: unknown) => {
@@ -239,7 +249,8 @@ export class CatalogueReplicator {
    */
   #read(): Promise<void> {
     const readAfter = async (running: Promise<unknown> | undefined): Promise<void> => {
-      // The callers of the previous fetch handle its error.
+      // Wait for the previous fetch to end. Ignore its error, which goes to the callers of that
+      // fetch.
       await running?.catch(() => {});
       this.#next = undefined;
       return (this.#running = this.#fetch());
@@ -284,8 +295,8 @@ export class CatalogueReplicator {
   }
 
   async #fetchMemberList(connection: ConnectionWatchdog): Promise<void> {
-    // Read the readiness first, so that a list from before the agent was ready is never treated as
-    // ready.
+    // Read the readiness before the members. In the opposite order, the agent could become ready
+    // between the two calls, and an incomplete member list would be treated as ready.
     const [knowledge, members] = await connection.call(
       async (client) => [await client.readiness(), await client.members()] as const,
     );
@@ -305,9 +316,10 @@ export class CatalogueReplicator {
 }
 
 /**
- * Returns a function that reports whether the agent sends single-member queries directly instead of
- * gossiping them. Agents that support the services RPC calls do. Support is detected on first use,
- * and the function returns false until then.
+ * Returns a function that reports whether the agent supports direct queries, which go straight to
+ * their target instead of being gossiped. An agent supports them if it supports the `services` RPC
+ * calls. The function's first call starts testing this, and it returns false until the test has
+ * succeeded.
  *
  * @internal
  */

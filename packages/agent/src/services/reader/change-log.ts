@@ -5,8 +5,8 @@
 import { randomUUID } from "node:crypto";
 
 /**
- * The number of tombstones (entries for removed members) that compaction retains. A consumer that
- * has missed a discarded tombstone must do a full sync.
+ * How many tombstones (entries for removed members) survive compaction. Older tombstones are
+ * discarded. A consumer that had not yet read a discarded tombstone must fetch all members again.
  */
 export const TOMBSTONE_LIMIT = 4_096;
 
@@ -15,12 +15,18 @@ export interface LoggedChanges {
   /** Whether the cursor was invalid or expired, so that this page starts a full sync. */
   readonly isFirst: boolean;
   readonly names: readonly string[];
-  /** The cursor for the next call. It starts with an epoch that is unique to this process. */
+  /**
+   * The cursor for fetching the next page. It starts with the log's epoch, a random ID that changes
+   * when the agent restarts.
+   */
   readonly cursor: string;
   readonly hasMore: boolean;
 }
 
-/** Records each member at the offset of its latest change. */
+/**
+ * An ordered log of the names of changed members. Each change gets the next offset, and only the
+ * latest change of each member is returned to consumers.
+ */
 export class ChangeLog {
   readonly #epoch = randomUUID();
   readonly #exists: (name: string) => boolean;
@@ -31,7 +37,7 @@ export class ChangeLog {
    */
   #entries: { readonly name: string; readonly offset: number }[] = [];
   #end = 0;
-  /** Tombstones up to this offset may have been discarded. */
+  /** The offset of the newest tombstone that compaction has discarded. */
   #compactedOffset = 0;
   #compactionThreshold = 2 * TOMBSTONE_LIMIT;
 
@@ -44,7 +50,10 @@ export class ChangeLog {
     return `${this.#epoch} ${this.#end} ${this.#end}`;
   }
 
-  /** Records a change to a member. Without `name`, it only advances the cursor. */
+  /**
+   * Records a change to the named member. Omit `name` for a change that concerns no single member,
+   * such as a new list state. That advances the cursor without adding an entry.
+   */
   note(name?: string): void {
     this.#end += 1;
     if (name === undefined) return;
@@ -60,9 +69,11 @@ export class ChangeLog {
    * @param takes - called for each name in turn. Returning `false` ends the page before that name.
    */
   after(cursor: string, takes: (name: string) => boolean): LoggedChanges {
-    // A cursor holds the epoch, the last offset read, and the offset at which the consumer's sync
-    // began. The consumer does not need tombstones from before its sync began, because it never saw
-    // those members.
+    // A cursor has three parts: the log's epoch, the last offset that the consumer has read, and
+    // the end of the log when the consumer began its full sync.
+    //
+    // The cursor has expired if the consumer needs a tombstone that has been discarded. Tombstones
+    // from before the sync began are not needed, because the consumer never saw those members.
     const [epoch, offset = NaN, syncStart = NaN] = cursor.split(" ");
     const isKnown =
       epoch === this.#epoch &&

@@ -10,7 +10,10 @@ import { RpcError } from "../../rpc/client/rpc-error.ts";
 export const SILENT_MS = 2_000;
 /** The connection is abandoned after this long without a response. */
 export const DISCONNECT_TIMEOUT_MS = 10_000;
-/** A grace period for reading responses that have already arrived. */
+/**
+ * The extra time after a timeout in which this process can still read a response that has already
+ * arrived on the socket.
+ */
 const READ_GRACE_MS = 20;
 
 export interface SilenceListener {
@@ -28,7 +31,8 @@ export class ConnectionWatchdog {
   #silence = sharedController();
   #pendingCount = 0;
   /**
-   * When the current wait began: at the last response, or at the first call after an idle period.
+   * The time from which the timeouts are measured. It is reset by every response, and by a call
+   * that is made while no other call is pending.
    */
   #waitingSinceMs = 0;
   #timer: NodeJS.Timeout | undefined;
@@ -38,7 +42,10 @@ export class ConnectionWatchdog {
     this.#listener = listener;
   }
 
-  /** A signal that is aborted with an `RpcError` while the agent is unresponsive. */
+  /**
+   * A signal that is aborted with an `RpcError` when the agent becomes unresponsive. It is replaced
+   * with a fresh signal once the agent responds again.
+   */
   get silence(): AbortSignal {
     return this.#silence.signal;
   }
@@ -92,8 +99,9 @@ export class ConnectionWatchdog {
   }
 
   /**
-   * Runs `action` after the timeout plus a grace period. If this process was paused, the grace
-   * period lets it read a waiting response first.
+   * Runs `action` after `withinMs` plus a grace period, unless a response cancels the timer. If
+   * this process was suspended, the timer may fire while a response is waiting on the socket. The
+   * grace period gives the event loop time to read that response.
    */
   #unlessAnswered(withinMs: number, action: () => void): void {
     clearTimeout(this.#timer);

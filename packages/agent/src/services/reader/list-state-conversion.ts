@@ -1,6 +1,6 @@
 /**
- * Converts the list state, which says how far the catalogue can be trusted, between its internal
- * form and the fields that the RPC protocol and the public API have published.
+ * Converts the list state between its internal form and the forms used by the RPC protocol and the
+ * public API. The list state says how far the catalogue can be trusted.
  */
 import { type AgentFacts, describeListReason, type TaggedMember } from "@x/services/internal";
 import type { CatalogueReader, UpstreamStatus } from "@x/services/node/internal";
@@ -11,16 +11,20 @@ export interface ListVerdict {
   readonly isComplete: boolean;
   /** Whether the list state is `complete` or `remembered`. */
   readonly isTrusted: boolean;
-  /** Whether every outstanding service document is overdue. */
+  /**
+   * Whether the agent expects no more service documents, because any that it still lacks are
+   * overdue.
+   */
   readonly isStalled: boolean;
 }
 
 /**
- * Converts the agent's readiness report to the form from which the catalogue reader derives its
- * list state.
+ * Converts the readiness that an agent reports to `AgentFacts`, from which a `CatalogueReader`
+ * derives its list state.
  *
- * @param knowledge - `undefined` if the agent does not report its readiness. The agent then counts
- *   as ready, and as having synced with a peer if `memberCount` is above 1.
+ * @param knowledge - the agent's readiness, or `undefined` if the agent does not report it. Such an
+ *   agent is assumed to be ready. It is also assumed to have completed a push/pull if `memberCount`
+ *   is above 1.
  */
 export function agentFacts(knowledge: AgentKnowledge | undefined, memberCount = 0): AgentFacts {
   if (knowledge === undefined) {
@@ -53,8 +57,9 @@ export function toUpstreamStatus({
 }
 
 /**
- * Describes whether a reader's catalogue is ready, and if not, why. It assumes that the agent is
- * responding.
+ * Builds the link status of a catalogue reader: whether its catalogue is ready, and if not, why.
+ * The result always says that the agent is responding, so the caller must override it if the agent
+ * is not.
  */
 export function linkOf<Member extends TaggedMember>({
   status,
@@ -76,8 +81,9 @@ export function linkOf<Member extends TaggedMember>({
 }
 
 /**
- * Returns a promise for the end of the initial load, if the list state is `unknown` and the
- * catalogue is still loading. Otherwise returns `undefined`.
+ * Returns a promise that resolves when the catalogue's initial load ends. Returns `undefined` if
+ * there is no need to wait, because nothing is loading or the list state is already `remembered` or
+ * `complete`.
  */
 export function starting<Member extends TaggedMember>(
   reader: CatalogueReader<Member>,
@@ -87,9 +93,9 @@ export function starting<Member extends TaggedMember>(
 }
 
 /**
- * Returns a promise if the service list is incomplete for a temporary reason: the agent knows only
- * itself, or service documents are outstanding. The promise resolves once neither reason applies,
- * which takes about a minute at most. Otherwise returns `undefined`.
+ * Returns a promise that resolves when the service list is no longer temporarily incomplete, which
+ * takes about a minute at most. The list is temporarily incomplete while the agent knows only
+ * itself, or while service documents are outstanding. Returns `undefined` if neither is the case.
  */
 export function completing<Member extends TaggedMember>(
   reader: CatalogueReader<Member>,

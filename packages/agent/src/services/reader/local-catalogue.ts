@@ -44,7 +44,7 @@ export interface LocalCataloguePorts extends Partial<
   Pick<ReaderOptions, "clock" | "tryConnection">
 > {
   readonly serf: RunningSerf & Pick<LocalSerf, "giveUpMissing">;
-  /** Returns the agent's readiness, or `undefined` if the agent's settings are unknown. */
+  /** Returns the agent's readiness. If it returns `undefined`, the agent is assumed to be ready. */
   readonly knowledge: () => AgentKnowledge | undefined;
   readonly warn: (text: string) => void;
   readonly readyTimeoutMs?: number;
@@ -70,11 +70,15 @@ export class LocalCatalogue {
     this.#clock = ports.clock ?? systemClock;
   }
 
-  /** Whether the current contents would be restored as a `remembered` list after a restart. */
+  /**
+   * Whether the catalogue is complete enough to be trusted after a restart. If so, a catalogue that
+   * is saved now is restored with the list state `remembered`.
+   */
   get hasFullList(): boolean {
     if (this.#reader === undefined || this.#reader.state === "unknown") return false;
-    // Service documents are fetched only once a consumer has read the catalogue. Until then, the
-    // list counts as full only if no document is outstanding.
+    // The agent does not fetch service documents until a consumer has read the catalogue. A
+    // catalogue that has never been read is therefore complete enough only if it lacks no
+    // documents.
     return this.#hasReaders || !this.#reader.core.isWaiting;
   }
 
@@ -169,8 +173,9 @@ export class LocalCatalogue {
   }
 
   /**
-   * Records the leave of a member that is not in the member list, since consumers may still
-   * remember it.
+   * Handles a leave message from a member that is not in the member list. The catalogue or an RPC
+   * client may still remember that member from before the agent restarted, so it is reported as
+   * removed.
    */
   noteLeft(name: string): void {
     const { missing, inherited } = this.#reader?.catalogue ?? {};
@@ -179,8 +184,8 @@ export class LocalCatalogue {
   }
 
   /**
-   * Serves cached documents to clients of earlier releases, which query their agent for the
-   * documents of failed members.
+   * Responds to a service document query from the catalogue's cache. RPC clients of earlier
+   * releases send this query to their own agent to get the document of a failed member.
    */
   answer(query: QueryEvent): void {
     if (this.#reader !== undefined) respondToLocalMember(this.#reader, query);
@@ -254,8 +259,8 @@ export class LocalCatalogue {
   }
 
   /**
-   * Returns a function that adds a member to the page's budget, or returns false if the page is
-   * full.
+   * Returns a function that tracks the size of one page. Call the function with each member's name.
+   * It counts the member and returns true, or returns false if the page is already full.
    */
   #pageBudget(): (name: string) => boolean {
     const documents = new Set<Uint8Array | undefined>();
@@ -277,7 +282,10 @@ export class LocalCatalogue {
   }
 }
 
-/** Responds when the local member queries itself for another member's service document. */
+/**
+ * Responds to a direct service document query that the local member sent to itself, using the
+ * documents that `reader` has cached. Ignores all other queries.
+ */
 export function respondToLocalMember<Member extends TaggedMember>(
   reader: CatalogueReader<Member>,
   query: QueryEvent,

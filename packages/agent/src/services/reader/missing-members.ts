@@ -1,4 +1,7 @@
-/** Converts between the catalogue's missing members and the snapshot's names and addresses. */
+/**
+ * Converts missing members between two forms: catalogue entries, and the name and address pairs
+ * that the snapshot stores.
+ */
 import type { MissingMember } from "@x/serf";
 import { afterRestart, type CatalogueView, isIpAddress, type Memories } from "@x/services/internal";
 import { endpointText, splitAddress } from "@x/swim/address/internal";

@@ -43,7 +43,8 @@ export class ReconnectingClient {
     this.attempted = new Promise((resolve) => {
       this.#firstAttempt = resolve;
     });
-    // Start asynchronously, because the listener may refer to this object.
+    // Start the loop after the constructor has returned. The dialer and the listener may use this
+    // object, which the caller has not yet stored.
     this.#ended = Promise.resolve().then(() => this.#reconnectLoop());
   }
 
@@ -61,7 +62,10 @@ export class ReconnectingClient {
     return this.#client === undefined ? this.#error.message : "";
   }
 
-  /** Whether the agent was reachable but rejected the last attempt. */
+  /**
+   * Whether the last connection attempt reached the agent but got an error response, for example
+   * because of a wrong token.
+   */
   get wasRefused(): boolean {
     return (
       this.#client === undefined && this.#error instanceof RpcError && this.#error.code === "remote"
@@ -104,8 +108,9 @@ export class ReconnectingClient {
   /** Runs one connection until it ends. @throws the error that ended the connection. */
   async #runConnection(client: RpcClient, onReady: () => void): Promise<void> {
     let unsubscribe = (): void => {};
-    // Subscribe to `client.closed` in a way that can be undone. A borrowed client outlives this
-    // object, so a plain `await` would keep this object in memory until that client closes.
+    // Use a removable listener instead of awaiting `client.closed`. A client that the caller
+    // supplied (`borrowed`) can outlive this object, and a pending `await` would keep this object
+    // in memory until that client closes.
     const closed = new Promise<void>((resolve) => {
       unsubscribe = onResolved(client.closed, resolve);
     });
