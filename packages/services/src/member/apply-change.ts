@@ -179,7 +179,8 @@ function applyReload(
     state = deriveAndValidate(draft);
   } catch (error) {
     if (!(error instanceof RangeError)) throw error;
-    // The configuration alone may be within the limits, so explain what else is using the space.
+    // The new configuration may exceed a limit only in combination with the member's drains or
+    // registered instances, so mention those in the error.
     const { length } = before.registered;
     const undrained = { ...draft, otherTags: withoutDrainTags(otherTags) };
     const note = isAccepted(() => deriveAndValidate(undrained))
@@ -236,9 +237,9 @@ function applyElapsedTime(before: MemberState, context: DeriveContext): Step {
     ]);
   } catch (error) {
     if (!(error instanceof RangeError)) throw error;
-    // Removing a registered instance brings back the configured instance that it overrode, and here
-    // the result exceeds a limit. A `time` change must not fail, so mark the overridden configured
-    // instances as expired too.
+    // A removed instance was overriding a configured instance, and restoring the configured
+    // instance exceeds a limit. A `time` change must not fail, so mark the overridden configured
+    // instances as expired instead of restoring them.
     return without(before.configured.filter((each) => !staying.includes(each)));
   }
 }

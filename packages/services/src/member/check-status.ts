@@ -29,9 +29,9 @@ export interface TtlReport {
 }
 
 /**
- * The placeholder that is persisted for a TTL check that has never received a heartbeat. It keeps
- * the check critical after a restart, whereas a check with no saved heartbeat would start in its
- * configured `status`. Older agents read the placeholder as an expired heartbeat.
+ * The placeholder heartbeat that is persisted for a TTL check that has never received a real one.
+ * It keeps the check critical after a restart. Without it, the check would start in its configured
+ * `status`. Older agents read the placeholder as an expired heartbeat.
  */
 export const NO_HEARTBEAT: TtlReport = { state: "critical", output: NO_REPORT, timeMs: 0 };
 
@@ -60,9 +60,9 @@ export interface CheckStatus extends Judgement {
 }
 
 /**
- * Creates the initial state of a check. A TTL check's configured `status` acts as its first
- * heartbeat only if there is no earlier heartbeat. Otherwise, restarting the agent would mark a
- * dead service as passing.
+ * Creates the initial state of a check. A TTL check resumes from its `earlier` heartbeat, and
+ * starts in its configured `status` only if it has none. If `status` always applied, restarting the
+ * agent could mark a dead service as passing.
  *
  * @param earlier - the last heartbeat before the agent restarted or the check was redefined.
  */
@@ -107,8 +107,8 @@ export function redeclaredCheck(
   const same = old.key === key ? { ...old, definition } : undefined;
   if (definition.form !== "consul" || definition.kind !== old.definition.kind) return same;
   if (definition.kind !== "ttl") return same ?? { ...old, key, definition, results: [] };
-  // Restart the TTL only if this registration included the check. If the definition is still the
-  // same object, the check was only carried over from before the registration.
+  // Restart the TTL only if a registration has just declared this check again. A check that was not
+  // part of the registration still has the same definition object.
   if (!isRegistration || definition === old.definition) return same;
   const reportDueMs = old.reportDueMs === Infinity ? Infinity : now.monotonicMs + definition.ttlMs;
   return { ...old, key, definition, reportDueMs };
@@ -118,8 +118,9 @@ export function redeclaredCheck(
 export function withResult(check: CheckStatus, result: CheckResult, now: Now): CheckStatus {
   const output = truncateOutput(result.output);
   if (result.state === undefined) return { ...check, output };
-  // A standby instance and a broken instance are both `critical`, and differ only in the check's
-  // output. Switching between the two must still reset the timestamps.
+  // A check returns `critical` for both a standby and a broken instance, and only its output tells
+  // them apart. Treat a switch between the two as a state change, which resets `sinceMs` and
+  // `resultSinceMs`.
   const hasStandbyChanged = isStandbyOutput(output) !== isStandbyOutput(check.output);
   const startsStreak = hasStandbyChanged || result.state !== check.results.at(-1);
   const resultSinceMs = startsStreak ? now.unixMs : check.resultSinceMs;

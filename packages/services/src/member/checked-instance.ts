@@ -21,9 +21,10 @@ import type { Now } from "./now.ts";
 import type { OwnInstance } from "./service-calls-api.ts";
 
 /**
- * The minimum interval between announcements of the state `held`. An instance under flap damping
- * alternates between `critical` and `held` as its checks fail and pass, so without this limit it
- * could flood the cluster with updates. A change to `critical` is never delayed.
+ * The minimum interval between an instance's changes to the state `held`. Under flap damping, an
+ * instance is `held` while its checks pass and `critical` while they fail. Each change is gossiped,
+ * so without this limit the instance could flood the cluster. A change to `critical` is never
+ * delayed.
  */
 const HELD_UPDATE_INTERVAL_MS = 2_000;
 
@@ -39,11 +40,15 @@ export interface CheckedInstance {
   readonly state: OwnInstance["state"];
   readonly hold: FlapHold;
   /**
-   * Whether none of the instance's native-format checks was critical when its state was last
-   * derived. A change in this value counts as a flap, unless the previous value is `undefined`.
+   * Whether the instance was usable when its state was last derived, or `undefined` if there is no
+   * earlier value to compare with. A switch between `true` and `false` counts as a flap. Only the
+   * instance's own checks are considered, excluding those defined in Consul's format.
    */
   readonly wasUsable: boolean | undefined;
-  /** The earliest time at which the instance may be announced as `held` again. */
+  /**
+   * The earliest time at which the state may change to `held` again. This rate-limits the gossip
+   * that a flapping instance causes.
+   */
   readonly heldNewsMs: number;
 }
 
@@ -97,7 +102,8 @@ export function defineInstance(
     before.definition.fields.ownAddress === definition.fields.ownAddress &&
     before.definition.fields.port === definition.fields.port;
   const checks = isInPlace ? inheritCheckStates(defined, before.checks, start.now) : defined;
-  // Keep the flap history only if at least one of the instance's previous checks is unchanged.
+  // Keep the instance's flap damping state if at least one of its checks is unchanged. Otherwise,
+  // start again as a new instance.
   const isContinued = checks.some(({ key }) => before?.checks.some((each) => each.key === key));
   if (before !== undefined && isContinued) return { ...before, definition, declared, checks };
   const flapHistory = { hold: NO_HOLD, wasUsable: undefined, heldNewsMs: -Infinity };
@@ -105,9 +111,12 @@ export function defineInstance(
 }
 
 /**
- * Starts each new check in the worst state of the instance's previous checks, where it stays until
- * its first result. This way, re-registering a healthy instance does not interrupt its traffic. TTL
- * checks are excluded, and so are Consul-format checks, to match Consul.
+ * Sets the initial state of a re-registered instance's new checks, so that a healthy instance keeps
+ * its traffic. Until a new check has its first result, it takes the worst state among the
+ * instance's previous checks.
+ *
+ * This does not apply to TTL checks. It also does not apply to checks defined in Consul's format,
+ * which must behave as they do in Consul.
  */
 function inheritCheckStates(
   checks: readonly CheckStatus[],
@@ -133,7 +142,8 @@ export function deriveStateFromChecks(
   const checks = instance.checks.map((check) => checkAt(check, now));
   const worst = worstChecks([...checks, ...memberChecks]);
   const checked = worst[0]?.state ?? "passing";
-  // Consul has no flap damping, so only native-format checks count towards flapping.
+  // Checks defined in Consul's format do not count towards flapping, because Consul has no flap
+  // damping. The form `own` is this project's native format.
   const isUsable = !checks.some(
     (each) => each.state === "critical" && each.definition.form === "own",
   );

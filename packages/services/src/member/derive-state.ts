@@ -112,9 +112,9 @@ function deriveInstances(
 }
 
 /**
- * Computes the member's tags. If the member has an instance of a service, any manually set
- * `service.NAME` tag for that service is dropped. This happens even if there is no space for a
- * generated port tag to replace it.
+ * Computes the member's tags. An instance takes precedence over a manually set `service.NAME` tag
+ * for the same service. The manual tag is dropped, even if there is no space for the instance's own
+ * port tag.
  */
 function deriveTags(state: MemberState): MemberState {
   const portTags = fieldsOf(state).map(({ service }) => serviceTagName(service));
@@ -155,8 +155,9 @@ function deriveSaved(state: MemberState, before: SavedServices): SavedServices {
         state.announced.includes(definition) ? [] : reportsOf(definition.fields.id, checks),
       ),
       ...reportsOf("", memberChecks),
-      // A restart brings back the configured instances that a health check has deregistered.
-      // Persist their TTL checks as critical, so that the instances do not come back as passing.
+      // `expired` holds configured instances that were deregistered for staying critical. A restart
+      // brings them back, so persist their TTL checks as critical. Otherwise, they could come back
+      // as passing.
       ...state.expired.flatMap((instance) =>
         reportsOf(
           instance.fields.id,

@@ -93,8 +93,9 @@ export function withoutExpiredDrains(state: MemberState, now: Now): MemberState 
 }
 
 /**
- * Returns one drain record for each drain tag, plus the per-instance drain records whose instance
- * still exists. Unchanged records keep their object identity.
+ * Brings the drain records up to date with the member's tags and instances. The result has one
+ * record for each drain tag. A per-instance drain has no drain tag, so its record is kept as long
+ * as the instance exists. Unchanged records keep their object identity.
  */
 export function reconcileDrains(state: MemberState, now: Now): readonly Drain[] {
   const known = new Map(state.drains.map((drain) => [targetKey(drain), drain]));
@@ -133,9 +134,9 @@ function drainable(state: MemberState, { elsewhere = [] }: Elsewhere): readonly 
 }
 
 /**
- * If the target is an instance that is declared only by a tag, returns its service as the target
- * instead, because such an instance cannot be drained individually. The effect is the same, since
- * the service has no other instance on the member.
+ * Turns an instance target into a service target if the instance exists only as a port tag, such as
+ * a manually set `service.web`. Such an instance cannot be drained individually. Draining its
+ * service has the same effect, because the service has no other instance on this member.
  */
 function normaliseTarget(state: MemberState, { id, service }: DrainTarget): DrainTarget {
   const isById = id !== undefined && service === undefined && !findById(fieldsOf(state), id);

@@ -8,8 +8,9 @@
 const FLAP_THRESHOLD = 6;
 const WINDOW_MS = 60_000;
 /**
- * How long a held instance must be stable before it is released. An instance that fails right after
- * every release changes state twice in this period, so consumers see at most six changes a minute.
+ * How long a held instance must be stable before it is released. This limits how often consumers
+ * see a change. In the worst case, an instance fails right after every release, which is two
+ * changes per 20 seconds, or six a minute.
  */
 const STABLE_MS = 20_000;
 

@@ -68,9 +68,9 @@ export function initialState(
 /**
  * Returns a function that looks up a persisted heartbeat by instance ID and check ID.
  *
- * Older files record only the check ID. Such a heartbeat is ignored if its check belongs to an
- * instance that could not be restored, because it would otherwise be applied to any other check
- * with the same ID.
+ * Heartbeats in older files have no instance ID, so they are matched by check ID alone. Such a
+ * heartbeat is ignored if its own instance could not be restored. Otherwise, another instance's
+ * check with the same ID would receive it.
  */
 function reportFinder(
   { reports }: SavedServices,
@@ -85,10 +85,11 @@ function reportFinder(
 }
 
 /**
- * Restores the most detailed form of the drains that fits into the tags.
+ * Restores the persisted drains in full if they fit into the member's tags. Otherwise, uses the
+ * first of the `shorter` versions that fits.
  *
- * @throws {RangeError} if no form fits. This happens only on a member without instances, which
- *   reserves no space for a drain.
+ * @throws {RangeError} if no version fits. This can happen only on a member without instances,
+ *   because a member with instances always reserves tag space for a drain.
  */
 function longestFittingDrains(
   whole: RestoredDrains,
@@ -121,8 +122,8 @@ function longestFittingDrains(
 export function assertRestartable(state: MemberState, context: DeriveContext): void {
   const { keeps = "nothing" } = state.settings;
   if (keeps === "nothing") return;
-  // Use the longer of the runtime and configured values of a drain tag, because the configured
-  // value applies again if the runtime drain ends.
+  // A drain tag can have both a configured value and a value set at runtime. Test with the longer
+  // value, because the configured value applies again if the runtime drain ends.
   const isLonger = (tag: string, value: string): boolean =>
     nameByteLength(value) >= nameByteLength(state.configuredTags[tag] ?? "");
   const otherTags =
@@ -130,9 +131,9 @@ export function assertRestartable(state: MemberState, context: DeriveContext): v
       ? state.otherTags
       : { ...state.configuredTags, ...tagsWhere(keptTags(state), isLonger) };
   const expired = state.expired.length === 0 ? state.expired : [];
-  // A registered instance hides any manually set `service.NAME` tag for its service. A health check
-  // can deregister the instance at any time, which brings the tag back, so also test that the tags
-  // fit without such instances.
+  // A registered instance replaces any manually set `service.NAME` tag for its service. If a health
+  // check deregisters the instance, the next restart restores the manual tag. Therefore also test
+  // that the tags fit without such instances.
   const overridesNoTag = ({ fields }: InstanceDefinition): boolean =>
     !Object.keys(otherTags).some((tag) => isSameService(tag, serviceTagName(fields.service)));
   const others = state.registered.filter(overridesNoTag);
@@ -153,9 +154,10 @@ export function assertRestartable(state: MemberState, context: DeriveContext): v
 }
 
 /**
- * Returns the registered instances that override a configured instance and that a health check may
- * deregister. Such a removal brings back the configured instance and cannot be rejected, so there
- * must always be tag space for the configured instance.
+ * Returns the registered instances that both override a configured instance and have a check with
+ * `deregister_critical_service_after`. When that timeout removes such an instance, the configured
+ * instance takes its place. The removal cannot be rejected, so the tags must always have space for
+ * the configured instance.
  */
 function expiringOverrides(state: MemberState): readonly InstanceDefinition[] {
   return state.configured

@@ -24,8 +24,9 @@ export interface NewChecks {
    */
   readonly host?: string | undefined;
   /**
-   * The first results of the new checks, indexed by check key. To obtain them, call `applyChange`
-   * as a dry run and execute the new checks in the state that it returns.
+   * The first results of the checks that this change adds, indexed by `CheckStatus.key`. To obtain
+   * them, first call `applyChange` as a dry run, and then run the new checks that appear in the
+   * resulting state.
    */
   readonly firstResults?: ReadonlyMap<string, CheckResult> | undefined;
 }

@@ -29,8 +29,10 @@ export interface MemberSettings {
   /**
    * Which state persists across restarts. Default `nothing`.
    *
-   * - `drains`: the member's drains and the `saved` field of its state.
-   * - `tags`: the same, plus all the member's other tags. A reload does not change the tags.
+   * - `drains`: the drain tags set at runtime, plus the registrations, drain records and heartbeats
+   *   in `MemberState.saved`.
+   * - `tags`: the same, plus every tag in `MemberState.otherTags`. With this setting, a reload does
+   *   not change the tags.
    */
   readonly keeps?: "nothing" | "drains" | "tags" | undefined;
 }
@@ -63,11 +65,14 @@ export interface MemberState {
    * they override.
    */
   readonly heirs: readonly string[];
-  /** Configured instances that a health check has deregistered. They return on the next reload. */
+  /**
+   * Configured instances that were removed because a check stayed critical for longer than its
+   * `deregister_critical_service_after`. They return on the next reload or restart.
+   */
   readonly expired: readonly InstanceDefinition[];
   /**
-   * The member's tags, except for those that announce its instances. The tags for member-wide and
-   * service-wide drains are included.
+   * The member's tags, excluding the tags that are generated from its instances. The drain tags of
+   * the member and of its services are stored here too.
    */
   readonly otherTags: Tags;
   /**
@@ -113,7 +118,8 @@ export function emptyMember(settings: MemberSettings): MemberState {
 }
 
 /**
- * Returns the milliseconds until the next `time` change is due, or `Infinity` if none is scheduled.
+ * Returns how many milliseconds to wait before calling `applyChange` with `{ kind: "time" }`, or
+ * `Infinity` if no timer is pending.
  */
 export function waitMsOf({ instances, memberChecks, drains }: MemberState, now: Now): number {
   const waitsMs = [
@@ -132,14 +138,14 @@ export function checksOf({ instances, memberChecks }: MemberState): readonly Che
   return [...instances.flatMap(({ checks }) => checks), ...memberChecks];
 }
 
-/** The fields of all instances. */
+/** Returns each active instance's declared fields, such as its ID, service name and port. */
 export function fieldsOf({ instances }: Pick<MemberState, "instances">): readonly InstanceFields[] {
   return instances.map(({ definition }) => definition.fields);
 }
 
 /**
- * Finds an instance by ID. The match is case-sensitive, unless the instance's ID is its service
- * name.
+ * Finds an instance by ID. IDs are case-sensitive, except for an ID that equals the instance's
+ * service name. For example, `WEB` finds the instance `web` of the service `web`.
  */
 export function findInstance(state: MemberState, id: string): CheckedInstance | undefined {
   const fields = findById(fieldsOf(state), id);
@@ -163,8 +169,9 @@ export function listInstances(state: MemberState, now: Now): readonly OwnInstanc
 }
 
 /**
- * Lists checks without their settings. Long strings are truncated to bound the response size,
- * because consumers repeat member-level checks for every instance.
+ * Lists checks for API clients, omitting their settings. Long strings are truncated to keep
+ * responses small. This matters most for member-level checks, which the Consul-compatible API
+ * repeats for every instance.
  */
 export function listChecks(
   { settings }: MemberState,

@@ -22,7 +22,8 @@ export function keptTags(state: MemberState): Tags {
 /** Returns the member's tags after a configuration reload. */
 export function tagsAfterReload(state: MemberState, configured: Tags): Tags {
   const { otherTags, configuredTags } = state;
-  // Deviation: HashiCorp Serf empties the tags file on reload (agent specification §7).
+  // Deviation: with a tags file, a reload keeps the current tags. HashiCorp Serf empties the tags
+  // file on reload (agent specification §7).
   if (state.settings.keeps === "tags") return otherTags;
   // If the operator ended a drain that is set in the configuration, a reload does not restore the
   // drain unless its configured value has changed.

@@ -35,9 +35,10 @@ export interface ProgramResult {
 export const PROGRAM_SOURCES: readonly ProgramSource[] = ["state", "check"];
 
 /**
- * The health checks of an application's instance, one for each of `PROGRAM_SOURCES`. They are TTL
- * checks so that the agent does not run them. The TTL never expires, because only a heartbeat
- * starts it, and these checks receive check results rather than heartbeats.
+ * The health checks of an application's instance, one for each of `PROGRAM_SOURCES`. They are
+ * declared as TTL checks because the agent never runs a TTL check itself. The `ttl` value has no
+ * effect: only a heartbeat starts the countdown, and these checks are updated with check results
+ * instead.
  */
 const CHECKS = [{ ttl: "1h", rise: 1, fall: 1 }, { ttl: "1h" }];
 

@@ -77,8 +77,8 @@ export function withoutInstance(state: MemberState, id: string): MemberState {
 }
 
 /**
- * Returns a warning for each configured instance that is no longer overridden. Any drain of the
- * same ID continues to apply to the restored instance.
+ * Returns a warning for each configured instance that is active again because the instance that
+ * overrode it was deregistered. The warning also says whether the restored instance is drained.
  */
 export function unshadowedWarnings(before: MemberState, after: MemberState): string[] {
   const shown = new Set(before.instances.map(({ definition }) => definition));
@@ -134,10 +134,12 @@ function withoutAdditions(state: MemberState, { fields: { id } }: InstanceDefini
 }
 
 /**
- * Carries existing checks over to a re-registered instance. Checks from the configuration are not
- * copied. Instead, the instance is added to `heirs` and keeps reading them from the configuration.
- * This is because a reload must still update them, and because they may be script checks, which a
- * registration must not contain.
+ * Carries an instance's existing checks over when the instance is re-registered.
+ *
+ * Registered checks are copied, but configured checks are not. A reload must still be able to
+ * update a configured check, and it may be a script check, which a registration must not contain.
+ * Instead, the instance's ID is added to `heirs`, which makes the instance read those checks from
+ * the configuration.
  */
 function withRetainedChecks(
   state: MemberState,
@@ -161,10 +163,12 @@ function withRetainedChecks(
 }
 
 /**
- * Rejects a re-registration that changes the address of an instance whose retained HTTP check may
- * contain secrets, because the check would send them to the new address. A configured check counts
- * even while a registered check overrides it, because the caller could deregister the overriding
- * check later.
+ * Rejects a re-registration that could leak the secrets in an HTTP check, such as its headers. This
+ * happens if the instance keeps the check but changes its address or port, because the check would
+ * then send the secrets to the new address.
+ *
+ * Configured checks are tested even if a registered check overrides them, because the caller could
+ * deregister the overriding check later.
  */
 function rejectRedirectedSecrets(state: MemberState, { old, definition }: Replacement): void {
   const { id } = definition.fields;

@@ -1,6 +1,7 @@
 /**
- * Shortens persisted drain tags that do not fit at startup because the configuration has grown. The
- * agent must start anyway, since the operator cannot end a drain while the agent is down.
+ * Shortens persisted drain tags at startup if they exceed the tag size limit, which can happen when
+ * the configuration has grown. Failing to start is not an option, because the operator cannot end a
+ * drain while the agent is down.
  */
 import { REASON_BYTES } from "../announcement/announcement.ts";
 import { drainTagName, isDrainTag, type Tags, tagsWhere } from "../instance/service-tags.ts";

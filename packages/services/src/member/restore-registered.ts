@@ -41,7 +41,8 @@ export function restoreRegistered(saved: SavedServices, stateWith: ValidateEntri
   } catch (error) {
     if (!isValidationError(error)) throw error;
   }
-  // Validate the configuration alone first, so that its errors are not blamed on the entries.
+  // Validate the configuration on its own first. Otherwise, an error in the configuration would
+  // make every persisted registration look invalid.
   stateWith(NONE);
   let restored = NONE;
   for (const entry of saved.registered) restored = withInstance(restored, entry, stateWith);
@@ -79,8 +80,9 @@ function withSkippedEntry(before: Restored, what: string, error: unknown): Resto
 }
 
 /**
- * Parses one persisted registration. Entries are parsed separately because two registrations may
- * use IDs that differ only in case, and a single batch would reject those IDs as duplicates.
+ * Parses one persisted registration. The entries must be parsed one at a time: separate
+ * registrations may use IDs that differ only in case, but `readRegistered` rejects such IDs as
+ * duplicates within one call.
  */
 function readSavedInstance(entry: unknown): readonly InstanceDefinition[] {
   return readRegistered([entry]).instances;

@@ -22,7 +22,7 @@ export interface SavedReport extends TtlReport {
   readonly id?: string | undefined;
 }
 
-/** A persisted standalone check. */
+/** A persisted health check that is stored separately from its instance's definition. */
 export interface SavedCheck {
   readonly entry: unknown;
   readonly form: EntryForm;

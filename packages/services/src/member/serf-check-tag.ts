@@ -12,8 +12,9 @@ import { serviceTagName, type Tags, tagsWhere } from "../instance/service-tags.t
 export const SERF_CHECK_TAG = "serf.check";
 
 /**
- * Builds the `serf.check` tag from the caller's services and those of other `serf check` processes.
- * Returns no tag if there are no such services.
+ * Builds the `serf.check` tag for one `serf check` process. The tag lists that process's services,
+ * plus the services of the other `serf check` processes on the agent. Returns an empty object if
+ * the list is empty.
  *
  * @param others - the agent's tags, excluding the caller's current and former port tags.
  * @param names - the names of the caller's services.

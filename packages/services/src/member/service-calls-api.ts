@@ -112,9 +112,9 @@ export interface RegisterOptions {
    */
   readonly replacesChecks?: boolean | undefined;
   /**
-   * Whether the caller is not trusted with the secrets in health checks. Such a caller cannot
-   * change the address or port that an existing check connects to if the check may send a secret.
-   * Callers that use the services token always have this restriction. Default `false`.
+   * Whether to treat the caller as untrusted. An untrusted caller cannot change an instance's
+   * address or port if that would redirect an existing health check that may send a secret. Callers
+   * that use the services token are always untrusted. Default `false`.
    */
   readonly isLimited?: boolean | undefined;
 }

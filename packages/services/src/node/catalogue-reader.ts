@@ -71,16 +71,19 @@ export interface ReaderDuties {
 }
 
 /**
- * The progress of the upstream catalogue, if this reader is a replica of another reader's
- * catalogue. @internal
+ * The status of the upstream catalogue. A reader has an upstream catalogue if it replicates another
+ * reader's catalogue, such as the agent's. @internal
  */
 export interface UpstreamStatus {
   readonly state: ListState;
-  /** Whether any pending service document is not yet overdue. */
+  /** Whether the catalogue is waiting for at least one service document that is not overdue. */
   readonly expectsDocument: boolean;
 }
 
-/** Keeps a catalogue in sync with one source, and tracks the list state. @internal */
+/**
+ * Keeps a catalogue in sync with the local member or with an agent's RPC port, and tracks the list
+ * state. @internal
+ */
 export class CatalogueReader<Member extends TaggedMember> {
   /**
    * The underlying catalogue. Apply membership changes through `CatalogueReader.update` rather than
@@ -99,8 +102,9 @@ export class CatalogueReader<Member extends TaggedMember> {
   #listInputs: ListFacts;
   #upstream: UpstreamStatus | undefined;
   /**
-   * The members whose documents were pending when the first push/pull completed, and still are. The
-   * list is not complete until this set is empty.
+   * The members whose initial documents are still awaited. The set is filled when the first
+   * push/pull completes, and only shrinks after that. The list is not complete until this set is
+   * empty.
    */
   #membersAwaitingDocuments: Set<string> | undefined;
   /** The changed services whose warnings have not been logged yet. */
@@ -173,7 +177,7 @@ export class CatalogueReader<Member extends TaggedMember> {
     return reason === undefined ? "" : explanationOf(reason, this.agent);
   }
 
-  /** Whether any pending service document is not yet overdue. */
+  /** Whether the catalogue is waiting for at least one service document that is not overdue. */
   get expectsDocument(): boolean {
     return this.#upstream?.expectsDocument ?? this.core.expectsDocument;
   }
@@ -244,11 +248,12 @@ export class CatalogueReader<Member extends TaggedMember> {
   }
 
   /**
-   * Responds to a document request from the cache. This serves another consumer on the same agent,
-   * which may have started after the member that announces the document failed.
+   * Responds to a request for a service document with a cached copy. Another consumer on the same
+   * agent needs this if it started after the document's member had failed.
    *
-   * The local member's own document is never served from the cache. Consumers take a response for
-   * that document as proof that the member's health checks are still running.
+   * The local member's own document is never served from the cache. Consumers treat a response with
+   * that document as proof that the member's health checks are still running, which a cached copy
+   * does not prove.
    */
   answer(request: Uint8Array, byteLimit: number): Uint8Array | undefined {
     const hash = requestedHash(request);
@@ -343,16 +348,16 @@ export class CatalogueReader<Member extends TaggedMember> {
       this.#updateListInputs({ startMs: this.#options.clock.nowMs() });
       this.#startWaitTimer.set(this.#listInputs.startMs + this.#listInputs.waitMs);
     }
-    // Retain missing members until the list is complete, because the instances that replace theirs
-    // may be in a document that has not arrived yet. A catalogue without consumers fetches no
-    // documents, so it does not wait for documents.
+    // Retain missing members until the list is complete. Their instances may be needed as a
+    // fallback until the documents with the replacement instances arrive. A catalogue without
+    // consumers never fetches documents, so it ignores outstanding documents here.
     this.core.keepsMissing = state !== "complete" && (isRead || reason !== "no-documents");
   }
 
   /**
    * Logs the pending warnings about changed services, unless the agent is still rejoining after a
-   * restart. Until it has rejoined, all remembered members are missing, which would be reported as
-   * a partition. The warnings are therefore deferred by up to `RESTART_GRACE_MS`.
+   * restart. During that time, every remembered member is missing, which would cause a false
+   * warning about a partition. The warnings are therefore deferred by up to `RESTART_GRACE_MS`.
    *
    * @returns when the deferred warnings are due, or `Infinity` if no timer is needed.
    */

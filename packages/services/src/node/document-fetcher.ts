@@ -30,15 +30,19 @@ const DIRECT_PER_SECOND = 200;
 /** The delay before the first retry. It doubles after each failure. */
 const INITIAL_BACKOFF_MS = 250;
 const MAX_BACKOFF_MS = 8_000;
-/** The retry delay for a rejected document, which may fit into the cache later. */
+/**
+ * The retry delay for a document that arrived but that the catalogue rejected. A retry can succeed
+ * if the cause was a full document cache.
+ */
 const REJECTED_BACKOFF_MS = 60_000;
 /** Warn only after this many failed attempts, since a single lost response is normal. */
 const TIMEOUT_WARNING_THRESHOLD = 2;
 
 /**
- * The query options for every second attempt, which fetches the document in small pages that other
- * members relay. A large response needs a direct network path to the member, and earlier attempts
- * may have failed because that path is broken.
+ * The query options for the second, fourth and every later even-numbered attempt. With these
+ * options, other members relay the response, so the document arrives in small pages. This helps if
+ * the previous attempt failed because the direct network path from the member is broken. A large
+ * response can only take that direct path.
  */
 const THROUGH_RELAYS = { relayFactor: 2, staysDirect: true };
 
@@ -91,7 +95,10 @@ export class DocumentFetcher<Member extends TaggedMember> {
     this.#timer = new DeadlineTimer(options.clock, () => this.startDueFetches());
   }
 
-  /** Whether a failed member's document may still arrive from the local agent's cache. */
+  /**
+   * Whether a request to the local agent is pending or in progress. The fetcher asks the local
+   * agent for a cached copy of a document if no live member announces the document.
+   */
   get isQueryingLocalAgent(): boolean {
     for (const missing of this.#catalogue.missingDocuments()) {
       if (this.#shouldQueryLocalAgent(missing)) return true;
@@ -135,7 +142,8 @@ export class DocumentFetcher<Member extends TaggedMember> {
     this.#runningCount -= 1;
     if (isAnnouncer) this.#busy.delete(member);
     if (this.#isClosed) return;
-    // Schedule the retry first, because updating the catalogue re-enters `startDueFetches`.
+    // Update the retry state before updating the catalogue. A catalogue change synchronously calls
+    // `startDueFetches`, which reads that state.
     attempts.hasQueriedLocalAgent ||= !isAnnouncer;
     if (isAnnouncer) attempts.failureCount += 1;
     const backoffMs = Math.min(
@@ -197,15 +205,15 @@ export class DocumentFetcher<Member extends TaggedMember> {
       const timeoutMs = members.has(member) ? RESPONSE_TIMEOUT_MS : LOCAL_RESPONSE_TIMEOUT_MS;
       return { bytes: await fetchDocumentPages({ hash, member, timeoutMs, clock, ask }) };
     } catch (error) {
-      // A RangeError means an invalid document. Other errors come from the local agent or the
-      // connection to it, and are reported elsewhere.
+      // A RangeError means that the document is invalid. Any other error comes from the local agent
+      // or the connection to it. Such errors are reported elsewhere, so treat them as no response.
       return error instanceof RangeError ? { refusal: error.message } : {};
     }
   }
 
   /**
-   * Returns a hash of the local member's name, which determines the member that is asked first for
-   * a document. This spreads consumers across the members that announce the same document.
+   * Returns a hash of the local member's name. When several members announce the same document,
+   * this hash selects the member to ask first, so that different consumers ask different members.
    */
   #firstChoice(): number {
     return encodeName(this.#catalogue.self).reduce((sum, byte) => (sum * 31 + byte) % 1_000_003, 0);
@@ -226,9 +234,10 @@ export class DocumentFetcher<Member extends TaggedMember> {
   }
 
   /**
-   * Returns a random delay before requesting a document. The delay grows with the number of
-   * consumers per member that can serve the document. The local member's own document is requested
-   * without delay, because there are few local consumers.
+   * Returns a random delay before requesting a document, so that consumers do not all request it at
+   * once. The delay is longer in a larger cluster, and shorter if more members announce the
+   * document. There is no delay for the local member's own document, because a member has few local
+   * consumers.
    */
   #jitterMs({ members }: MissingDocument): number {
     const { memberCount, random } = this.#options;

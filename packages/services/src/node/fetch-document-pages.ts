@@ -36,8 +36,8 @@ export interface MemberQuery {
   readonly filterNodes: readonly string[];
   readonly timeoutMs: number;
   /**
-   * The number of other members that also relay the response. It is set together with
-   * `staysDirect`.
+   * The number of other members that also relay the response. A query with relays is normally
+   * gossiped, so the fetcher also sets `staysDirect`, which sends it straight to its target.
    */
   readonly relayFactor?: number;
   readonly staysDirect?: boolean;
@@ -64,9 +64,9 @@ export interface DocumentFetch {
   readonly timeoutMs: number;
   readonly clock: Pick<Clock, "nowMs">;
   /**
-   * Sends a query, subject to the rate limit. `isLater` is set for every page after the first.
-   * Those pages count against the limit for gossiped queries, because only gossiped queries need
-   * several pages.
+   * Sends the query for one page, subject to a rate limit. `isLater` is `true` for every page after
+   * the first. Later pages count against the stricter rate limit for gossiped queries, because a
+   * direct query normally returns the whole document in one page.
    */
   readonly ask: (query: MemberQuery, page: { readonly isLater: boolean }) => ReturnType<AskMember>;
 }

@@ -4,8 +4,9 @@ import type { HashedDocument } from "../announcement/document-query.ts";
 import { encodeDocument, type ServiceDocument } from "../announcement/service-document.ts";
 
 /**
- * The length of a document hash in base64url characters. The 96 bits that they hold resist
- * second-preimage attacks, and still fit in a tag.
+ * The length of a document hash in base64url characters, which is 96 bits. This is short enough for
+ * a tag, and long enough that nobody can forge another document with the same hash (a
+ * second-preimage attack).
  */
 const HASH_LENGTH = 16;
 

@@ -36,8 +36,8 @@ export interface CatalogueView<Member extends TaggedMember = TaggedMember> {
   /** @deprecated Use `missing`. */
   readonly absent?: ReadonlySet<string> | undefined;
   /**
-   * The missing members that were loaded from state files written under another node name, for
-   * example files included in a machine image. These members are not listed in `missing`.
+   * The members that the agent knows only from another node's state files, for example files that
+   * were included in a machine image. They are treated as failed, but are not listed in `missing`.
    */
   readonly inherited?: ReadonlySet<string> | undefined;
   /**
@@ -63,8 +63,9 @@ export interface CatalogueView<Member extends TaggedMember = TaggedMember> {
   presumedAlive(): readonly Member[];
   /**
    * Returns the service documents that members have announced but that the catalogue does not have.
-   * The catalogue keeps listing the previous instances of those members. Once a document is
-   * overdue, it also lists the instances in their latest port tags.
+   * While a member's document is missing, the catalogue keeps listing the member's previous
+   * instances. Once the document is overdue, the catalogue also lists the instances in the member's
+   * latest port tags.
    */
   missingDocuments(): Iterable<MissingDocument>;
   /**
@@ -82,11 +83,15 @@ export interface MemberNews<Member extends TaggedMember = TaggedMember> {
   /** Members that may be new or changed. */
   readonly members?: Iterable<Member> | undefined;
   /**
-   * Whether `members` and `listed` together form the full member list. If so, all other members are
-   * removed, or are marked as missing if the agent has restarted.
+   * Whether `members` and `listed` together form the full member list. If so, the catalogue removes
+   * every member that is in neither. After an agent restart, it marks such members as missing
+   * instead.
    */
   readonly isComplete?: boolean | undefined;
-  /** The names of members whose records were delivered in earlier updates. */
+  /**
+   * If the full member list is split over several updates, the names of the members that the
+   * earlier updates contained. They count as part of the list when `isComplete` is set.
+   */
   readonly listed?: Iterable<string> | undefined;
   /**
    * Per-member state exported by another catalogue's `memoriesOf`. It replaces this catalogue's

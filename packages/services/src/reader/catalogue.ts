@@ -40,8 +40,8 @@ import { ServiceTable } from "./service-table.ts";
 import type { CatalogueService, LastResort } from "./instance-selection.ts";
 
 /**
- * The capabilities of the catalogue's driver. By default, the catalogue uses port tags immediately
- * instead of waiting for service documents.
+ * Tells a catalogue which I/O its driver performs. By default, the catalogue assumes that the
+ * driver fetches no service documents, so it builds instances from port tags immediately.
  */
 export interface CatalogueOptions {
   /** Whether the caller fetches service documents. Default `false`. */
@@ -65,7 +65,7 @@ export class Catalogue<
   readonly #members: CatalogueMemberTable<Member>;
   readonly #services: ServiceTable<Member>;
   readonly #listeners = new Set<(change: CatalogueChange) => void>();
-  /** Set by `noteRestart`, and cleared by the next full member list. */
+  /** Whether the agent may have restarted since it last sent a full member list. */
   #hasRestarted = false;
   #isAlone = false;
   #revision = 0;
@@ -109,8 +109,8 @@ export class Catalogue<
   }
 
   /**
-   * Whether to stop missing members from expiring. Keep it set until the agent has heard from its
-   * cluster.
+   * Whether to retain missing members beyond `reconnect_timeout`. Keep this `true` until the
+   * restarted agent has heard from its cluster.
    */
   set keepsMissing(keepsMissing: boolean) {
     this.#members.keepsMissing = keepsMissing;
@@ -137,12 +137,18 @@ export class Catalogue<
     return this.#members.deferred.size > 0;
   }
 
-  /** The live members whose latest service document has been neither received nor abandoned. */
+  /**
+   * The live members whose latest service document the catalogue is still waiting for. The wait
+   * ends when the document arrives, is rejected or times out.
+   */
   get awaited(): ReadonlySet<string> {
     return this.#members.awaitingDocument;
   }
 
-  /** Whether any awaited service document is not yet overdue. */
+  /**
+   * Whether a service document is likely to arrive soon. This is `false` if no document is awaited,
+   * or if every awaited document was first requested at least `DOCUMENT_OVERDUE_MS` ago.
+   */
   get expectsDocument(): boolean {
     for (const name of this.awaited)
       if (this.#members.get(name)?.heard.isLate !== true) return true;
@@ -244,7 +250,8 @@ export class Catalogue<
   }
 
   /**
-   * Exports the state of the given members, where known, for use as another catalogue's `memories`.
+   * Serialises the state of the named members, skipping unknown names. Another catalogue can import
+   * the result through the `memories` field of its `update`.
    */
   memoriesOf(names: Iterable<string>, nowMs: number): Memories<Member> {
     const { documentCache: cache } = this.#members;
@@ -281,16 +288,16 @@ export class Catalogue<
   }
 
   /**
-   * Records that the driver requested this document from a member. A document can only become
-   * overdue after this call.
+   * Records that the driver has sent a request for this document. The first request starts the
+   * document's timeouts, such as `DOCUMENT_OVERDUE_MS`.
    */
   noteQuestion(hash: string, nowMs: number): void {
     this.#change(this.#members.documentCache.setFetchStatus(hash, { isAsked: true }), nowMs);
   }
 
   /**
-   * Records that a request for a document went unanswered. If a member has announced a newer
-   * document since, the catalogue stops waiting for the requested one.
+   * Records that a request for a document got no response. The catalogue keeps waiting for the
+   * document only on behalf of members that have not announced a newer document since.
    */
   noteSilence(hash: string, nowMs: number): void {
     const members = this.#members.documentCache.setFetchStatus(hash, { isAsked: false });
@@ -298,9 +305,9 @@ export class Catalogue<
   }
 
   /**
-   * Stops waiting for a document. Until `addDocument` supplies it, the previous instances of the
-   * members that announce it are deprioritised, and the instances in their latest port tags are
-   * listed too.
+   * Marks a document as overdue. For each member that announces the document, the catalogue then
+   * lists the instances in the member's latest port tags, and deprioritises the member's previous
+   * instances. This lasts until `addDocument` supplies the document.
    *
    * @param refusal - why the document was rejected, or `undefined` if it never arrived.
    */
@@ -319,8 +326,8 @@ export class Catalogue<
   noteFailedTry(instance: Instance<Member>): void {
     const { name } = instance.member;
     const { heard, instances = [], refused = [] } = this.#members.get(name) ?? {};
-    // Ignore the failure if the member has recovered and its new document is about to arrive.
-    // Removing the instance now could leave the service briefly empty.
+    // Ignore the failed test if the member is alive again and its new document is about to arrive.
+    // Taking the instance out of rotation could leave the service with no instance until then.
     if (this.awaited.has(name) && heard?.isOverdue !== true) return;
     if (instances.includes(instance)) this.#members.setRefused(name, [...refused, instance.id]);
     this.#publish();
@@ -338,8 +345,9 @@ export class Catalogue<
   }
 
   /**
-   * Returns the members that were loaded from another node's state files, such as a machine image,
-   * and that no service needs as a fallback.
+   * Returns the `inherited` members that can be removed, because none of their instances receives
+   * fallback traffic. An inherited member is known only from another node's state files, for
+   * example files that were included in a machine image.
    */
   #unneededInherited(): readonly string[] {
     const { inherited, keepsMissing } = this.#members;
@@ -376,9 +384,9 @@ export class Catalogue<
   #restoreMemories({ members, documents }: Memories<Member>, nowMs: number): void {
     const entries = this.#members;
     const { documentCache: cache } = entries;
-    // Pin the documents in the cache until their members are restored, because the cache holds only
-    // documents that a member references. The temporary reference uses the empty string as its
-    // member name, which no real member can have.
+    // The cache stores a document only while a member references it, but the members are restored
+    // after the documents. Until then, pin the documents with a reference from the member name "",
+    // which no real member can have.
     const hashes = documents.map(([hash]) => hash);
     cache.updateReferences("", [], hashes);
     const waiting = documents.flatMap(([hash, text]) =>
@@ -386,8 +394,9 @@ export class Catalogue<
     );
     for (const { refusal, ...memory } of members) {
       const own = entries.get(memory.member.name);
-      // After an agent restart, prefer what this catalogue already knows about a missing member.
-      // The imported state comes from the agent's state file, which may be a few seconds stale.
+      // A restarted agent loads its missing members from its state file, which may be a few seconds
+      // out of date. If this catalogue knew such a member before the restart, keep this catalogue's
+      // version of the member's announcements instead of the imported version.
       const isOlder = memory.isAbsent === true && own !== undefined && this.#hasRestarted;
       if (isOlder && !mayBeRemembered(own.heard.member)) continue;
       const heard = isOlder

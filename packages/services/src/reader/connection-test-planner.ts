@@ -1,10 +1,10 @@
 /**
  * Selects the instances on failed members that get TCP connection tests and fallback traffic.
  *
- * A selected instance receives traffic until a test fails. A service therefore stays available if
- * only its agents have died, while a dead machine is removed. An isolated consumer runs no tests,
- * because it may be partitioned itself. Instead, it uses every instance that has not already failed
- * a test.
+ * A selected instance receives traffic until a test fails. If only the member's agent has died, the
+ * instance still accepts connections and stays in rotation. If the whole machine is down, the test
+ * fails and the instance is taken out. An isolated consumer runs no tests, because it may be
+ * partitioned itself. Instead, it uses every instance that has not already failed a test.
  */
 import { addressBytes } from "@x/swim/wire/internal";
 import { isIpAddress } from "../instance/instance-fields.ts";
@@ -47,8 +47,8 @@ export class ConnectionTestPlanner<Member extends TaggedMember> {
     this.#isAlone ? !this.#exclusions.isRefused(instance) : this.#wanted.has(instance);
 
   /**
-   * Records that a service has changed. The set of instances to test becomes stale if the service
-   * needs, or has just stopped needing, a fallback to failed members.
+   * Records that a service has changed. If the service needs to fall back to failed members, or did
+   * before the change, the next `replan` recomputes the set of instances to test.
    */
   noteService(entry: ServiceTraffic<Member>): void {
     if (entry.needsFailedMemberFallback) this.#servicesNeedingFallback.add(entry);

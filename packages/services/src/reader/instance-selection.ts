@@ -1,9 +1,10 @@
 /**
  * Selects the instances of a service that receive traffic.
  *
- * Traffic normally goes to the usable instances. Instances with a `doubt` are used only if no other
- * instance is usable. If no instance is usable at all, the first non-empty fallback (last resort)
- * applies:
+ * Traffic normally goes to the usable instances. Some usable instances are deprioritised, for
+ * example because their member is suspected, and have the `doubt` field set. They receive traffic
+ * only if all usable instances are deprioritised. If no instance is usable at all, the first
+ * non-empty fallback (last resort) applies:
  *
  * - `held`: instances that are suppressed by flap damping but passed their last check.
  * - `failed-member`: instances that were usable when their member failed, since a service can keep
@@ -16,8 +17,8 @@ import type { Instance, TaggedMember } from "../instance/instance.ts";
 import { compare, type Service } from "../announcement/instances-from-tags.ts";
 
 /**
- * An instance on a failed member counts as replaced, and stops being a fallback, once the service
- * has had a usable instance for this long since the failure.
+ * How long after a member's failure a service must be continuously usable before the failed
+ * member's instances count as replaced. Traffic never falls back to a replaced instance.
  */
 export const REPLACED_MS = 30_000;
 
@@ -82,7 +83,10 @@ export class ServiceTraffic<Member extends TaggedMember> {
   #usableCount = 0;
   #heldCount = 0;
   #usableSinceMs = 0;
-  /** A lower bound on the failure times in `#byFailedMember`. */
+  /**
+   * The earliest failure time in `#byFailedMember`. Removing an entry does not always update this
+   * value, so it can be too early but never too late.
+   */
   #earliestFailedMs = Infinity;
   #service: CatalogueService<Member> | undefined;
 
@@ -136,8 +140,8 @@ export class ServiceTraffic<Member extends TaggedMember> {
   /**
    * Replaces the instances of one member.
    *
-   * @param times - the current time, and the time when the member failed. `failedMs` is `undefined`
-   *   if the member's instances must not be used as a fallback.
+   * @param times - `nowMs` is the current time. `failedMs` is when the member failed, or
+   *   `undefined` if its instances must not be used as a fallback.
    */
   set(
     member: string,
@@ -150,9 +154,10 @@ export class ServiceTraffic<Member extends TaggedMember> {
     this.#heldCount += instances.filter(isHeld).length - before.filter(isHeld).length;
     if (instances.length > 0) this.#byMember.set(member, instances);
     else this.#byMember.delete(member);
-    // A member that was removed from the fallback stays removed while its instances remain failed.
-    // There is one exception. A live member with an overdue document can have both failed instances
-    // and a usable port tag, and it becomes eligible again when the member itself fails.
+    // Once a member has been removed from the fallback, do not add it again while its instances are
+    // still failed. The exception is a new failure, in which the member loses a usable instance.
+    // This can happen because a live member with an overdue document can have old, failed instances
+    // and a usable port tag at the same time.
     const hasJustFailed = before.some(isUsable) && instances.every(isFailed);
     const isForgotten =
       !hasJustFailed && before.some(isFailed) && !this.#byFailedMember.has(member);
@@ -199,7 +204,8 @@ export class ServiceTraffic<Member extends TaggedMember> {
   #selectInstances(): CatalogueService<Member> {
     const members = [...this.#byMember.keys()].sort(compare);
     const instances = members.flatMap((member) => this.#byMember.get(member) ?? []);
-    // Use the lower-case name if instances disagree on case, so that no instance dictates it.
+    // If the instances capitalise the service name differently, such as `Web` and `WEB`, use the
+    // lower-case name instead of favouring one instance's spelling.
     const [name = this.key, other] = new Set(instances.map(({ service }) => service));
     const usable = mostTrusted(instances);
     const service = {

@@ -21,7 +21,11 @@ export const DEFAULT_READY_TIMEOUT_MS = 60_000;
  */
 export const RESTART_GRACE_MS = 12_000;
 
-/** Whether a service list is complete, remembered or unknown. */
+/**
+ * How far a service list can be trusted. A `complete` list is in sync with the cluster. A
+ * `remembered` list relies on state from before the agent restarted. An `unknown` list may lack any
+ * service.
+ */
 export type ListState = "complete" | "remembered" | "unknown";
 
 /** Why a list is not complete. */
@@ -33,15 +37,15 @@ export interface AgentFacts {
    * Whether the agent has completed its first push/pull. An agent with no peers to join reports
    * `done`.
    *
-   * Some agents, such as HashiCorp Serf, do not report this. For those agents, the value is
-   * `only-itself` until they list another member. If the wait for a complete list times out first,
-   * the agent is assumed to be in sync.
+   * Some agents, such as HashiCorp Serf, do not report their push/pulls. For such an agent, the
+   * value is `only-itself` until its member list contains another member. If the value is still
+   * `only-itself` when the startup wait ends, it is treated as `done`.
    */
   readonly exchange: "done" | "no-exchange" | "only-itself";
   readonly isReady: boolean;
   /**
-   * Whether the agent expects peers but has not reached any. If such an agent is ready, it has
-   * already waited for its own `ready_timeout`, so its consumers do not wait a second time.
+   * Whether the agent expects peers but has not reached any. Such an agent becomes ready only after
+   * its `ready_timeout`. Consumers then become ready too, instead of waiting for a second timeout.
    */
   readonly hasReachedNoPeer: boolean;
   /** A human-readable explanation of why the agent has reached no peer. It may be empty. */
@@ -55,7 +59,10 @@ export interface ListFacts {
    * list.
    */
   readonly agent: AgentFacts | undefined;
-  /** Whether all documents that were pending at the first push/pull are fetched or abandoned. */
+  /**
+   * Whether the wait for the initial service documents is over. These are the documents that were
+   * missing when the first push/pull completed. Each must have arrived, been rejected or timed out.
+   */
   readonly hasDocuments: boolean;
   /** Whether a complete list from before the agent started is available. */
   readonly hasMemory: boolean;
@@ -85,7 +92,8 @@ export function listStatus(facts: ListFacts, nowMs: number): ListStatus {
   const hasWaited = nowMs >= startMs + waitMs;
   const reason = reasonOf(facts, { hasWaited });
   const state = reason === undefined ? "complete" : hasMemory ? "remembered" : "unknown";
-  // Do not wait for peers if the agent lists none and none are remembered.
+  // If the agent lists only itself and no earlier list is remembered, there is no sign of any peer.
+  // Become ready without waiting for one.
   const expectsNobody = reason === "only-itself" && !hasMemory;
   const isReady =
     agent?.isReady === true &&

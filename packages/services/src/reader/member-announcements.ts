@@ -2,8 +2,9 @@
  * Tracks a remote member's announcements and decides which announcement consumers see.
  *
  * An announcement consists of the member's address, tags and service document. The address and tags
- * arrive by gossip, and the document is fetched later. The state letters in the tags are only valid
- * for the matching document, so the previous announcement stays visible until the new document
+ * arrive by gossip, and the document is fetched later. The `serf.services` tag gives each
+ * instance's state as one letter, in document order, so the letters cannot be interpreted without
+ * the matching document. The previous announcement therefore stays visible until the new document
  * arrives. Only changes that take a whole member or service out of rotation apply immediately.
  */
 import type { ServiceDocument } from "../announcement/service-document.ts";
@@ -18,34 +19,37 @@ import {
 import { isDrainTag, tagsWhere } from "../instance/service-tags.ts";
 
 /**
- * A member's previous instances are deprioritised if its new document has not arrived this long
- * after the first request.
+ * How long to wait for a member's new document before deprioritising the member's previous
+ * instances. The time counts from the first request for the document.
  */
 export const DOCUMENT_OVERDUE_MS = 2_000;
 /**
- * A member's previous instances are treated as failed if its new document has not arrived this long
- * after the first request.
+ * How long to wait for a member's new document before treating the member's previous instances as
+ * failed. The time counts from the first request for the document.
  */
 const DOCUMENT_TIMEOUT_MS = 60_000;
 
 /**
- * One version of a member's address, tags and document hash. Drains and failures from newer
- * versions are applied to it too, so that they take effect before the newer document arrives.
+ * One version of a member's address, tags and document hash. If the member is later drained or
+ * fails, this version is updated too, so that the change takes effect without waiting for a newer
+ * document.
  */
 export interface HeardAnnouncement<Member extends TaggedMember> {
   readonly member: Member;
   /** The document hash, or `undefined` if the member uses only port tags. */
   readonly hash: string | undefined;
   /**
-   * The lower-case names of the services whose instances in this announcement may still receive
-   * traffic. It is `undefined`, meaning no restriction, until a newer announcement marks all the
-   * instances in its document as unusable. From then on, it lists only the services that the newer
-   * port tags show as usable.
+   * An allowlist of the services in this announcement that may still receive traffic, by lower-case
+   * name. It is normally `undefined`, which allows all services.
+   *
+   * The list is set when newer tags report that no instance in the member's document is usable. It
+   * then contains only the services that still have a usable port tag.
    */
   readonly spared?: readonly string[] | undefined;
   /**
-   * Whether the member was suspected while a newer announcement was pending. The instances then
-   * stay deprioritised until the newer announcement becomes visible.
+   * Whether the member came under suspicion while a newer announcement was waiting for its
+   * document. If so, this announcement's instances stay deprioritised even after the suspicion
+   * ends.
    */
   readonly wasSuspected?: boolean | undefined;
 }
@@ -64,14 +68,17 @@ export interface MemberAnnouncements<Member extends TaggedMember> {
   /** When a pending document was first requested. */
   readonly askedMs?: number | undefined;
   /**
-   * Whether the pending document is late or cannot be fetched. If so, the instances in `shown` are
-   * deprioritised and the latest port tags also apply.
+   * Whether the pending document is late, or cannot be fetched because the member is not alive. If
+   * so, consumers see the instances in the latest port tags, and the remaining instances in `shown`
+   * are deprioritised.
    */
   readonly isOverdue?: boolean | undefined;
   /**
-   * Whether the pending document was rejected, or was requested more than `DOCUMENT_OVERDUE_MS`
-   * ago. Unlike `isOverdue`, this is not set merely because the member failed. Consumers therefore
-   * still wait for the document of a member that has just recovered.
+   * Whether the pending document was rejected, or was first requested at least
+   * `DOCUMENT_OVERDUE_MS` ago.
+   *
+   * A member's failure sets `isOverdue` but not this flag. Consumers use this flag to decide
+   * whether to keep waiting, so they do wait for the document of a member that has just recovered.
    */
   readonly isLate?: boolean | undefined;
   /** Whether consumers have stopped waiting because the document was rejected or timed out. */
@@ -127,7 +134,10 @@ export function advanceAnnouncements<Member extends TaggedMember>(
   return { ...next, shown, askedMs, isLate, isOverdue, isGivenUp };
 }
 
-/** Marks the visible announcement as suspected if a newer announcement is pending. */
+/**
+ * Records that the member is under suspicion, by setting `wasSuspected` on the visible
+ * announcement. Does nothing unless a newer announcement is waiting for its document.
+ */
 export function asSuspected<Member extends TaggedMember>(
   heard: MemberAnnouncements<Member>,
 ): MemberAnnouncements<Member> {
@@ -136,7 +146,9 @@ export function asSuspected<Member extends TaggedMember>(
   return { ...heard, shown: { ...shown, wasSuspected: true } };
 }
 
-/** Returns the next timeout for `advanceAnnouncements`, or `Infinity` if there is none. */
+/**
+ * Returns when `advanceAnnouncements` should next be called, or `Infinity` if nothing is scheduled.
+ */
 export function announcementDeadlineMs(
   { askedMs = Infinity }: MemberAnnouncements<TaggedMember>,
   nowMs: number,
@@ -182,9 +194,8 @@ export function isStopped(
 }
 
 /**
- * Applies the drains and failures in a newer member record to an earlier announcement. They are
- * never undone on the earlier announcement, so a recovery becomes visible only together with the
- * newer document.
+ * Copies the drains and failures from a newer member record to an earlier announcement. Recoveries
+ * and ended drains are not copied, so consumers see them only when the newer document arrives.
  */
 function withLaterRestrictions<Member extends TaggedMember>(
   earlier: HeardAnnouncement<Member>,
@@ -200,7 +211,8 @@ function withLaterRestrictions<Member extends TaggedMember>(
   const drained = isSame
     ? earlier
     : { ...earlier, member: { ...member, status, tags: { ...member.tags, ...drains } } };
-  // An address change implies that the member went down, even if the failure was not observed.
+  // If the address has changed, treat the instances at the old address as failed. The member must
+  // have gone down in order to move, even if no failure was observed.
   const located = memberHost(later) === memberHost(member) ? drained : asFailed(drained);
   if (readDocumentTag(later.tags)?.states.some(isUsableState) !== false) return located;
   const spared = portTagInstances(later)
@@ -226,7 +238,9 @@ export function asMissing<Member extends TaggedMember>(
     : withRecord(heard, { ...heard.member, status: "failed" }, documents);
 }
 
-/** Stops waiting for a document, unless it belongs to the member's newest announcement. */
+/**
+ * Drops the pending announcement with this document hash if a newer announcement has superseded it.
+ */
 export function withoutSupersededWait<Member extends TaggedMember>(
   heard: MemberAnnouncements<Member>,
   hash: string,

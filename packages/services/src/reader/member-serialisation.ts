@@ -16,7 +16,7 @@ import type { MemberFacts } from "./member-table.ts";
 export interface MemberMemory<Member extends TaggedMember> {
   /** The latest member record. */
   readonly member: Member;
-  /** The announcement that stays visible until the latest document arrives. */
+  /** The member's previous announcement, which consumers see until the newest document arrives. */
   readonly previous?: HeardAnnouncement<Member> | undefined;
   readonly askedAgoMs?: number | undefined;
   readonly isOverdue?: boolean | undefined;
@@ -27,7 +27,10 @@ export interface MemberMemory<Member extends TaggedMember> {
   readonly forgotten?: readonly string[] | undefined;
   /** The IDs of instances that failed a connection test while the agent was not isolated. */
   readonly refused?: readonly string[] | undefined;
-  /** Whether the member is missing. The field name is kept for file and RPC compatibility. */
+  /**
+   * Whether the member is missing, meaning that the agent has not seen it since restarting. The
+   * field must keep this name, because the name appears in state files and RPC messages.
+   */
   readonly isAbsent?: boolean | undefined;
   /**
    * How long ago the member was marked as missing, which happens when the agent restarts. Set only
@@ -35,8 +38,8 @@ export interface MemberMemory<Member extends TaggedMember> {
    */
   readonly missedAgoMs?: number | undefined;
   /**
-   * Whether this missing member was loaded from state files written under another node name, for
-   * example files included in a machine image.
+   * Whether this missing member is known only from another node's state files, for example files
+   * that were included in a machine image.
    */
   readonly isInherited?: boolean | undefined;
 }
@@ -65,8 +68,9 @@ export function serialiseAnnouncements<Member extends TaggedMember>(
 /**
  * The inverse of `serialiseAnnouncements`.
  *
- * @param own - this catalogue's existing state for the member. Its announcement stays visible if
- *   the exporting catalogue has no document for the member.
+ * @param own - the importing catalogue's existing state for the member. If the serialised state has
+ *   no `previous` announcement, consumers keep seeing the announcement in `own` until the newest
+ *   document is available.
  */
 export function restoreAnnouncements<Member extends TaggedMember>(
   { member, previous, askedAgoMs, isOverdue }: MemberMemory<Member>,

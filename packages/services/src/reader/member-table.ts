@@ -26,11 +26,14 @@ const RECONNECT_TIMEOUT_MS = 86_400_000;
 /** The state from which a member's instances are derived. */
 export interface MemberFacts<Member extends TaggedMember> {
   readonly heard: MemberAnnouncements<Member>;
-  /** When the member, or its visible announcement, was marked as failed. */
+  /**
+   * When the member failed. This is also set for a live member whose previous instances are treated
+   * as failed, for example because its new document timed out.
+   */
   readonly failedMs?: number | undefined;
   /**
-   * The services that no longer use this failed member as a fallback, according to state imported
-   * from another catalogue.
+   * The lower-case names of the services that must not fall back to this failed member. This is set
+   * only when the member's state is imported from another catalogue.
    */
   readonly forgotten?: readonly string[] | undefined;
   /** The IDs of the member's instances that failed a connection test. */
@@ -41,8 +44,8 @@ export interface MemberFacts<Member extends TaggedMember> {
    */
   readonly missedMs?: number | undefined;
   /**
-   * Whether this missing member was loaded from state files written under another node name, for
-   * example files included in a machine image.
+   * Whether this missing member is known only from another node's state files, for example files
+   * that were included in a machine image.
    */
   readonly isInherited?: boolean | undefined;
 }
@@ -54,7 +57,7 @@ export interface MemberEntry<Member extends TaggedMember> extends MemberFacts<Me
   readonly madeOf: readonly unknown[];
 }
 
-/** The capabilities of the catalogue's driver. */
+/** The fields of `CatalogueOptions` that the member table needs. */
 export interface EntrySettings {
   readonly fetchesDocuments: boolean;
   /** The maximum number of instances built per call. `catchUp` builds the remainder. */
@@ -68,9 +71,12 @@ export class CatalogueMemberTable<Member extends TaggedMember> {
   /** Members that failed or went missing within the last `PRESUMED_ALIVE_MS`. */
   readonly recentlyLost: Set<string> = new Set();
   readonly missing: Set<string> = new Set();
-  /** Missing members loaded from another node's files. They are not included in `missing`. */
+  /**
+   * Members known only from another node's state files, for example files that were included in a
+   * machine image. They are treated as failed, but are not listed in `missing`.
+   */
   readonly inherited: Set<string> = new Set();
-  /** Live members whose latest document has been neither received nor abandoned. */
+  /** Live members whose latest document has not arrived, been rejected or timed out yet. */
   readonly awaitingDocument: Set<string> = new Set();
   /**
    * Members whose instances have not been built yet because the current batch reached `sliceSize`.
@@ -184,8 +190,8 @@ export class CatalogueMemberTable<Member extends TaggedMember> {
     const next = this.suspects.has(name) ? asSuspected(newest) : newest;
     const heard = this.#settings.fetchesDocuments ? next : withoutWait(next);
     const hasFailed = status === "failed" || heard.shown?.member.status === "failed";
-    // Reset the failure time when a live member fails. The time may already be set, because a
-    // member's previous instances are also treated as failed when its document times out.
+    // When a live member fails, overwrite any existing `failedMs`. A live member can already have a
+    // value there, for example from when its document timed out.
     const failsNow =
       status === "failed" && this.alive.has(name) && facts.failedMs === before?.failedMs;
     const failedMs = failsNow ? nowMs : hasFailed ? (facts.failedMs ?? nowMs) : undefined;
@@ -307,7 +313,10 @@ function hashesOf(heard: MemberAnnouncements<TaggedMember> | undefined): readonl
   return [heard?.shown, ...(heard?.waiting ?? [])].flatMap((each) => each?.hash ?? []);
 }
 
-/** Applies the latest port tags immediately, for consumers that do not fetch documents. */
+/**
+ * Makes the instances in a member's latest port tags visible without waiting for its document. This
+ * is for catalogues that never fetch documents.
+ */
 function withoutWait<Member extends TaggedMember>(
   heard: MemberAnnouncements<Member>,
 ): MemberAnnouncements<Member> {

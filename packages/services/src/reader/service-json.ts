@@ -47,8 +47,8 @@ export interface InstanceJson {
   readonly address: string;
   readonly state: InstanceState;
   /**
-   * Why the check is `critical` although the instance is not known to be broken: flap damping has
-   * suppressed it (`held`), or it is a `standby`. Otherwise absent.
+   * Present if the instance is reported as `critical` without being known to be broken. `held`
+   * means that flap damping has taken it out of rotation, and `standby` means that it is a standby.
    */
   readonly withheld?: "held" | "standby";
   /**
@@ -56,8 +56,8 @@ export interface InstanceJson {
    */
   readonly serving: boolean;
   /**
-   * Why the instance is deprioritised. Such an instance receives traffic only if the service has no
-   * other usable instance. More values may be added.
+   * Why the instance is deprioritised. Such an instance receives traffic only if all the service's
+   * usable instances are deprioritised. More values may be added.
    */
   readonly doubt?: NonNullable<Instance["doubt"]>;
   readonly weight: number;
@@ -126,8 +126,8 @@ export function instanceJson(
 ): InstanceJson {
   const { member, port, state, check, drainReason, host = memberHost(member) } = instance;
   const { id, weight, serviceTags, meta } = withDefaults(instance);
-  // Also detect a standby from the check output, because the `serf.withheld` tag is absent on older
-  // members and on members whose tags are full.
+  // A standby is normally marked by its member's `serf.withheld` tag. Older releases do not set
+  // that tag, and a member may have no space for it, so also look at the check output.
   const isStandby = check === "critical" && isStandbyOutput(output ?? "");
   return {
     name: member.name,
@@ -150,7 +150,8 @@ export function instanceJson(
     ...defined({ doubt: instance.doubt }),
     tags: sorted(member.tags),
     ...defined({
-      // Use the fetched drain reason if the reason did not fit into the tags.
+      // `drainReason` is empty if the reason did not fit into the member's tags. In that case, use
+      // the reason that was fetched from the member.
       reason: drainReason === "" ? (drain?.reason ?? "") : drainReason,
       output,
       since: formatTimestamp(sinceMs),

@@ -64,8 +64,9 @@ export class ServiceTable<Member extends TaggedMember> {
   }
 
   /**
-   * Given one member's instances, returns the lower-case names of the services for which that
-   * member is no longer a fallback.
+   * Returns the lower-case names of the services that no longer fall back to a failed member.
+   *
+   * @param instances - all instances of that member.
    */
   forgottenAmong(instances: readonly Instance<Member>[]): readonly string[] {
     const usable = new Set(instances.filter(({ isUsable }) => isUsable).map(keyOf));
@@ -111,9 +112,9 @@ export class ServiceTable<Member extends TaggedMember> {
   }
 
   /**
-   * Stops treating failed members as a fallback for services that have had a usable instance for
-   * `REPLACED_MS` since the failure. Current routing is unaffected, because those services are not
-   * using a fallback.
+   * Removes a failed member from a service's fallback once the service has been usable for
+   * `REPLACED_MS` since the failure. This does not move any traffic, because a service with a
+   * usable instance is not using its fallback.
    */
   forgetReplaced(change: PendingChange, nowMs: number): void {
     if (nowMs < this.#forgetDeadlines.nextMs) return;
@@ -125,9 +126,9 @@ export class ServiceTable<Member extends TaggedMember> {
   }
 
   /**
-   * Restarts each service's measurement of how long it has had a usable instance, which determines
-   * when failed members stop being a fallback. Call this after a gap in updates, because the
-   * instances may not have been usable throughout the gap.
+   * Resets the time since which each service has been continuously usable. This postpones the
+   * removal of failed members from the fallback. Call it after a period without membership updates,
+   * because a service may have been unusable during that period.
    */
   restartUsableTimes(nowMs: number): void {
     for (const traffic of this.#services.values()) traffic.restartUsableTime(nowMs);

@@ -4,7 +4,8 @@
 import type { ListState } from "../../internal.ts";
 
 /**
- * Thrown when a service has no instance that gets traffic, or the last attempt of a call times out.
+ * Thrown when a service has no instance to send a call to, or when the last attempt of a call times
+ * out.
  */
 export class ServiceClientError extends Error {
   override readonly name = "ServiceClientError";

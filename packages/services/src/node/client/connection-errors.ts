@@ -4,8 +4,8 @@ import type { AttemptOutcome } from "../../internal.ts";
 const REFUSED = new Set<unknown>(["ECONNREFUSED", "ConnectionRefused"]);
 const NOT_CONNECTED = new Set([...REFUSED, "ENOTFOUND", "EAI_AGAIN", "UND_ERR_CONNECT_TIMEOUT"]);
 /**
- * The codes of connection errors that do not prove that the request was never sent, because they
- * can also occur on an established connection.
+ * Error codes that can occur on an established connection. After such an error, the instance may
+ * already have received the request.
  */
 const BROKEN = new Set<unknown>([
   "ECONNRESET",
@@ -49,7 +49,8 @@ export function neverConnected(error: unknown): boolean {
 function hasCause(error: unknown, matches: (error: ErrorFields) => boolean, depth = 0): boolean {
   if (typeof error !== "object" || error === null || depth > MAX_CAUSE_DEPTH) return false;
   const { cause, errors }: ErrorFields = error;
-  // A host name with several addresses fails with an AggregateError.
+  // Connecting to a host name with several addresses fails with an AggregateError that has one
+  // error per address. Its causes match only if all those errors match.
   const causes: unknown[] = Array.isArray(errors) && errors.length > 0 ? errors : [cause];
   return matches(error) || causes.every((each) => hasCause(each, matches, depth + 1));
 }

@@ -123,8 +123,8 @@ function isStream(body: unknown): boolean {
 }
 
 /**
- * Whether the request options are valid. The error from `fetch` does not show this, because it is a
- * `TypeError` both for a network failure and for an invalid method or header.
+ * Whether `fetch` accepts these request options. This needs a separate test, because `fetch` throws
+ * a `TypeError` both for a network failure and for an invalid method or header.
  */
 function isValid(init: RequestInit): boolean {
   const body = isStream(init.body) ? new ReadableStream() : (init.body ?? null);

@@ -190,8 +190,8 @@ export function serviceClient<Member extends TaggedMember>(
           send: ({ instance }, signal = new AbortController().signal) => run(instance, signal),
           outcomeOf: (settled) =>
             settled.status === "fulfilled" ? "success" : errorOutcome(settled.reason),
-          // Unlike with `fetch`, a refused connection does not make a retry safe, because the
-          // function may have had side effects before it tried to connect.
+          // Retry only idempotent calls, even after a refused connection. Unlike an HTTP request,
+          // the caller's function may have had side effects before it tried to connect.
           isSafeToRetry: () => given.idempotent === true,
         },
         limitsOf("call", given),
