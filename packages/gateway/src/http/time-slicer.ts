@@ -9,7 +9,10 @@
 const TIME_SLICE_MS = 10;
 
 export class TimeSlicer {
-  /** When the first request in the current event loop iteration began. */
+  /**
+   * When the current time slice began. The first request in each event loop iteration starts a
+   * slice.
+   */
   #sliceStartMs: number | undefined;
 
   /** Resolves immediately if the current slice has time left, and otherwise waits in FIFO order. */
@@ -22,8 +25,11 @@ export class TimeSlicer {
   }
 
   /**
-   * Like `take`, but always yields first. Requests that woke up together then resume one at a time,
-   * so each response is charged to the memory budget before the next response is built.
+   * Yields to the event loop, and then waits for a time slice.
+   *
+   * If many requests were waiting for the same data, this makes them resume one at a time. Each
+   * response is then counted against the memory budget for unread responses before the next
+   * response is built.
    */
   async takeAlone(): Promise<void> {
     await new Promise((resolve) => setImmediate(resolve));

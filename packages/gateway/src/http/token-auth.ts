@@ -14,14 +14,15 @@ export interface Tokens {
    */
   readonly readToken?: string | undefined;
   /**
-   * A token with the permissions of `readToken` that can also register instances, send heartbeats
-   * and drain on this agent. Requires `token`.
+   * A token for applications that provide services. It grants read access like `readToken`, and
+   * also allows registering instances, sending heartbeats and draining on this agent. It can be set
+   * only if `token` is set.
    */
   readonly servicesToken?: string | undefined;
   /**
    * Whether the agent's RPC server is disabled or inaccessible to other local users. If so, the
-   * HTTP API serves encryption keys only to clients with a token. Otherwise it would expose keys
-   * that those users cannot get over RPC.
+   * HTTP API rejects keyring requests that have no token. This stops local users from getting
+   * encryption keys over HTTP that they cannot get over RPC.
    */
   readonly isRpcPrivate?: boolean | undefined;
 }
@@ -29,7 +30,10 @@ export interface Tokens {
 /** The permissions of a role. */
 export type Permissions = Readonly<Record<Permission, boolean>>;
 
-/** The permission that a route requires. Use `nothing` only if it reveals no cluster data. */
+/**
+ * The permission that a route requires. `nothing` means that no token is needed, so use it only for
+ * a route that reveals no cluster data.
+ */
 export type RequiredPermission = Permission | "nothing";
 
 export const permissionsOf: Readonly<Record<Role, Permissions>> = {
@@ -57,7 +61,7 @@ const SEND_TOKEN_HINT = "Send the agent's RPC token (rpc_auth) as 'Authorization
  * Maps bearer tokens to roles and checks their permissions. Tokens are compared in constant time.
  */
 export class TokenAuth {
-  /** The role of every client if no token is needed. */
+  /** The role that every client gets if no token is configured. Otherwise `undefined`. */
   readonly anonymousRole: Role | undefined;
   readonly #digests: readonly (readonly [Role, Buffer])[];
   readonly #hasFullToken: boolean;

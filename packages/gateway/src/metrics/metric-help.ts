@@ -70,7 +70,11 @@ const HELP_BEFORE_SUBJECT = [
 /** The fallback help string, used for example for metrics added by an embedding application. */
 export const UNKNOWN_METRIC_HELP = "A metric of the agent";
 
-/** @param name - a sanitised Prometheus name, which is safe to include without escaping. */
+/**
+ * Returns the text of a metric's `# HELP` line.
+ *
+ * @param name - a sanitised Prometheus name. Part of it may be copied into the text unescaped.
+ */
 export function metricHelp(name: string): string {
   const known = HELP.get(name);
   if (known !== undefined) return known;

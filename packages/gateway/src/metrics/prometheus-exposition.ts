@@ -1,6 +1,6 @@
 /**
- * Formats metrics in the Prometheus text format. Agent metrics keep HashiCorp Serf's names, and
- * member and instance counts are added.
+ * Formats metrics in the Prometheus text format. The output contains the agent's metrics, under the
+ * same names as in HashiCorp Serf, and counts of members and service instances.
  *
  * Source: https://prometheus.io/docs/instrumenting/exposition_formats/
  */
@@ -22,15 +22,15 @@ export interface MetricsParts {
   /** The statistics that `serf info` prints, by section. Empty if the agent is unreachable. */
   readonly stats: Readonly<Record<string, Readonly<Record<string, string>>>>;
   /**
-   * The agent's own metrics, or `undefined` for an agent in another process, which cannot send
-   * them.
+   * The agent's own metrics. They are `undefined` if the agent runs in another process, because the
+   * gateway cannot fetch them over RPC.
    */
   readonly snapshot: MetricsSnapshot | undefined;
 }
 
 const STATUSES = ["alive", "leaving", "left", "failed"];
 
-/** Maps keys of the `serf` statistics group to metrics. */
+/** The values in the `serf` section of `serf info` that are exported as metrics. */
 const STAT_METRICS: readonly (readonly [key: string, name: string, help: string])[] = [
   [
     "health_score",
@@ -44,8 +44,9 @@ const STAT_METRICS: readonly (readonly [key: string, name: string, help: string]
 const QUEUES = ["intent", "event", "query"];
 
 /**
- * These counters are exported as 0 from startup. Prometheus computes rates from differences, so it
- * would miss the first increment of a counter that appeared only then.
+ * Counters that are exported with the value 0 until they are first incremented. Prometheus computes
+ * rates from the difference between two scrapes, so it would miss the first increment of a counter
+ * that was absent before.
  */
 const START_COUNTERS = [
   "serf_member_join",
@@ -113,7 +114,8 @@ function addMembers(page: MetricsPage, members: readonly RpcMember[]): void {
 }
 
 function addServices(page: MetricsPage, catalogue: ClusterCatalogue): void {
-  // Skip names with invalid Unicode. They could collide once encoded, which would fail the scrape.
+  // Skip services whose names contain lone surrogates. Two such names can become identical when
+  // encoded as UTF-8, and duplicate series would fail the scrape.
   const services = catalogue.services().filter(({ name }) => !/\p{Surrogate}/u.test(name));
   const samples = <Value extends string>(
     label: string,
@@ -157,7 +159,10 @@ function labelValue(text: string): string {
   return text.replaceAll(/["\\]/g, "\\$&").replaceAll("\n", "\\n");
 }
 
-/** The suffix or label set that follows the metric name, and the value. */
+/**
+ * One line of a metric. `suffix` is the text that follows the metric name, such as `_sum` or
+ * `{status="alive"}`.
+ */
 type Sample = readonly [suffix: string, value: number];
 
 /**
@@ -202,6 +207,8 @@ function byName<Value extends { readonly name: string }>(
 }
 
 /**
+ * Converts the name of an agent metric to a valid Prometheus name.
+ *
  * @example
  * metricName("serf-agent.serf.msgs.received"); // => "serf_msgs_received"
  */

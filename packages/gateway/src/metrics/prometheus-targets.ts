@@ -26,7 +26,10 @@ export interface TargetGroup {
 export interface TargetChoice {
   /** The service to list, or `undefined` to list all live members. */
   readonly service: string | undefined;
-  /** Pairs of a tag name and an RE2 expression, all of which a target's member must match. */
+  /**
+   * Filters on member tags, as pairs of a tag name and an RE2 regular expression. A target is
+   * listed only if its member matches every filter.
+   */
   readonly tags: readonly (readonly [string, string])[];
   /** The port to scrape on members that do not have the tag named by `portTag`. */
   readonly port: number | undefined;
@@ -34,7 +37,11 @@ export interface TargetChoice {
   readonly portTag: string;
 }
 
-/** Lists the targets that have a port. @throws {RpcError} `remote` for an invalid expression. */
+/**
+ * Lists the scrape targets that match `choice`. A target is omitted if it has no port to scrape.
+ *
+ * @throws {RpcError} with the code `remote` if a tag filter is not a valid regular expression.
+ */
 export function prometheusTargets(
   catalogue: ClusterCatalogue,
   choice: TargetChoice,
@@ -63,8 +70,9 @@ export function prometheusTargets(
       const lastResort = serving.has(instance) ? service?.lastResort : undefined;
       const labels = {
         __meta_serf_service: service?.name ?? name,
-        // If this agent may be partitioned, the failed members are probably still running. Report
-        // their instances' last announced state instead of `failed`.
+        // If this agent has lost contact with every other member, it is probably partitioned, and
+        // the failed members are still running. Report the last announced state of their instances
+        // instead of `failed`.
         ...instanceLabels(catalogue.isAlone ? asServed(instance) : instance),
         ...(lastResort !== undefined && { __meta_serf_service_last_resort: lastResort }),
       };

@@ -29,8 +29,8 @@ export interface NodeHost {
   /** Called after the settings have been read, just before the agent starts and binds its ports. */
   readonly onAgentStart?: () => void;
   /**
-   * Called when the node needs to stop, so that the application can close it. Default: the node
-   * closes itself.
+   * Called when the node has a reason to stop, such as a client's `leave` request. The application
+   * must then close the node. Default: the node closes itself.
    */
   readonly onEnd?: (end: NodeEnd) => void;
   /** Handles a client's request to reload the configuration. Default: the client gets an error. */
@@ -69,7 +69,11 @@ export class FullNode implements RunningNode {
     void parts.agent.serf.closed.then(() => this.#end("member-closed"));
   }
 
-  /** @throws {AgentError} with a user-facing message, after closing everything except the log. */
+  /**
+   * Starts the agent and its servers. Call `join` afterwards.
+   *
+   * @throws {AgentError} with a user-facing message, after closing everything except the log.
+   */
   static async open(config: CompleteAgentConfig, host: NodeHost): Promise<FullNode> {
     const { log, onReloadRequest, say } = host;
     await addSyslog(config, log);
@@ -82,7 +86,8 @@ export class FullNode implements RunningNode {
       const servicesToken = readServicesToken(config);
       host.onAgentStart?.();
       say?.("Starting Serf agent...");
-      // Remember a shutdown request that arrives before the gateway has started.
+      // A client can request a shutdown before the node object exists. The promise keeps that
+      // request until the node can act on it.
       let onShutdownRequest = (): void => undefined;
       const isShutdownRequested = new Promise<void>((resolve) => (onShutdownRequest = resolve));
       const requests = { onShutdownRequest, ...(onReloadRequest && { onReloadRequest }) };

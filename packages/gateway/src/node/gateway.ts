@@ -21,7 +21,8 @@ import {
   startHttpServer,
 } from "../index.ts";
 
-// This file is the bundle entry point, so it also exports what the CLI's gateway commands need.
+// In the standalone binary, this file is the entry point of the gateway's bundle. It therefore also
+// exports everything that the CLI's gateway commands need.
 export * from "../index.ts";
 
 const DEFAULT_PORTS = { httpAddress: 8373, dnsAddress: 8653, consulAddress: 8500 } as const;
@@ -37,7 +38,10 @@ export interface GatewayParts {
   readonly metrics: Metrics;
   /** The RPC token, which HTTP clients must also send. Empty if no token is set. */
   readonly authKey: string;
-  /** The services token, or an empty string if none is set. */
+  /**
+   * The token that allows reading, registering instances, sending heartbeats and draining. Empty if
+   * no such token is set.
+   */
   readonly servicesToken: string;
 }
 
@@ -58,14 +62,18 @@ export interface RunningGateway {
   close(): Promise<void>;
 }
 
-/** @throws {RangeError} if the setting is not a valid address. */
+/**
+ * Parses the listen address in the setting `field`, using that server's default port if needed.
+ *
+ * @throws {RangeError} if the setting is not a valid address.
+ */
 export function gatewayAddress(config: CompleteAgentConfig, field: GatewayField): ListenAddress {
   return parseListenAddress(config[field], DEFAULT_PORTS[field]);
 }
 
 /**
- * Validators for the gateway settings, kept separate so that all errors can be reported together.
- * Each validator throws a user-facing error and starts no server.
+ * Functions that validate the gateway settings without starting a server. Each throws a user-facing
+ * error. They are separate functions so that a caller can run them all and report every error.
  */
 export const gatewayChecks: Readonly<
   Record<
@@ -86,9 +94,10 @@ export const gatewayChecks: Readonly<
 
 async function checkAccess(config: CompleteAgentConfig, field: GatewayField): Promise<void> {
   const listen = gatewayAddress(config, field);
-  // This check only needs to know which tokens are set and whether they differ, so a token file's
-  // path can stand in for its token. That covers an unreadable read token file, which the
-  // `httpFiles` check reports, and the RPC token file, which is read only at startup.
+  // `checkHttpAccess` only needs to know which tokens are set and whether they differ. So if a
+  // token is in a file, the file's path can be passed in place of the token. We always do that for
+  // the RPC and services tokens, whose files are read at startup. For the read token, we do it only
+  // if its file is unreadable, an error that `gatewayChecks.httpFiles` reports.
   const { readToken } = await readHttpSecrets({
     ...config,
     httpCertFile: "",

@@ -27,7 +27,11 @@ export class SettingError extends AgentError {
   }
 }
 
-/** @throws {SettingError} if syslog is configured but not available. */
+/**
+ * Sends the log to syslog as well, if syslog is enabled.
+ *
+ * @throws {SettingError} if syslog is enabled but not available.
+ */
 export async function addSyslog(config: CompleteAgentConfig, log: AgentLog): Promise<void> {
   if (!config.enableSyslog) return;
   try {
@@ -37,7 +41,11 @@ export async function addSyslog(config: CompleteAgentConfig, log: AgentLog): Pro
   }
 }
 
-/** @throws {SettingError} if an address is invalid. */
+/**
+ * Creates the metrics registry, with the configured statsite and statsd sinks.
+ *
+ * @throws {SettingError} if a sink's address is invalid.
+ */
 export function openMetrics(config: CompleteAgentConfig, log: AgentLog): Metrics {
   const onFault = (text: string): void => log.log("WARN", "agent", text);
   const hasDaemon = config.statsiteAddress !== "" || config.statsdAddress !== "";
@@ -59,7 +67,11 @@ export function openMetrics(config: CompleteAgentConfig, log: AgentLog): Metrics
   return metrics;
 }
 
-/** @throws {SettingError} if an address cannot be resolved. */
+/**
+ * Resolves the agent's network addresses from its settings.
+ *
+ * @throws {SettingError} if an address cannot be resolved.
+ */
 export async function openNetwork(config: CompleteAgentConfig): Promise<AgentNetwork> {
   try {
     return await resolveNetwork(config);

@@ -4,12 +4,22 @@ import { errnoText, readTextFile } from "@x/serf/node/internal";
 import type { DecodedText } from "@x/swim/internal";
 import { SettingError } from "./start-parts.ts";
 
-/** @throws {SettingError} if the file is empty or cannot be read. */
+/**
+ * Returns the RPC token from `rpc_auth` or `rpc_auth_file`, or an empty string if neither is set.
+ *
+ * @throws {SettingError} if the file is empty or cannot be read.
+ */
 export function readAuthKey(config: CompleteAgentConfig): string {
   return config.rpcAuth || readTokenFile(config, "rpcAuthFile");
 }
 
-/** @throws {SettingError} if the token is unreadable, invalid or would not restrict access. */
+/**
+ * Returns the token from `services_token` or `services_token_file`, or an empty string if neither
+ * is set.
+ *
+ * @throws {SettingError} if the token is unreadable or malformed, if it equals the RPC token, or if
+ *   there is no RPC token.
+ */
 export function readServicesToken(config: CompleteAgentConfig): string {
   const token = config.servicesToken || readTokenFile(config, "servicesTokenFile");
   const problem = token === "" ? undefined : servicesTokenError(token, config);
@@ -18,7 +28,10 @@ export function readServicesToken(config: CompleteAgentConfig): string {
   throw new SettingError(`The services token ${problem}`, field);
 }
 
-/** Returns the names of the settings whose token files differ from the tokens in use. */
+/**
+ * Reads the token files again, and returns the names of the settings whose file no longer yields
+ * the token that is in use.
+ */
 export function changedTokenFiles(
   config: CompleteAgentConfig,
   used: { readonly authKey: string; readonly servicesToken: string },
@@ -36,7 +49,7 @@ export function changedTokenFiles(
 type TokenFile = "rpcAuthFile" | "servicesTokenFile";
 
 function servicesTokenError(token: string, config: CompleteAgentConfig): string | undefined {
-  // An unreadable RPC token file is reported separately.
+  // Do not throw here if the RPC token file is unreadable, because `readAuthKey` reports that.
   const authKey = config.rpcAuth || tokenOrError(config, "rpcAuthFile");
   if (authKey === "") {
     return "requires an RPC token, without which every client has full access: set rpc_auth_file";

@@ -43,8 +43,9 @@ export interface FeedRecord {
 /** The source of a stream's records. */
 export interface RecordSource {
   /**
-   * The ID from which a client that has received everything so far would resume. It is `undefined`
-   * if records are pending or resuming is unsupported.
+   * The ID of the newest record, if this source has no records left to deliver. A client can resume
+   * from this ID after reconnecting. It is `undefined` if records are waiting, or if the source
+   * does not support resuming.
    */
   readonly caughtUpId?: number | undefined;
   /** Returns the next batch, an empty array on timeout, or `undefined` at the end of the stream. */
@@ -89,9 +90,9 @@ export class RecordFeed {
   #isWaking = false;
 
   /**
-   * @param firstId - the ID of the first record. It must be greater than all IDs of an earlier
-   *   process, so that a client that reconnects after a restart gets a gap record. The current time
-   *   in microseconds is suitable.
+   * @param firstId - the ID of the first record, for example the current time in microseconds. It
+   *   must exceed every ID issued before the process restarted. The feed can then recognise an ID
+   *   from before the restart, and send a gap record to a client that resumes from that ID.
    */
   constructor(
     firstId: number,
@@ -111,7 +112,9 @@ export class RecordFeed {
     return this.#readers.size;
   }
 
-  /** Adds a record, and wakes all waiting readers. The record's default time is now. */
+  /**
+   * Adds a record, and wakes all waiting readers. The `time` field defaults to the current time.
+   */
   push(body: RecordBody): void {
     const fields = { time: new Date().toISOString(), ...body.fields };
     const record = toRecord(this.#nextId, { ...body, fields });
@@ -136,9 +139,11 @@ export class RecordFeed {
   /**
    * Creates a reader.
    *
-   * @param start - where the reader starts. `new` skips the stored records, and `kept` includes
-   *   them. A number resumes after the record with that ID, or at the feed's first record if it is
-   *   0. A resuming reader gets a gap record if records have been dropped since then.
+   * @param start - where the reader starts:
+   * - `new`: at the next record that is pushed.
+   * - `kept`: at the oldest record that is still stored.
+   * - a number: after the record with that ID, where 0 means the very start of the feed. If some of
+   *   the later records have already been dropped, the reader first gets a gap record.
    */
   read(filter: RecordFilter, start: "new" | "kept" | number): FeedReader {
     const reader = new FeedReader(this, filter, this.#nextId);
@@ -229,8 +234,8 @@ export class FeedReader implements RecordSource {
   }
 
   /**
-   * Called by the feed when a record is dropped. Only records that the reader has not read yet are
-   * counted.
+   * Called by the feed when it evicts a record. If this reader still needed the record, the loss is
+   * reported to it in a gap record.
    */
   noteDropped(record: FeedRecord): void {
     if (record.id < this.#nextId) return;
@@ -242,7 +247,9 @@ export class FeedReader implements RecordSource {
     this.#gap = { lost, reason: this.#gap?.reason ?? "slow-reader" };
   }
 
-  /** Moves the cursor, and optionally queues a gap record. */
+  /**
+   * Makes the reader continue at record `id`. If `gap` is given, a gap record is delivered first.
+   */
   skipTo(id: number, gap: Gap | undefined): void {
     this.#nextId = id;
     this.#gap = gap;

@@ -37,7 +37,8 @@ export class MissingFields {
       const known = Array.isArray(value) ? [] : Object.keys(value);
       this.#found.set(`${owner} ${field}`, { owner, field, known });
     };
-    // Liquid's existence check triggers one of these two traps before it reads a field.
+    // No `get` trap is needed. Liquid checks whether a field exists before reading it, and that
+    // check triggers one of these two traps.
     return new Proxy(value, {
       has(target, field) {
         note(field);

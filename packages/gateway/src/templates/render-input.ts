@@ -12,11 +12,14 @@ import type { TaintOwner } from "./tainted-string.ts";
 export interface RenderMember {
   readonly member: ClusterMember;
   readonly instances: readonly ClusterInstance[];
-  /** The instances that receive traffic, each with its last-resort reason if it is a fallback. */
+  /**
+   * The instances that receive traffic. An instance that is only a fallback (last resort) is paired
+   * with the reason for the fallback, and any other instance with `undefined`.
+   */
   readonly serving: readonly (readonly [ClusterInstance, LastResort | undefined])[];
   /**
-   * Whether this is a failed member that may be shown as alive, as a fallback for output that would
-   * otherwise list no members.
+   * Whether the member is listed as failed but may be alive beyond a partition. It is shown as
+   * alive if the output would otherwise list no live member.
    */
   readonly isLastResort: boolean;
 }
@@ -77,7 +80,10 @@ export function withMembersReplaced(
   return { ...renderInput, members: renderInput.members.map(vary) };
 }
 
-/** Marks a member as left in the `members` variable, without affecting `services`. */
+/**
+ * Returns a copy of the member with the status `left`, for a trial render. This changes the
+ * template's `members` variable, but not its `services` variable.
+ */
 export function asLeft(shown: RenderMember): RenderMember {
   const instances = shown.instances.map((each) => ({ ...each, state: "left" as const }));
   return { ...shown, member: { ...shown.member, status: "left" }, instances };

@@ -10,9 +10,12 @@ export const templateLimits = {
   sourceBytes: 16_777_216,
   /** The maximum length of the output, in characters. */
   resultLength: 16_777_216,
-  /** The maximum length of one intermediate array or string. */
+  /** The maximum length of any array or string that a template creates while it renders. */
   valueLength: 2_000_000,
-  /** The maximum total length of all intermediate values, including discarded values. */
+  /**
+   * The maximum total length of all the arrays and strings that one render creates, including those
+   * that are no longer in use.
+   */
   totalLength: 64_000_000,
   /** The timeout of one render, in milliseconds. */
   renderMs: 5_000,
@@ -36,8 +39,8 @@ export function limitedContext(engine: Liquid, scope: object, withinMs: number):
   const check = (): void => {
     if (performance.now() > endMs) throw new RangeError("the template exceeded its render timeout");
   };
-  // Liquid's limiter class is not exported and enforces only a total, so we supply the two methods
-  // that the engine calls.
+  // Use our own limiter objects, with just the methods that Liquid calls. Liquid's limiter class is
+  // not exported, and it cannot limit the length of a single value.
   const limiters = { memoryLimit: { use }, renderLimit: { check } } as unknown as Limiters;
   return new Context(scope, engine.options, { sync: true }, { ...limiters, liquid: engine });
 }

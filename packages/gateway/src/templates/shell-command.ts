@@ -57,9 +57,11 @@ export async function runCommand(
 }
 
 /**
- * Keeps reading the output of a background process that the command started, such as a server. The
- * output passes through a relay process that outlives ours, so that the server does not die of
- * SIGPIPE after we exit. The relay forwards the output while we run, and discards it afterwards.
+ * Keeps reading the output of a background process that the command started, such as a server.
+ *
+ * If we read the pipe directly, the server would die of SIGPIPE when it writes after our process
+ * has exited. So a relay process (`cat`) reads the pipe instead. The relay forwards the output to
+ * us while we run, and discards it afterwards.
  */
 function keepReading(output: Socket, onOutput: (text: string) => void): void {
   const follow = (stream: Socket): void => {
@@ -67,7 +69,7 @@ function keepReading(output: Socket, onOutput: (text: string) => void): void {
     stream.on("error", () => stream.destroy());
     stream.unref().resume();
   };
-  // Windows has no SIGPIPE.
+  // Windows has no SIGPIPE, so it needs no relay process.
   if (process.platform === "win32") return follow(output);
   const relay = startShell("cat; exec cat >/dev/null", {
     hasOwnGroup: true,

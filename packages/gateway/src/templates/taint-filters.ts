@@ -14,11 +14,13 @@ import {
 } from "./tainted-string.ts";
 import { MemberServices } from "./template-variables.ts";
 
-/** Filters whose result is always a single word or a quoted text. */
+/**
+ * Filters that clear the taint, because their result is always a single word or a quoted string.
+ */
 const QUOTING_FILTERS = new Set(["json", "jsonify", "inspect", "shell", "word"]);
 /**
- * Escaping filters that clear the taint only in HTML and XML output. They are unsafe in other
- * formats, because they keep whitespace and braces, and add `;`.
+ * Escaping filters that clear the taint only in HTML and XML output. In other formats their result
+ * is still unsafe: whitespace and braces are not escaped, and entities such as `&amp;` contain `;`.
  */
 const MARKUP_FILTERS = new Set(["escape", "escape_once", "xml_escape"]);
 /**
@@ -33,11 +35,12 @@ const DECODING_FILTERS = new Map([
 
 export interface FilterSetting {
   /**
-   * The template source. A string that is decoded from a literal in this source is not tainted,
-   * because the template's author wrote it.
+   * The template source. It is used to recognise a string literal that is passed to a decoding
+   * filter such as `url_decode`. The template's author wrote that literal, so the result is
+   * trusted.
    */
   readonly source: string;
-  /** Whether the result is HTML or XML. */
+  /** Whether the template's output is HTML or XML. */
   readonly isMarkup: boolean;
 }
 
@@ -56,7 +59,9 @@ export function registerTaintFilters(engine: Liquid, setting: FilterSetting): vo
   }
 }
 
-/** Quotes a POSIX shell argument. NUL bytes are removed, because they would truncate it. */
+/**
+ * Quotes a POSIX shell argument. NUL bytes are removed, because they would truncate the argument.
+ */
 function shellQuoted(value: unknown): string {
   return `'${String(value ?? "")
     .replaceAll("\0", "")
@@ -64,10 +69,11 @@ function shellQuoted(value: unknown): string {
 }
 
 /**
- * Encodes a string without collisions as letters, digits, `.`, `-` and `_`. Any other byte is
- * escaped as `__` plus two hex digits. A leading `.` or `-` is also escaped, as is a `_` that would
- * precede another `_`. A string that has no byte encoding, such as a lone surrogate from JSON,
- * becomes `__u` plus its UTF-16 in hex.
+ * Implements the `word` filter, which encodes a string using only letters, digits, `.`, `-` and
+ * `_`. Different strings always give different results. Any other byte is escaped as `__` plus two
+ * hex digits. A leading `.` or `-` is also escaped, as is a `_` that would precede another `_`. A
+ * string that has no byte encoding, such as a lone surrogate from JSON, becomes `__u` plus its
+ * UTF-16 in hex.
  *
  * @example
  * uniqueWord("web/2"); // => "web__2f2"
@@ -81,7 +87,11 @@ export function uniqueWord(value: unknown): string {
   return bytes.replaceAll(/^[.-]|[^\w.-]|_(?=[^a-zA-Z\d.-])/g, escaped) || "__";
 }
 
-/** Wraps a filter so that it receives plain strings, and re-taints its result if it is unsafe. */
+/**
+ * Wraps a filter so that taint passes from its arguments to its result. The filter itself receives
+ * plain strings. Its result is tainted only if it contains unsafe characters, and never if the
+ * filter is a quoting filter.
+ */
 function propagateTaint(
   name: string,
   implementation: FilterImplOptions,

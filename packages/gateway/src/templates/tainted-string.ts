@@ -9,20 +9,23 @@
 /** The member or instance that supplied a tainted string. */
 export interface TaintOwner {
   readonly member: string;
-  /** The instance ID, which is absent if the member itself is the owner. */
+  /**
+   * The ID of the instance that supplied the string. Absent if the string belongs to the member
+   * itself, such as its name or one of its tags.
+   */
   readonly instance?: string;
 }
 
-/** The owner and field that a tainted string came from. */
+/** Where a tainted string came from: the member or instance, and the field. */
 export interface TaintOrigin extends TaintOwner {
-  /** The field that the string came from, for use in warnings, such as `name` or `tag KEY`. */
+  /** The field that the string came from, such as `name` or `tag KEY`. It is shown in warnings. */
   readonly place: string;
   readonly text: string;
 }
 
 /**
- * The sources of a tainted string. An entry is `undefined` if a decoding filter produced the string
- * from untainted input, so that its owner is unknown.
+ * The sources of a tainted string. An `undefined` entry stands for an unknown source. That happens
+ * when a decoding filter, such as `url_decode`, turns untainted input into an unsafe string.
  */
 export type Origins = readonly (TaintOrigin | undefined)[];
 
@@ -71,7 +74,7 @@ export class TaintedString {
     return this.#text;
   }
 
-  /** Matches Liquid, where a loop over a string runs once. */
+  /** Makes a `for` loop over a tainted string run once, as Liquid does for a plain string. */
   *[Symbol.iterator](): Iterator<TaintedString, undefined> {
     yield this;
   }

@@ -15,7 +15,11 @@ import type { TemplateSpec } from "./template-spec.ts";
 
 const UNWRITABLE_DIRECTORY_CODES = new Set(["EACCES", "EPERM", "EROFS"]);
 
-/** @throws an error that names the file and the reason. */
+/**
+ * Reads a template file.
+ *
+ * @throws if the file cannot be read, is not valid UTF-8, or is the same file as the output.
+ */
 export async function readSource({ source, target }: TemplateSpec): Promise<string> {
   let bytes: Uint8Array;
   try {
@@ -40,8 +44,10 @@ export function statsOf(path: string): Promise<Stats | undefined> {
 }
 
 /**
- * Calls `use` with a temporary file that contains `text`. The file is created next to the target so
- * that relative includes work, or in the temporary directory if that location is read-only.
+ * Writes `text` to a temporary file, calls `use` with its path, and then deletes the file.
+ *
+ * The file is created in the target's directory, so that a validation command can resolve relative
+ * includes in it. If that directory is not writable, the system's temporary directory is used.
  */
 export async function withCandidateFile<Result>(
   { target, text }: { readonly target: string; readonly text: string },

@@ -65,7 +65,10 @@ export class TemplateJob {
   #isCommandDue = false;
   #writeError = "";
   #commandError = "";
-  /** The members that were drained at the last rendering. */
+  /**
+   * The names of the members that were wholly or partly drained at the last render. Only newly
+   * drained members are checked for the warning that the output still lists them.
+   */
   #examinedDrains: ReadonlySet<string> = new Set();
   #hasReportedDrain = false;
 
@@ -80,7 +83,11 @@ export class TemplateJob {
     this.#reportLintWarnings();
   }
 
-  /** @throws an error with the position in the template, or the reason why it cannot be read. */
+  /**
+   * Reads and parses the template, and creates its job.
+   *
+   * @throws if the template cannot be read or is invalid.
+   */
   static async open(spec: TemplateSpec, options: TemplateJobOptions): Promise<TemplateJob> {
     const job = new this(spec, await readTemplate(spec), options);
     job.#isCommandDue =
@@ -142,7 +149,8 @@ export class TemplateJob {
     this.#writeError = "";
     try {
       const text = this.render(list);
-      // Compare bytes, because encoding alters strings that contain lone surrogates.
+      // Compare bytes rather than strings. UTF-8 encoding replaces lone surrogates, so text that
+      // contains one would never equal the file's contents, and would be rewritten on every update.
       const bytes = Buffer.from(text);
       const stats = await statsOf(target);
       const old = stats?.isFile() === false ? this.#written : stats && (await readFile(target));
@@ -162,10 +170,10 @@ export class TemplateJob {
   }
 
   /**
-   * Sequentially runs the command of each file that has changed since its command last succeeded. A
-   * command shared by several files runs only once.
+   * Runs the pending commands one after another. A file's command is pending from the time the file
+   * is written until the command succeeds. A command shared by several files runs only once.
    *
-   * @returns whether all succeeded.
+   * @returns whether all the commands succeeded.
    * @internal
    */
   static async runDueCommands(

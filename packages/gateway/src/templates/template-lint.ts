@@ -22,7 +22,12 @@ export interface TemplateNames {
   readonly fields: readonly (readonly [variable: string, field: string])[];
 }
 
-/** @throws {RangeError} if the template is empty or uses Go syntax (consul-template, confd). */
+/**
+ * Rejects a template that is empty, or that is written in Go template syntax (as used by
+ * consul-template and confd) instead of Liquid.
+ *
+ * @throws {RangeError} in either case.
+ */
 export function checkLanguage(source: string, name: string): void {
   if (source.trim() === "") throw new RangeError(`the template ${name} is empty`);
   const read = source.replaceAll(UNPARSED_BLOCK, (block) => block.replaceAll(/[^\n]/g, ""));
@@ -34,7 +39,11 @@ export function checkLanguage(source: string, name: string): void {
   );
 }
 
-/** @throws {RangeError} if the template reads only names that do not exist. */
+/**
+ * Rejects a template that reads variables, none of which is `members`, `services` or `self`.
+ *
+ * @throws {RangeError} with the name of the first unknown variable.
+ */
 export function checkNames({ globals }: TemplateNames, name: string): void {
   const [first] = globals;
   if (first === undefined || globals.some((each) => VARIABLES.includes(each))) return;
@@ -44,8 +53,8 @@ export function checkNames({ globals }: TemplateNames, name: string): void {
 /**
  * Returns warnings about unknown variables and fields.
  *
- * @param missing - the unknown fields that were detected at render time. Static analysis alone
- *   finds only fields that look like misspellings of known fields.
+ * @param missing - the unknown fields that were detected at render time. Without them, an unknown
+ *   field is reported only if it looks like a misspelling of a known field.
  */
 export function lintNames(
   { globals, fields }: TemplateNames,

@@ -1,8 +1,8 @@
 /**
  * Re-renders templates when the cluster changes, with debouncing and retries.
  *
- * The runner polls the list, because agents delay events by up to three seconds and emit no event
- * when they become ready.
+ * The runner polls the service list instead of listening for events. Agents delay events by up to
+ * three seconds, and emit no event when they become ready.
  */
 import { setTimeout as delay } from "node:timers/promises";
 import type { ClusterMember, ClusterAgent, ServiceList } from "../agent/cluster-agent.ts";
@@ -28,15 +28,18 @@ export interface ChangeWait {
 }
 
 /**
- * While polling, the cached service list may be this many milliseconds old for each member in the
- * cluster, so that large lists are fetched less often.
+ * The maximum age of a cached service list during polling is this value times the number of
+ * members, so that large lists are fetched less often. With 1,000 members, the list may be 5 s old.
  */
 const AGE_PER_MEMBER_MS = 5;
 /** The initial delay of the exponential backoff after a failed update. */
 const FIRST_RETRY_MS = 1_000;
 /** Files are rechecked at this interval even if the cluster has not changed. */
 const RECHECK_MS = 60_000;
-/** After a member fails, the maximum wait for other unresponsive members to be declared failed. */
+/**
+ * How long an update may be postponed after a member fails, if other members are unresponsive too.
+ * Waiting lets one update cover all the failures.
+ */
 const SILENCE_MS = 60_000;
 
 /** The options of a `TemplateRunner`. */
@@ -101,8 +104,9 @@ export class TemplateRunner {
     let snapshot = await this.#poll(0);
     let hasSucceeded = await this.#write(snapshot);
     const isHeldUp = snapshot === undefined || (!hasSucceeded && snapshot.state === "unknown");
-    // If a more complete service list is expected soon, the first update waits for it, because a
-    // one-shot run gets no retry. Later updates do not wait.
+    // If the first update lacks a usable service list but a better list is expected soon, wait for
+    // that list. The first update may be the only one (a one-shot run), so it cannot rely on a
+    // retry.
     if (isHeldUp && this.#updatedMs === -Infinity && (await isPending(this.#agent))) {
       await TemplateJob.runDueCommands(jobs, signal);
       await waitWhilePending(this.#agent, signal);
@@ -144,7 +148,11 @@ export class TemplateRunner {
     this.#heartbeat?.close();
   }
 
-  /** Waits until an update is due. @returns `false` if the runner was closed. */
+  /**
+   * Waits until an update is due.
+   *
+   * @returns `false` if the runner was closed.
+   */
   async #waitForTrigger(): Promise<boolean> {
     const { signal } = this.#closing;
     let pauseMs = RECHECK_MS;
@@ -164,8 +172,8 @@ export class TemplateRunner {
   }
 
   /**
-   * Waits until changes have stopped for `wait.minMs`, or `wait.maxMs` has passed. After a member
-   * fails, it can wait longer for other unresponsive members.
+   * Waits until nothing has changed for `wait.minMs`, but no longer than `wait.maxMs`. If a member
+   * has just failed and other members are unresponsive, the wait can last up to `SILENCE_MS`.
    */
   async #debounce(first: ListSnapshot): Promise<void> {
     const { wait } = this.#options;
@@ -181,13 +189,19 @@ export class TemplateRunner {
       if (!isSame(now, last)) changedMs = nowMs;
       last = now;
       if (nowMs - changedMs < wait.minMs && nowMs - startMs < wait.maxMs) continue;
-      // Unresponsive members are likely to fail next, so batch those failures into one reload.
+      // If a member has just failed, keep waiting while other members are unresponsive. They are
+      // likely to be declared failed too, and a single update can then cover all the failures.
       const mayFollow = nowMs - startMs < SILENCE_MS && hasNewFailure(now, this.#last);
       if (!mayFollow || (await findUnresponsiveMembers(this.#agent)).length === 0) return;
     }
   }
 
-  /** @returns whether all attempted writes succeeded. */
+  /**
+   * Renders and writes every file, without running the commands. Does nothing if there is no
+   * snapshot.
+   *
+   * @returns `false` if a write failed.
+   */
   async #write(snapshot: ListSnapshot | undefined): Promise<boolean> {
     const { signal } = this.#closing;
     const { incomplete, doubt = "the service list is unknown" } = this.#agent.link;
@@ -203,8 +217,9 @@ export class TemplateRunner {
 
   async #poll(maxAgeMs: number): Promise<ListSnapshot | undefined> {
     const list = await listForFiles(this.#agent, maxAgeMs);
-    // A remembered list that is about to be completed is transient. Ignore it, so that a normal
-    // agent restart does not rewrite the files and run their commands.
+    // After a restart, the agent serves the list that it remembers until it has the complete list.
+    // Ignore the remembered list if the complete list is expected soon, so that a normal restart
+    // does not rewrite the files and run their commands.
     if (list === undefined || (list.state === "remembered" && list.isPending)) return undefined;
     const { catalogue, state } = list;
     return { catalogue, state, members: catalogue.members(), revision: catalogue.revision };

@@ -19,8 +19,9 @@ export function parseTemplateSpec(text: string): TemplateSpec {
 }
 
 /**
- * Parses `source:target[:command]`. The colon in `C:\` is part of a path on every platform, whereas
- * the colon in `C:/` is part of a path only on Windows.
+ * Parses `source:target[:command]` by the path rules of `platform`. `C:\` starts a path with a
+ * drive letter on every platform. `C:/` does so only on Windows; elsewhere its colon is a
+ * separator.
  */
 export function parseSpecOn(platform: NodeJS.Platform, text: string): TemplateSpec {
   const drive =

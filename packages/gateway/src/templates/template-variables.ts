@@ -29,12 +29,15 @@ export interface TemplateMember extends Omit<MemberJson, "name" | "tags"> {
 
 /** An instance of a service in a template. */
 export interface TemplateInstance {
-  /** The member name in the global `services`, or the service name in a member's `services`. */
+  /**
+   * The member's name if the instance comes from the `services` variable, or the service's name if
+   * it comes from `member.services`.
+   */
   readonly name: Text;
   readonly id: Text;
   /** The instance's IP address or host name, which defaults to the member's address. */
   readonly ip: string;
-  /** The value of `ip` if it is a host name, and `null` if it is an IP address. */
+  /** The instance's host name, or `null` if the instance is addressed by IP address. */
   readonly host_name: string | null;
   /** The instance's port, or `null` if it has none. */
   readonly port: number | null;
@@ -44,7 +47,10 @@ export interface TemplateInstance {
    */
   readonly address: string;
   readonly state: string;
-  /** The fallback reason if the instance is listed despite being unusable, otherwise `null`. */
+  /**
+   * Why the instance is listed as a fallback although it is not usable, such as `failed-member`. It
+   * is `null` for any other instance.
+   */
   readonly last_resort: LastResort | null;
   readonly weight: number;
   readonly service_tags: readonly Text[];
@@ -81,7 +87,7 @@ export class MemberServices implements Iterable<TemplateInstance> {
     this.#instances = instances;
     for (const value of instances) {
       const name = String(value.name);
-      // Indexing by service name returns the service's first instance.
+      // If a service has several instances, looking it up by name returns the first instance.
       if (Object.hasOwn(this, name.toLowerCase())) continue;
       Object.defineProperty(this, name.toLowerCase(), { value, enumerable: true });
       if (!(name in this)) Object.defineProperty(this, name, { value });
@@ -100,8 +106,8 @@ export class MemberServices implements Iterable<TemplateInstance> {
 /**
  * Builds the variables of a template.
  *
- * @param spellings - service names as written in the template. They match case-insensitively, and
- * unknown names resolve to an empty array.
+ * @param spellings - the service names that the template uses, such as `Web` in `services.Web`.
+ *   Each name is matched case-insensitively. A name that matches no service yields an empty array.
  */
 export function templateScope(
   { members: shown, self }: RenderInput,

@@ -27,10 +27,16 @@ import {
 } from "./render-input.ts";
 import { templateScope } from "./template-variables.ts";
 
-/** The time budget for finding the members that cause an error, in multiples of `renderMs`. */
+/**
+ * The time budget for finding the members that cause a render error, as a multiple of the render
+ * timeout.
+ */
 const SEARCH_RENDERINGS = 3;
 
-/** Thrown when the output contains an unsafe decoded string, whose owner is unknown. */
+/**
+ * Thrown when a decoding filter, such as `url_decode`, turns safe input into an unsafe string that
+ * reaches the output. Safe input carries no taint, so the member that supplied it is unknown.
+ */
 class DecodedTextError extends RangeError {
   constructor() {
     super("a decoded string is unsafe without quoting: quote it (| word, | shell, | json)");
@@ -54,7 +60,10 @@ type AttributedError = TaintOwner & { readonly error: Error };
 /** The rendered output, and the reasons why any members were omitted. */
 export interface RenderedTemplate {
   readonly text: string;
-  /** The tainted strings that would have been written unquoted. */
+  /**
+   * The tainted strings that would have been written unquoted. The members or instances that
+   * supplied them are omitted from `text`.
+   */
   readonly refused: readonly TaintOrigin[];
   readonly failures: readonly MemberFailure[];
 }
@@ -70,8 +79,10 @@ export class Template {
   #taintedOutput: TaintOrigin[] = [];
 
   /**
+   * Parses a Liquid template.
+   *
    * @param name - the template's file name, for messages.
-   * @throws an error with its position and reason.
+   * @throws if the template is invalid. A syntax error includes its position in the template.
    */
   constructor(source: string, name: string, options: TemplateOptions = {}) {
     const { isMarkup = false, renderMs = templateLimits.renderMs } = options;
@@ -97,12 +108,19 @@ export class Template {
     checkNames(this.#names, name);
   }
 
-  /** Returns warnings about unknown names. Rendering can add more warnings. */
+  /**
+   * Returns warnings about unknown variables and fields. Some unknown fields are detected only at
+   * render time, so the list can grow after a render.
+   */
   lintWarnings(): readonly string[] {
     return lintNames(this.#names, this.#missing.found);
   }
 
-  /** @throws if the template still fails after the members that cause errors are omitted. */
+  /**
+   * Renders the template, omitting any members and instances whose values cause a render error.
+   *
+   * @throws if the error cannot be attributed to particular members, or persists without them.
+   */
   render(catalogue: ClusterCatalogue): RenderedTemplate {
     return this.#render(renderInputOf(catalogue));
   }
@@ -116,8 +134,8 @@ export class Template {
   ignoresDrain(catalogue: ClusterCatalogue, name: string, text: string): boolean {
     const member = catalogue.member(name);
     if (member === undefined) return false;
-    // If only some of the member's instances are drained, a template that reads `services` may
-    // correctly list the member for another service.
+    // If the member as a whole is not drained, then only particular services or instances are. A
+    // template that reads `services` may be right to list that member for its other instances.
     const readsServices =
       this.#names.globals.includes("services") ||
       this.#names.fields.some(([, field]) => field === "services");
@@ -140,7 +158,8 @@ export class Template {
       const errors = this.#findErrors(renderInput);
       if (errors.length === 0) throw error;
       const rest = this.#renderGuarded(without(renderInput, errors));
-      // If every listed member had to be omitted, blame the template instead of the members.
+      // If the output is left with no members at all, the template is probably at fault, so throw.
+      // The exception is when every error is a `DecodedTextError`.
       const areAllDecodingErrors = errors.every((each) => isDecodedText(each.error));
       if (!areAllDecodingErrors && rest.text === withoutMembers.text) throw error;
       const failures = errors.map(({ error: { message }, ...owner }) => ({ ...owner, message }));
@@ -200,9 +219,11 @@ export class Template {
   }
 
   /**
-   * Renders the template, with a fallback: if the output would list no live member, recently failed
-   * (last-resort) members are shown as alive. We detect that case by comparing the output with a
-   * trial render in which every member has left.
+   * Renders the template. If the output would list no live member, renders it again with the
+   * last-resort (recently failed) members shown as alive.
+   *
+   * The output is taken to list no live member if it equals the output of a trial render in which
+   * every member has left.
    */
   #renderList(renderInput: RenderInput): string {
     if (!renderInput.members.some(({ isLastResort }) => isLastResort))
@@ -226,7 +247,10 @@ export class Template {
     throw new RangeError(`the output exceeds ${templateLimits.resultLength} characters`);
   }
 
-  /** Records any taint in an output value. Arrays pass through for Liquid to concatenate. */
+  /**
+   * Called by Liquid for each value that it outputs, to record the tainted strings in that value.
+   * The value is returned unchanged, even if it is an array, and Liquid converts it to a string.
+   */
   #checkOutput(value: unknown): string {
     for (const origin of originsIn(value)) {
       if (origin === undefined) throw new DecodedTextError();

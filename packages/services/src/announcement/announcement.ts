@@ -27,7 +27,10 @@ export const REASON_BYTES = 31;
 
 /** The input to {@link announcement}. */
 export interface AnnouncementInput {
-  /** The instances, in the same order as in the service document. */
+  /**
+   * The instances, in the same order as in the service document. An empty entry in the document is
+   * `undefined` here.
+   */
   readonly instances: readonly (AnnouncedInstance | undefined)[];
   /** The `documentHash` of these instances. */
   readonly hash: string;
@@ -129,8 +132,8 @@ function selectForPortTags(
       first === undefined || (!isUsableState(first.state) && isUsableState(instance.state));
     if (isBetter) byName.set(service.toLowerCase(), instance);
   }
-  // Give priority to the service named by the `role` tag. Without a port tag, consumers would
-  // always treat that service as passing.
+  // Put the service named by the `role` tag first, so that it gets a port tag even if space is
+  // short. A consumer that sees only the `role` tag treats the service as always passing.
   const rank = ({ fields }: AnnouncedInstance): number => +!isSameService(fields.service, role);
   return [...byName.values()].sort((left, right) => rank(left) - rank(right));
 }
@@ -152,9 +155,9 @@ function reasonTag(instance: AnnouncedInstance | undefined, position: number): T
 }
 
 /**
- * Returns `tags` with the drain tags replaced by a worst-case placeholder, which reserves space for
- * a future drain. If the current drain tags are longer than the placeholder, returns `tags`
- * unchanged.
+ * Reserves space for a future drain. Returns `tags` with their drain tags replaced by one
+ * placeholder, which drains the service with the longest name and has a reason of `REASON_BYTES`.
+ * If the current drain tags already take at least that much space, returns `tags` unchanged.
  */
 function withLongestDrain(tags: Tags, instances: readonly AnnouncedInstance[]): Tags {
   const names = instances.map(({ fields }) => fields.service);
@@ -168,7 +171,10 @@ function fits(tags: Tags): boolean {
   return encodedLength(tags) <= TAG_BYTES_LIMIT;
 }
 
-/** Returns the encoded size of tags in bytes, including the magic byte and msgpack headers. */
+/**
+ * Returns the size of tags on the wire, in bytes. This includes the msgpack headers, and the
+ * leading byte that marks a member's metadata as tags.
+ */
 export function encodedLength(tags: Tags): number {
   const lengths = Object.entries(tags).flat().map(nameByteLength);
   const start = 1 + (lengths.length / 2 < 16 ? 1 : 3);

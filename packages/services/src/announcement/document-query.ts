@@ -5,8 +5,8 @@
  *     request:  HASH OFFSET
  *     response: HASH OFFSET TOTAL, a line feed, and the document's bytes starting at OFFSET
  *
- * The query name avoids the `_serf_` prefix because HashiCorp Serf treats such queries as internal
- * and would not deliver them to `serf check`.
+ * The query name must not start with `_serf_`. A HashiCorp Serf agent treats such queries as
+ * internal, and would not pass them on to a `serf check` process that announces services for it.
  */
 import { decodeName, encodeName } from "@x/swim/wire/internal";
 

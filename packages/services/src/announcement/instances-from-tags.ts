@@ -41,7 +41,8 @@ export function instancesOf<Member extends TaggedMember>(
  * Returns the instances in a member's service document, plus any services that appear only in its
  * port tags.
  *
- * @param document - the document whose hash is in the member's tags, or an empty array.
+ * @param document - the service document that the member currently announces. Pass an empty array
+ *   to use only the port tags.
  */
 export function listedInstances<Member extends TaggedMember>(
   member: Member,

@@ -107,7 +107,8 @@ export function decodeDocument(bytes: Uint8Array): ServiceDocument {
 }
 
 /**
- * Whether older consumers can parse this instance. They cannot if its service name contains a dot.
+ * Whether consumers that run older versions can parse this instance. They reject a service name
+ * that contains a dot.
  *
  * Members put incompatible instances last in the document. The first incompatible instance and
  * every entry after it go into `more_instances`, which older consumers do not read.

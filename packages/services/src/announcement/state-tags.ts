@@ -5,7 +5,9 @@
  *     serf.drained.POSITION=REASON         the drain reason of an instance with the letter `d`
  *     serf.withheld=web:held,db:standby    the real states of port tags that show `critical`
  *
- * For forward compatibility, consumers ignore additional trailing fields.
+ * Each state letter is the initial of a state's name, such as `p` for `passing` or `d` for
+ * `drained`. For forward compatibility, consumers ignore any further `:`-separated fields after
+ * LETTERS, or after a state in `serf.withheld`.
  */
 import type { Tags } from "../instance/service-tags.ts";
 import { ANNOUNCED_STATES, type AnnouncedState } from "../instance/instance.ts";
@@ -21,8 +23,8 @@ export const WITHHELD_TAG = "serf.withheld";
 const REASON_PREFIX = "serf.drained.";
 const DOCUMENT_VALUE = /^([\w-]{1,64}):([^:]*)/;
 /**
- * The letter in the `serf.services` tag that older members use as a placeholder for a removed
- * instance. Every other letter in that tag is the initial of a state's name.
+ * The state letter that marks a removed instance in the `serf.services` tag. Members that run older
+ * versions send it. Every other letter is the initial of a state's name.
  */
 const REMOVED_LETTER = "g";
 

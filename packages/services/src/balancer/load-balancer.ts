@@ -71,7 +71,11 @@ export class LoadBalancer<Member extends TaggedMember> {
     this.#options = options;
   }
 
-  /** Starts the first attempt of a call. @returns `undefined` if no instance gets traffic. */
+  /**
+   * Starts the first attempt of a call.
+   *
+   * @returns `undefined` if the service has no instance to send the call to.
+   */
   start(nowMs: number): Attempt<Member> | undefined {
     this.#syncBackends();
     if (nowMs >= this.#poolExpiresMs) this.#rebuildPool(nowMs);
@@ -120,14 +124,15 @@ export class LoadBalancer<Member extends TaggedMember> {
     const candidates = preferring([...untried.values()], (each) => each.consecutiveFailures === 0);
     const backend = this.#poolOf(candidates, nowMs).choose(this.#options.random);
     if (backend === undefined) return undefined;
-    // Failover from an ejected backend to a healthy backend bypasses the retry budget, because it
-    // cannot cause a retry storm. It affects only the requests that were in flight when the backend
-    // was ejected, and during a full outage there is no healthy backend to fail over to.
+    // Failover from an ejected backend to a healthy backend bypasses the retry budget. It cannot
+    // cause a retry storm, for two reasons. Only the requests that were in flight at the time of
+    // the ejection fail over, and during a full outage there is no healthy backend to fail over to.
     const isFailover = isEjected(previous.backend, nowMs) && isHealthy(backend, nowMs);
     if (!isFailover && !this.#budget.withdraw(nowMs)) return undefined;
     backend.inFlight += 1;
-    // The retry limit stops a poison request from reaching every instance. A refused connection
-    // never delivered the request, so this failover does not count towards the limit.
+    // A failover after a refused connection does not count towards the call's retry limit. That
+    // limit exists to stop a request that crashes servers from reaching every instance, and a
+    // refused request never reached a server.
     const cost = isFailover && outcome === "refused" ? 0 : 1;
     return { backend, previous, retriesLeft: previous.retriesLeft - cost };
   }

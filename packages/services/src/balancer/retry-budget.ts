@@ -9,8 +9,8 @@ const RETRIES_PER_CALL = 0.2;
  */
 const OVERDRAFT = 20;
 /**
- * The time constant with which the balance decays exponentially towards zero, whether it is
- * positive or negative.
+ * The time constant of the balance's exponential decay. Both saved-up and overdrawn retries fade
+ * towards zero, so only recent calls count.
  */
 const DECAY_MS = 10_000;
 

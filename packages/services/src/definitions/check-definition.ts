@@ -95,7 +95,10 @@ export interface DeclaredCheck {
   readonly understood: object;
 }
 
-/** The maximum number of checks per instance. The same limit applies to member-level checks. */
+/**
+ * The maximum number of checks per instance. A member may also have this many checks that apply to
+ * all of its instances.
+ */
 export const CHECK_LIMIT = 32;
 
 interface KindReader<Kind> {
@@ -111,7 +114,10 @@ const MAX_RESULT_COUNT = 100;
 /** Matches an HTTP method or header name. Source: RFC 9110 §5.6.2. */
 const HTTP_TOKEN = /^[\w!#$%&'*+.^`|~-]+$/;
 
-/** Matches a URL with an IPv4 address in brackets, which Go accepts and Fabio generates. */
+/**
+ * Matches a URL with an IPv4 address in brackets, such as `http://[10.0.0.1]:9998`. Go accepts this
+ * invalid form, and the Fabio load balancer generates it.
+ */
 const BRACKETED_IPV4 = /^(https?:\/\/(?:[^/?#]*@)?)\[([\d.]+)\]/i;
 
 /** Matches the part before the port in a URL that has no host, such as `http://:8080/health`. */
@@ -258,8 +264,9 @@ function readState(fields: FieldReader, key: string): CheckState | undefined {
 }
 
 /**
- * Reads the `rise` or `fall` threshold from its native key or its Consul key. The Consul key also
- * accepts 0, which is equivalent to 1.
+ * Reads `rise` or `fall`, the number of consecutive results needed to change a check's state.
+ * Either the native key or its Consul equivalent may be used. The Consul key also accepts 0, which
+ * is treated as 1.
  */
 function readCount(fields: FieldReader, keys: Record<EntryForm, string>, fallback: number): number {
   const own = fields.integer(keys.own, 1, MAX_RESULT_COUNT);

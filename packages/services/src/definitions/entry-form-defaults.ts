@@ -7,7 +7,10 @@
  */
 import { rawValue, isObject } from "./field-reader.ts";
 
-/** The format of a definition, which determines its defaults. `own` is the native format. */
+/**
+ * The format of a service or check definition: this project's native format (`own`) or Consul's.
+ * The format determines the defaults.
+ */
 export type EntryForm = "own" | "consul";
 
 /** The defaults and bounds of a check. */

@@ -58,8 +58,8 @@ export class FieldReader {
         }
         this.#values.set(key, value);
       } else if (refused.some(matchesKey)) {
-        // Accept the namespace and the partition "default". They are the only ones that exist in a
-        // Consul installation that does not use these features.
+        // Namespaces and admin partitions are unsupported, but accept the value "default" for both.
+        // It is the value that they have in a Consul installation that does not use them.
         if (isUnset(value) || (value === "default" && ["namespace", "partition"].some(matchesKey)))
           continue;
         this.addError(`${what} uses the Consul key ${quoted}, which Serf does not support`);
@@ -77,7 +77,10 @@ export class FieldReader {
     return this.#values.has(key);
   }
 
-  /** Returns the raw value. The caller must validate it and pass a copy to `keep`. */
+  /**
+   * Returns the unvalidated value at `key`. The value is not added to `normalised`: to add it,
+   * validate it and pass a copy to `keep`.
+   */
   value(key: string): unknown {
     return this.#values.get(key);
   }
@@ -141,8 +144,8 @@ export class FieldReader {
   }
 
   /**
-   * Returns a reader for a nested object. Unlike with `inner`, its fields are not added to this
-   * reader's `normalised` copy, so the caller must pass them to `keep`.
+   * Returns a reader for the nested object `value`. In contrast to `inner`, this method does not
+   * add the nested fields to `normalised`. The caller must do that with `keep`.
    */
   readerFor(what: string, value: unknown, keys: KnownKeys): FieldReader | undefined {
     if (isObject(value)) return new FieldReader(what, value, keys, this.#errors);
@@ -211,7 +214,8 @@ export function rawValue(object: unknown, key: string): unknown {
 export function isUnset(value: unknown, depth = 0): boolean {
   if (typeof value === "string") return value === "" || ZERO_DURATION.test(value);
   if (typeof value !== "object" || value === null) return !value;
-  // `sidecar_service` requests a proxy even when it is empty, so it always counts as set.
+  // In Consul, even an empty `sidecar_service: {}` requests a sidecar proxy, so an object with this
+  // key always counts as set.
   if (depth >= DEPTH_LIMIT || rawValue(value, "sidecar_service") !== undefined) return false;
   return Object.values(value).every((each) => isUnset(each, depth + 1));
 }

@@ -165,7 +165,10 @@ function hasOnlyPath(check: CheckDefinition): boolean {
   return check.kind === "http" && check.url.startsWith("/");
 }
 
-/** Splits a definition into an instance without checks and the equivalent standalone checks. */
+/**
+ * Separates a definition from its checks. Returns the definition without checks, and each check as
+ * a standalone check for the same instance.
+ */
 export function detachChecks(definition: InstanceDefinition): {
   readonly bare: InstanceDefinition;
   readonly loneChecks: readonly LoneCheck[];
@@ -220,8 +223,9 @@ function readEntry(
     taken.instances.push(fields);
   }
   const form = formOf(entry);
-  // The native format rejects `{"http": ""}` instead of ignoring it, because the likely cause is an
-  // unset template variable.
+  // Empty checks are ignored. In Consul's format, that includes a check whose values are all empty,
+  // such as `{"http": ""}`. The native format rejects such a check, because the likely cause is an
+  // unset variable in a generated configuration.
   const isEmptyCheck = (check: unknown): boolean =>
     isUnset(check) && (form === "consul" || !isObject(check) || Object.keys(check).length === 0);
   const given = [values.value("check"), values.value("checks")]
@@ -357,8 +361,10 @@ function readTaggedAddresses(values: FieldReader): InstanceFields["taggedAddress
 }
 
 /**
- * Reads the native `weight` key or Consul's `weights` key. An invalid `weights.warning` is ignored
- * rather than rejected, because it does not affect routing. It defaults to 1, as in Consul.
+ * Reads the native `weight` key or Consul's `weights` key.
+ *
+ * `weights.warning` defaults to 1, as in Consul. It does not affect routing, so an invalid value is
+ * ignored rather than rejected.
  */
 function readWeights(values: FieldReader): Record<"weight" | "warningWeight", number | undefined> {
   const own = values.integer("weight", 1, LARGEST_NUMBER);

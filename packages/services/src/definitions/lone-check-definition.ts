@@ -12,7 +12,10 @@ export interface LoneCheck {
   /** The ID of the checked instance, or `undefined` for a member-level check. */
   readonly owner: string | undefined;
   readonly check: CheckDefinition;
-  /** The normalised input, which yields the same check when it is parsed with `check.form`. */
+  /**
+   * The normalised input. Parsing it again, in the format given by `check.form`, yields the same
+   * check.
+   */
   readonly entry: { readonly check: LoneCheckEntry };
 }
 
@@ -35,7 +38,12 @@ export function readLoneCheck(
   return undefined;
 }
 
-/** Converts a check to a standalone check by adding its ID, name and owner to its entry. */
+/**
+ * Converts a parsed check to a standalone check.
+ *
+ * @param owner - the ID of the checked instance, or `undefined` if the check applies to all of the
+ *   member's instances.
+ */
 export function loneCheck(
   { check, understood }: DeclaredCheck,
   owner: string | undefined,

@@ -16,8 +16,8 @@ export type ServiceInput =
   | { readonly check: LoneCheckEntry };
 
 /**
- * A service definition with a required port, as used in programmatic configuration. `register`
- * accepts the broader `ServiceInput`.
+ * A service definition in the `services` setting of the agent's configuration object. Unlike
+ * `ServiceInput`, which `register` accepts, it must have a port.
  */
 export type ServiceEntry = string | (InstanceEntry & { readonly port: number });
 
@@ -44,7 +44,10 @@ export interface InstanceEntry {
   >;
   /** The load-balancing weight, from 1 to 65,535. Default 1. */
   readonly weight?: number;
-  /** Consul's equivalent of `weight`. Only `passing` affects load balancing. */
+  /**
+   * Consul's equivalent of `weight`. Load balancing uses `weights.passing`, and ignores
+   * `weights.warning`.
+   */
   readonly weights?: { readonly passing?: number; readonly warning?: number };
   /** Consul's `EnableTagOverride`, exposed only through the Consul API. Default `false`. */
   readonly enable_tag_override?: boolean;

@@ -9,9 +9,11 @@ type UnionToIntersection<Union> = (Union extends unknown ? (each: Union) => void
   : never;
 
 /**
- * Merges `parts` into a single object. `parts` must have an entry for every instance field, holding
- * the output properties for that field, so forgetting to handle a new field is a type error. Pass
- * `{}` to omit a field deliberately.
+ * Builds an output object from an instance's fields, and makes it a type error to forget a field.
+ *
+ * `parts` maps every field name to the output properties for that field, as in
+ * `id: { ID: instance.id }`. Use `{}` to omit a field deliberately. The result merges all these
+ * properties.
  */
 export function exhaustiveFields<Parts extends Readonly<Record<keyof InstanceFields, object>>>(
   parts: Parts,

@@ -22,16 +22,20 @@ export const INSTANCE_STATES = [
 ] as const;
 
 /**
- * An instance's state as consumers see it. It is `failed` or `left` if the instance's member has
- * failed or left. Otherwise it is `draining` if the instance is drained, and its health check state
- * if it is not.
+ * An instance's state as consumers see it. The first of these that applies is used:
+ *
+ * - `failed` or `left`: the instance's member has failed or left.
+ * - `draining`: the instance, its service or its member is drained.
+ * - `passing`, `warning` or `critical`: the state of the instance's health checks.
  */
 export type InstanceState = (typeof INSTANCE_STATES)[number];
 
 /**
- * The states that a member can announce, in decreasing order of routing preference. `held` means
- * that the last check passed but flap damping is suppressing the instance. `drained` is used only
- * for an instance that is drained individually, not for a service-wide or member-wide drain.
+ * The states that a member can announce for an instance, from most to least preferred for routing.
+ *
+ * `held` means that the last check passed, but flap damping keeps the instance out of rotation.
+ * `drained` is used only for an instance that is drained individually. A drain of a whole service
+ * or member is announced in a drain tag instead.
  */
 export const ANNOUNCED_STATES = [
   "passing",
@@ -86,7 +90,10 @@ export interface AnnouncedInstance {
   readonly drainReason?: string | undefined;
 }
 
-/** The fields of an {@link Instance} that derive from its member's record and port tags. */
+/**
+ * The subset of {@link Instance} that can be derived from the member's status and tags alone,
+ * without its service document.
+ */
 export interface ServiceInstance<Member extends TaggedMember = TaggedMember> {
   readonly service: string;
   readonly member: Member;
@@ -113,8 +120,9 @@ export interface Instance<Member extends TaggedMember = TaggedMember>
    */
   readonly host: string;
   /**
-   * Why `check` is `critical` although the instance is not known to be broken: flap damping has
-   * suppressed it (`held`), or it is a `standby`. Otherwise `undefined`.
+   * Set if `check` is `critical` only because traffic is deliberately withheld from the instance.
+   * `held` means that flap damping has taken it out of rotation, and `standby` that it is a
+   * standby. Otherwise `undefined`.
    */
   readonly withheld: "held" | "standby" | undefined;
   /**
@@ -202,7 +210,8 @@ export function instanceAddress({ host, port }: Pick<Instance, "host" | "port">)
 }
 
 /**
- * Returns the IP address from a library or RPC member record, or an empty string if it has none.
+ * Returns a member's IP address, or an empty string if it has none. Accepts member objects from
+ * both the Serf library and the RPC client, which store the address in different fields.
  */
 export function memberHost(
   member: TaggedMember & {
@@ -213,7 +222,10 @@ export function memberHost(
   return member.address ?? member.endpoint?.address ?? "";
 }
 
-/** Returns the gossip port from a library or RPC member record. */
+/**
+ * Returns a member's gossip port. Accepts member objects from both the Serf library and the RPC
+ * client, which store the port in different fields.
+ */
 export function memberPort(
   member: TaggedMember & { readonly port?: number; readonly endpoint?: { readonly port: number } },
 ): number | undefined {

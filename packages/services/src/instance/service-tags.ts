@@ -34,7 +34,7 @@ export const DEFAULT_DRAIN_REASON = "maintenance";
 
 const SERVICE_PREFIX = "service.";
 const DRAIN_TAG = "serf.drain";
-/** Source: RFC 1123 §2.1. */
+/** Matches one label of a host name. Source: RFC 1123 §2.1. */
 const DNS_LABEL = /^[a-z\d](?:[a-z\d-]{0,61}[a-z\d])?$/i;
 const SERVICE_VALUE = /^(\d+):(passing|warning|critical)$/;
 

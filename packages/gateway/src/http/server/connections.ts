@@ -1,9 +1,9 @@
 /**
  * Tracks a server's connections and enforces their limits.
  *
- * Node's built-in limit rejects new connections, so an attacker could lock everyone out by holding
- * idle connections. We evict the oldest unauthenticated connection instead, and reserve capacity
- * for clients with the full-access token.
+ * Node's own connection limit rejects new connections once it is reached, so an attacker could lock
+ * everyone out by holding idle connections. Instead, we make room by closing the oldest
+ * unauthenticated connection. We also reserve capacity for clients with the full-access token.
  */
 import type { Socket } from "node:net";
 import { type HttpClient, isLimited, type Role } from "../request-response.ts";
@@ -25,7 +25,10 @@ interface Shared {
 export class Connection implements HttpClient {
   readonly address: string;
   readonly gone: AbortSignal;
-  /** Whether a response is in progress, in which case no other data may be written. */
+  /**
+   * Whether a response is being sent. While it is, a protocol error must not be written to the
+   * socket, because that would corrupt the response.
+   */
   isAnswering = false;
   readonly #socket: Socket;
   readonly #limits: ConnectionLimits;
@@ -73,7 +76,7 @@ export class Connection implements HttpClient {
   /**
    * Queues a request. Queued requests are dropped if the client disconnects.
    *
-   * @param handle - never rejects.
+   * @param handle - handles the request and sends the response. It must not reject.
    * @returns whether there was room for the request.
    */
   enqueue(handle: () => Promise<void>): boolean {
@@ -85,7 +88,10 @@ export class Connection implements HttpClient {
     return true;
   }
 
-  /** Charges a large body to the memory budget. Evicting the body closes the connection. */
+  /**
+   * Counts a large response body against the memory budget for unread responses. If the budget
+   * later evicts the body, this connection is closed.
+   */
   retainBody(body: Uint8Array): RetainedBody {
     return this.#shared.budgetOf(this.#role).retain(body, () => this.destroy());
   }
@@ -128,7 +134,10 @@ export class Connections implements Iterable<Connection> {
     this.#limits = limits;
   }
 
-  /** Finds or adds a socket's connection. Returns `undefined` if it is closed or rejected. */
+  /**
+   * Returns the `Connection` for a socket, creating it if necessary. Returns `undefined` if the
+   * socket is closed, or if the connection limit leaves no room for it.
+   */
   of(socket: Socket): Connection | undefined {
     if (socket.destroyed) return undefined;
     const endpoints = `${socket.remoteAddress} ${socket.remotePort} ${socket.localAddress}`;

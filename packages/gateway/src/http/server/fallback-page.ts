@@ -46,7 +46,11 @@ function row({ name, address, port, status, tags }: ClusterMember): string {
   return `<tr>${[name, joinHostPort(address, port), status, list.join(", ")].map(cell).join("")}</tr>`;
 }
 
-/** @param fault - why the agent is not ready, or an empty string if it is ready. */
+/**
+ * Builds the HTML page that lists the members and the API endpoints.
+ *
+ * @param fault - why the agent is not ready, or an empty string if it is ready.
+ */
 export function fallbackPage(
   members: readonly ClusterMember[],
   fault: string,

@@ -54,7 +54,10 @@ export const apiRoutes: readonly Route[] = [
   ...healthRoutes,
 ];
 
-/** The dashboard entry paths, to which cross-site navigation is allowed. */
+/**
+ * The paths that open the dashboard. A browser that navigates to one of them skips the origin
+ * check, so that links from other sites work.
+ */
 const DASHBOARD_PATHS: ReadonlySet<string> = new Set(["/", "/ui", "/ui/", "/ui/index.html"]);
 
 /**
@@ -131,7 +134,8 @@ export class HttpApp {
     lastEventId: number | undefined,
   ): Promise<HttpResponse> {
     const format = streamFormat(headerValue(headers, "accept") ?? "");
-    // A HEAD request does not read the stream, so the stream would never end.
+    // Do not open the stream for a HEAD request. The response has no body, so nothing would read
+    // the stream and it would never end.
     if (method === "HEAD") return { status: 200, headers: streamHeaders(format, undefined) };
     const held = await this.gate.hold(client, open);
     const body = { ...held, format, lastEventId };

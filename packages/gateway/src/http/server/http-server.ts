@@ -39,7 +39,8 @@ export interface HttpServer {
 /** A running server whose allowed host names, read token and certificate can be replaced. */
 export interface ReloadableHttpServer extends HttpServer {
   /**
-   * Applies new settings. Connections stay open unless their read token is no longer valid.
+   * Applies new settings. If the read token changes, the connections that used the old read token
+   * are closed. Other connections stay open.
    *
    * @throws {RangeError} if the tokens or certificate dates are invalid, or if HTTPS would be
    * turned on or off. The old settings then remain in effect.
@@ -180,7 +181,8 @@ function createTlsServer(
     server.emit("connection", socket);
   });
   tlsServer.on("tlsClientError", (_, socket) => socket.destroy());
-  // Forward these events, because the HTTP server enforces timeouts only while it is listening.
+  // `server` never listens itself, but Node enforces its request timeouts only between its
+  // `listening` event and `close`. So pass both on from the TLS server.
   tlsServer.once("listening", () => server.emit("listening"));
   tlsServer.once("close", () => server.close());
   return tlsServer;
@@ -234,7 +236,8 @@ function serve(
       return;
     }
     socket.end(rawProblem(problem));
-    // Close immediately after a timeout, so that the request cannot still complete and run.
+    // Give the client time to read the error, except after a request timeout (408). In that case
+    // the rest of the request could still arrive, and the request would then be executed.
     connection.destroyAfter(problem.status === 408 ? 0 : LINGER_MS);
   });
 }
@@ -242,8 +245,9 @@ function serve(
 /**
  * Closes a connection and discards its buffered input.
  *
- * Node keeps parsing buffered data after a close, and 64 kB of pipelined requests become megabytes
- * of objects. No public API stops the parser, but returning -1 from `onIncoming` does.
+ * Node keeps parsing buffered data after the socket is closed, and parsing 64 kB of pipelined
+ * requests allocates megabytes of objects. No public API stops the parser, but returning -1 from
+ * `onIncoming` does.
  */
 function abandon(socket: Socket): void {
   const { parser } = socket as { parser?: { onIncoming: () => number } | null };

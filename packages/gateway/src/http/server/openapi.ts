@@ -1,4 +1,7 @@
-/** Creates the OpenAPI 3.1 document from the definitions that also route and validate requests. */
+/**
+ * Generates the OpenAPI 3.1 document from the route definitions. The server uses the same
+ * definitions to route and validate requests.
+ */
 import * as z from "zod";
 import type { Reply, Route } from "../route.ts";
 
@@ -18,7 +21,11 @@ const PROBLEM_REPLY = { $ref: "#/components/responses/Problem" };
 
 type Json = Readonly<Record<string, unknown>>;
 
-/** @param needsToken - whether clients must send a token. */
+/**
+ * Builds the OpenAPI document that describes `routes`.
+ *
+ * @param needsToken - whether clients must send a token.
+ */
 export function openApiDocument(
   routes: readonly Route[],
   { needsToken }: { readonly needsToken: boolean },
@@ -35,7 +42,7 @@ export function openApiDocument(
       description:
         "The HTTP API of a Serf agent: membership, services, events, queries, keys and metrics.",
     },
-    // A relative URL also works behind a proxy.
+    // Use a relative URL, which stays correct if a proxy changes the host or adds a path prefix.
     servers: [{ url: "." }],
     paths,
     components: {

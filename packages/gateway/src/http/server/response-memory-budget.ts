@@ -6,14 +6,17 @@
  */
 
 /**
- * How many bodies may be retained even if they exceed the budget. Otherwise a few huge responses
- * would keep evicting each other.
+ * Eviction always leaves at least this many response bodies, even if they exceed the budget.
+ * Otherwise a few huge responses would keep evicting each other.
  */
 const MIN_RETAINED_BODIES = 4;
 
-/** One client's reference to a shared body. */
+/**
+ * One client's reference to a response body, which is shared by all clients that are being sent the
+ * same bytes.
+ */
 export interface RetainedBody {
-  /** The copy to send. */
+  /** The shared copy of the body. Send this copy, so that the caller's own copy can be freed. */
   readonly body: Uint8Array;
   /** Records that the client has read another chunk. */
   readonly noteRead: () => void;
@@ -35,7 +38,12 @@ export class ResponseMemoryBudget {
     this.#bytesLimit = bytesLimit;
   }
 
-  /** @param close - closes the client's connection if the body is evicted. */
+  /**
+   * Counts a response body against the budget until it is released. If an identical body is already
+   * retained, that copy is shared.
+   *
+   * @param close - closes the client's connection if the body is evicted.
+   */
   retain(body: Uint8Array, close: () => void): RetainedBody {
     const entry = this.#find(body) ?? this.#add(body);
     entry.closers.add(close);

@@ -23,14 +23,18 @@ const COMMON_HEADERS: Readonly<Record<string, string>> = {
  */
 export const LINGER_MS = 500;
 
-/** Large bodies are written in chunks of this size, because the socket copies each write. */
+/**
+ * Large bodies are written in chunks of this size. The socket copies whatever is written to it, so
+ * a single write would cost a full copy of the body per client.
+ */
 const CHUNK_LENGTH = 16_384;
 
 /**
  * Writes a response, and resolves when it has been flushed or the client has disconnected.
  *
- * This function is deliberately not `async`. Clients with identical large bodies share one copy,
- * but a suspended async function would keep its own `body` argument in memory too.
+ * This function is deliberately not `async`. Identical large bodies are replaced by one shared
+ * copy, so that the duplicates can be freed. An async function would keep its duplicate (the `body`
+ * argument) in memory until the response had been sent.
  */
 export function sendResponse(
   { status, headers, body = "" }: HttpResponse,
