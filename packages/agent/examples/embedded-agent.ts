@@ -8,7 +8,7 @@ import { connectRpc } from "@x/agent/rpc-client";
 const agent = await Agent.start({
   config: { bind: "127.0.0.1:0", rpcAddress: "127.0.0.1:0", eventHandlers: ["query:load=uptime"] },
 });
-await agent.startRpc(""); // without a token
+await agent.startRpc(""); // An empty token disables RPC authentication.
 
 const client = await connectRpc({ address: `127.0.0.1:${agent.rpcPort}` });
 for await (const answer of client.query({ name: "load" })) {

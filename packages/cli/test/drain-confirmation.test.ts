@@ -8,7 +8,10 @@ import {
 
 const APPLIED = { hasList: true, showsDrain: true, emptyServices: [] };
 
-/** A simulated load balancer. Returning an object sends both an ack and that response. */
+/**
+ * A simulated load balancer, which decides how to react to a confirmation query sent at `nowMs`. If
+ * it returns an object, it sends an ack and then that object as its response.
+ */
 type Balancer = (nowMs: number) => "silent" | "ack" | object;
 
 interface Outcome extends Confirmation {

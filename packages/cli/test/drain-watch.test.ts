@@ -4,7 +4,12 @@ import { watchDrain } from "../src/drain-watch.ts";
 
 const WEB = { "service.web": "80:passing" };
 
-/** Starts watching with the tags `first`, applies each `later` tag set, and returns the result. */
+/**
+ * Starts watching a drain on a member with the tags `first`, then gives the member each set of tags
+ * in `later`.
+ *
+ * @returns whether the watcher reports that the drain has ended.
+ */
 function hasEnded(
   target: DrainTarget,
   first: Record<string, string>,

@@ -1,4 +1,7 @@
-/** A full node inside your own program. Give it the addresses of other members, or none. */
+/**
+ * Runs a complete agent, with its RPC, HTTP and DNS servers, inside your own application. To join a
+ * cluster, pass the addresses of other members as command-line arguments.
+ */
 import { startNode } from "@x/gateway/node";
 
 const node = await startNode({

@@ -1,4 +1,4 @@
-/** Puts an HTTP API beside an agent, asks it once, and stops. */
+/** Runs the HTTP API as a sidecar for a running agent, sends it one request, and exits. */
 import { parseListenAddress, RemoteAgent, startHttpServer } from "@x/gateway";
 
 const agent = await RemoteAgent.open({ address: "127.0.0.1:7373", authKey: "" });

@@ -20,7 +20,7 @@ afterEach(async () => {
   rmSync(folder, { recursive: true, force: true });
 });
 
-/** A service that passes until `breakService` is called. */
+/** Defines a service whose health check passes until `breakService` is called. */
 function web(check: object = {}): ServiceEntry {
   const script = `[ ! -e ${folder}/broken ] || { cat ${folder}/broken; exit 2; }`;
   return { name: "web", port: 80, check: { script, interval: "20ms", timeout: "30s", ...check } };
@@ -84,7 +84,7 @@ describe("services of an agent", () => {
     expect(tagsOf(agent)).toEqual({ "service.web": "80:critical", own: "1" });
   });
 
-  it("need a protocol with tags", async () => {
+  it("require a protocol version that supports tags", async () => {
     await expect(agents.start("a", { protocol: 2, services: [web()] })).rejects.toThrow(
       "Services require tags",
     );

@@ -54,7 +54,7 @@ async function serveBytes(bytes: string, { staysOpen = false } = {}): Promise<st
   return `http://127.0.0.1:${(server.address() as AddressInfo).port}/`;
 }
 
-/** A zombie process does not count as running. */
+/** Whether the process is running. A zombie process does not count as running. */
 function isRunning(pid: string): boolean {
   try {
     return !readFileSync(`/proc/${pid}/stat`, "utf8").includes(") Z ");
@@ -81,7 +81,7 @@ describe("an HTTP check", () => {
     },
   );
 
-  it("is critical if the server hangs before its status", async () => {
+  it("is critical if the server hangs before sending its status line", async () => {
     const http = `http://${await serve(() => {})}/`;
 
     expect(await firstResult({ http, timeout: "50ms" })).toMatch(/^critical: .* after 50 ms$/);
@@ -92,7 +92,7 @@ describe("an HTTP check", () => {
     ["http", "x".repeat(250_000)],
     ["https", ""],
   ])(
-    "is critical if a server of %s hangs before the end of its headers (%#)",
+    "is critical if an %s server hangs before the end of its headers (%#)",
     async (scheme, bytes) => {
       const http = (await serveBytes(bytes, { staysOpen: true })).replace("http", scheme);
 
@@ -109,7 +109,7 @@ describe("an HTTP check", () => {
     ["a short body", "HTTP/1.1 200 OK\r\nContent-Length: 100\r\n\r\nup"],
     ["nothing but its status", "HTTP/1.0 200 OK\n"],
     ["early hints", "HTTP/1.1 103 Early Hints\r\nLink: </a>\r\n\r\nHTTP/1.1 200 OK\r\n\r\n"],
-  ])("passes a 200 with %s", async (_, bytes) => {
+  ])("passes for a 200 response with %s", async (_, bytes) => {
     expect(await firstResult({ http: await serveBytes(bytes) })).toMatch(/^passing: .*: 200 OK$/);
   });
 
@@ -154,7 +154,7 @@ describe("an HTTP check", () => {
     ).toMatch(/: POST shop.example.com Basic bWU6cEBzcw== 1, 2 grün$/);
   });
 
-  it("shows the target of a redirect, or follows it without giving headers to another host", async () => {
+  it("shows the target of a redirect, or follows it without sending headers to another host", async () => {
     const address: string = await serve(({ url, headers }, response) => {
       const other = `http://${address.replace("127.0.0.1", "localhost")}/end`;
       const location = { "/": "/next?token=secret", "/loop": "/loop" }[url ?? ""] ?? other;
@@ -232,7 +232,8 @@ describe("a gRPC check", () => {
 
   it("decodes every printable character, and trailers after headers that span several frames", async () => {
     const printable = String.fromCharCode(...Array.from({ length: 95 }, (_, at) => 32 + at));
-    // Pad with a common letter so that the server uses HPACK Huffman coding.
+    // Pad the message with `e`, which has a short Huffman code. The server uses HPACK Huffman
+    // coding only if that makes the value shorter.
     const message = `e${printable}${"e".repeat(200)}`;
     const grpc = await serveStreams((stream) => {
       const headers = { "grpc-message": message, "x-long": "~".repeat(20_000), "x-last": "é" };
@@ -250,7 +251,7 @@ describe("a gRPC check", () => {
     ["closes at once", "", "closed without a response"],
     ["ends its headers within a field", "\0\0\x02\x01\x05\0\0\0\x01\0\x09", "not valid HTTP/2"],
     ["sends frames without an end", "\0\0\0\x7f\0\0\0\0\0".repeat(7_000), "exceeds 60 KiB"],
-  ])("is critical at once if the server %s", async (_, bytes, output) => {
+  ])("is critical immediately if the server %s", async (_, bytes, output) => {
     expect(await firstResult({ grpc: new URL(await serveBytes(bytes)).host })).toMatch(
       new RegExp(`^critical: gRPC .*${output}`),
     );

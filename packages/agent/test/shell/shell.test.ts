@@ -50,7 +50,7 @@ describe("killShell", () => {
     const child = startShell("sleep 60 & echo started; wait", { hasOwnGroup: true });
     child.stdout?.once("data", () => killShell(child));
 
-    // `sleep` holds the output pipe open, so "close" proves that it has exited.
+    // `sleep` holds the output pipe open, so the "close" event proves that `sleep` has exited too.
     expect(await once(child, "close")).toEqual([null, "SIGKILL"]);
   });
 

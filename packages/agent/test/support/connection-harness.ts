@@ -24,7 +24,10 @@ export class ConnectionHarness {
     });
   }
 
-  /** Encodes the values with an independent codec, and sends them as one segment. */
+  /**
+   * Encodes the values with a third-party msgpack codec, and passes them to the connection as one
+   * TCP segment.
+   */
   send(...values: unknown[]): void {
     this.sendBytes(Buffer.concat(values.map((value) => encode(value, { useBigInt64: true }))));
   }
@@ -40,7 +43,7 @@ export class ConnectionHarness {
     return this;
   }
 
-  /** Takes and decodes all pending output. */
+  /** Removes all pending output frames from the connection, and returns their decoded values. */
   takeValues(): WireValue[] {
     const values: WireValue[] = [];
     for (;;) {
@@ -58,7 +61,10 @@ export class ConnectionHarness {
     return this.connection.takeDirectives();
   }
 
-  /** Takes the directives, omitting the metrics directive that every command produces. */
+  /**
+   * Removes and returns the connection's pending directives, except for the `count-command` metrics
+   * directive that every command produces.
+   */
   takeActions(): ConnectionDirective[] {
     return this.takeDirectives().filter(({ kind }) => kind !== "count-command");
   }

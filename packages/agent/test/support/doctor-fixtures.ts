@@ -1,4 +1,4 @@
-/** Facts for the doctor's rules, without a network. */
+/** Fixtures for testing the doctor's diagnostic rules without a network. */
 import type { Examination, Path, ObservedMember } from "../../src/doctor/facts/examination.ts";
 import { diagnosisOf } from "../../src/doctor/rules/diagnosis.ts";
 import type { Diagnosis, Finding } from "../../src/doctor/rules/finding.ts";
@@ -28,7 +28,10 @@ export function path(to: ObservedMember, change: Partial<Path> = {}): Path {
 export const all = (change: Partial<Path>): Path[] => [b, c, d].map((to) => path(to, change));
 export const onlyB = (change: Partial<Path>): Path[] => [path(b, change), path(c), path(d)];
 
-/** The facts that member `a` observes in a healthy four-member cluster, with overrides. */
+/**
+ * Returns the doctor's diagnosis for member `a` in a healthy four-member cluster. `change`
+ * overrides parts of what the doctor has observed.
+ */
 export function diagnosis(change: Partial<Examination> = {}, rpcAddress?: string): Diagnosis {
   const { paths = all({}) } = change;
   const examination: Examination = {
@@ -63,7 +66,7 @@ export function find(change?: Partial<Examination>, rpcAddress?: string): readon
   return diagnosis(change, rpcAddress).findings;
 }
 
-/** Summarises findings as their kind, member and suggested command. */
+/** Runs the diagnosis, and summarises each finding as its kind, member and suggested command. */
 export function brief(change: Partial<Examination>, rpcAddress?: string): string[] {
   return find(change, rpcAddress).map(
     ({ kind, member: who, fix }) => `${kind} ${who}: ${fix.split("    # ")[0]}`,

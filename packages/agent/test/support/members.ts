@@ -33,7 +33,10 @@ export function userEvent(name: string, payload = ""): UserEvent {
   };
 }
 
-/** A query that collects its answers. */
+/**
+ * Builds a query event whose `respond` method appends the response to `responses`. A second
+ * response throws.
+ */
 export function query(name: string, payload: string, answers: string[]): QueryEvent {
   return {
     kind: "query",

@@ -3,7 +3,7 @@ import type { Socket } from "node:net";
 import { Decoder, encode } from "@msgpack/msgpack";
 import { until } from "@x/test-support";
 
-/** A decoded map, in which 64-bit integers are bigints. */
+/** A decoded msgpack map, in which 64-bit integers are bigints. */
 export type WireValue = Readonly<Record<string, unknown>>;
 
 /** A response header and its body, if any. */
@@ -12,7 +12,7 @@ export interface WireRecord {
   readonly body?: WireValue;
 }
 
-/** Whether a value has the two keys of a response header and no other. */
+/** Whether a value is a response header, which has exactly the keys `Error` and `Seq`. */
 export function isHeader(value: WireValue): boolean {
   return Object.keys(value).toSorted().join() === "Error,Seq";
 }
@@ -107,8 +107,9 @@ export class RawRpcClient {
 }
 
 /**
- * Yields plain `Uint8Array`s, because a `Buffer` would not equal the expected values. It reads
- * through events, so that a test can pause the socket.
+ * Yields the socket's data as plain `Uint8Array`s, because bytes decoded from a `Buffer` would not
+ * compare equal to the expected values. The data is read through `data` events, so that a test can
+ * pause the socket.
  */
 async function* plainBytes(socket: Socket): AsyncGenerator<Uint8Array> {
   const segments: Uint8Array[] = [];

@@ -8,7 +8,7 @@ import type { Conversation, RecordedRequest } from "./recorded-conversations.ts"
 import { keyOutcome, member, queryEvent, runningQuery } from "./scripted-backend.ts";
 import type { BackendCall, ScriptedBackend } from "./scripted-backend.ts";
 
-/** Scripts the backend to give the recorded agent's responses. */
+/** Sets up `backend` to respond as the HashiCorp Serf agent did in the recorded conversation. */
 export function scriptAgent(backend: ScriptedBackend, conversation: Conversation): void {
   const requests = requestsOf(conversation);
   const pending = grouped(requests, ({ command }) => command);
@@ -61,7 +61,10 @@ export function publishRecorded(backend: ScriptedBackend, request: RecordedReque
   }
 }
 
-/** The backend calls expected from the recorded requests that succeeded. */
+/**
+ * Returns the backend calls that replaying the conversation should cause. Requests that were
+ * rejected before reaching the backend, such as unauthenticated requests, cause no call.
+ */
 export function expectedCalls(conversation: Conversation): BackendCall[] {
   return requestsOf(conversation).flatMap((request) => {
     const error = (request.records[0]?.header["Error"] ?? "") as string;
@@ -128,7 +131,10 @@ function numberOfJoins(requests: readonly RecordedRequest[]): number {
   return Number(body?.["Num"]);
 }
 
-/** The members that were listed, and one more for a filter to leave out. */
+/**
+ * Returns the members in the recorded member list. If the request had a filter, one more member is
+ * added, which the filter must exclude.
+ */
 function recordedMembers(requests: readonly RecordedRequest[]): Member[] {
   const listing = requests.find(({ command }) => command.startsWith("members"));
   const listed = (listing?.records[0]?.body?.["Members"] ?? []) as WireValue[];

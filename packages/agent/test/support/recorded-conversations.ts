@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import type { WireRecord, WireValue } from "./raw-rpc-client.ts";
 import { toRecords } from "./raw-rpc-client.ts";
 
-/** A conversation with HashiCorp Serf's agent, as recorded. */
+/** A recording of the RPC traffic between a client and a HashiCorp Serf agent. */
 export interface Conversation {
   readonly name: string;
   readonly source: "cli" | "client" | "raw";
@@ -21,7 +21,9 @@ export interface RecordedRequest {
   readonly command: string;
   readonly seq: number | bigint;
   readonly body: WireValue | undefined;
-  /** The first record is the response. */
+  /**
+   * The first record is the response to the request. Any further records were streamed after it.
+   */
   readonly records: readonly WireRecord[];
 }
 
@@ -67,7 +69,8 @@ export function requestsOf(conversation: Conversation): RecordedRequest[] {
 }
 
 /**
- * Pairs requests with responses. Requests that reuse a sequence number each get their own response.
+ * If several requests share a sequence number, returns `request` with only its own response. The
+ * responses are matched to those requests in order.
  */
 function withoutOthersRecords(
   request: RecordedRequest,
@@ -79,7 +82,10 @@ function withoutOthersRecords(
   return { ...request, records: request.records.slice(index, index + 1) };
 }
 
-/** The bytes of each turn, in order. */
+/**
+ * Splits the recorded bytes into turns, in order. A turn is a chunk of bytes that either the client
+ * or the server sent.
+ */
 export function turnsOf(
   conversation: Conversation,
 ): { readonly from: "client" | "server"; readonly bytes: Uint8Array }[] {

@@ -1,14 +1,16 @@
 /**
- * Runs many RPC clients in one process. Half of them stop reading once their stream is open.
- * The clients only count bytes, because decoding millions of records would measure the decoder.
+ * Runs many RPC clients in one process. Half of them stop reading once their stream is open. The
+ * clients only count bytes, because the time to decode millions of records would dominate the test.
  *
- * Arguments: port, number of clients. Answers every message with `{ granted, readBytes }`;
- * `"stop"` also makes those that read stop their stream.
+ * The arguments are the RPC port and the number of clients. The process responds to every IPC
+ * message with `{ granted, readBytes }`: the number of clients whose stream was accepted, and the
+ * total bytes received by the reading clients. The message `"stop"` also makes the reading clients
+ * stop their streams.
  */
 import { connect } from "node:net";
 import { encode } from "@msgpack/msgpack";
 
-/** The responses to the handshake and to the stream. */
+/** The combined size of the server's responses to the `handshake` and `stream` commands. */
 const GREETING_BYTES = 26;
 
 const [port, clientCount] = process.argv.slice(2).map(Number);

@@ -1,4 +1,4 @@
-/** Real agents on free ports of this machine, in the test's own process. */
+/** Helpers that run real agents in the test's own process, on free loopback ports. */
 import { Agent } from "../../src/agent.ts";
 import type { AgentConfig } from "../../src/config/agent-config.ts";
 import { defaultAgentConfig } from "../../src/config/config-keys.ts";
@@ -7,11 +7,11 @@ import { Metrics } from "../../src/telemetry/metrics.ts";
 
 export interface RunningAgent {
   readonly agent: Agent;
-  /** `ip:port`. */
+  /** The agent's gossip address, as `ip:port`. */
   readonly address: string;
   readonly port: number;
   readonly log: () => string;
-  /** The names of the members that it sees alive, sorted. */
+  /** Returns the sorted names of the members that the agent lists as alive. */
   readonly alive: () => string[];
   readonly isExhausted: () => boolean;
 }

@@ -29,7 +29,7 @@ export interface BackendScript {
   shutdown?: () => void;
 }
 
-/** A command that arrived at the agent. */
+/** A recorded call to the backend: the method name, followed by its arguments. */
 export type BackendCall = readonly [method: string, ...parameters: unknown[]];
 
 function unsupported(): never {
@@ -37,8 +37,8 @@ function unsupported(): never {
 }
 
 /**
- * A fake backend that follows a script and records its calls. Like HashiCorp Serf, it rejects the
- * commands in `calls.ts`.
+ * A fake backend that follows a script and records its calls. Like HashiCorp Serf, it rejects our
+ * extension commands (declared in `calls.ts`) as unsupported.
  */
 export class ScriptedBackend implements Backend {
   script: BackendScript = {};
@@ -98,7 +98,10 @@ export class ScriptedBackend implements Backend {
     return this.#eventHandlers.size + this.#logHandlers.size;
   }
 
-  /** Tests may replace the member list at any time. */
+  /**
+   * Returns a new revision on every read, so that the server never uses a cached member list. Tests
+   * may replace `memberList` at any time.
+   */
   get memberRevision(): number {
     this.#memberRevision += 1;
     return this.#memberRevision;
@@ -189,7 +192,7 @@ export class ScriptedBackend implements Backend {
   }
 }
 
-/** @param answers - delivered immediately. The query ends after the last answer. */
+/** Builds a fake running query that yields the given acks and responses, and then ends. */
 export function runningQuery(
   answers: Iterable<QueryAnswer> | AsyncIterable<QueryAnswer>,
 ): RunningQuery & { isClosed: boolean } {

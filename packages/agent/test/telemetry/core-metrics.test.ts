@@ -27,7 +27,7 @@ describe("CoreMetrics (Serf specification §16 rule 8)", () => {
     });
   });
 
-  it("samples how long a round of gossip takes", () => {
+  it("samples the duration of a gossip round", () => {
     const metrics = new Metrics(() => 0, "h");
     let nowMs = 5;
     const core = new CoreMetrics(metrics, () => nowMs);

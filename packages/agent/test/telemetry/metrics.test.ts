@@ -101,7 +101,7 @@ describe("Metrics (agent specification §12)", () => {
     ]);
   });
 
-  it("loses no value from the totals when the clock jumps forth and back", () => {
+  it("loses no value from the totals when the clock jumps forwards and backwards", () => {
     let nowMs = 0;
     const metrics = new Metrics(() => nowMs, "host");
     const count = metrics.recorder("counter", ["calls"]);
@@ -115,7 +115,7 @@ describe("Metrics (agent specification §12)", () => {
     expect(metrics.snapshot().counters).toMatchObject([{ count: 2, sum: 3, min: 1, max: 2 }]);
   });
 
-  it("keeps no more than a minute when the clock is set back", () => {
+  it("keeps at most a minute of intervals when the clock is set back", () => {
     let nowMs = 100 * METRIC_INTERVAL_MS;
     const metrics = new Metrics(() => nowMs, "host");
     metrics.count(["x"]);
@@ -137,7 +137,7 @@ describe("Metrics (agent specification §12)", () => {
     expect(formatMetric(kind, "a", 1)).toBe(line);
   });
 
-  it("reaches a statsd daemon by UDP", async () => {
+  it("sends to a statsd daemon over UDP", async () => {
     const socket = createSocket("udp4");
     let received = "";
     socket.on("message", (bytes) => (received += bytes.toString()));
@@ -154,7 +154,7 @@ describe("Metrics (agent specification §12)", () => {
     expect(received).toBe("serf-agent.agent.ipc.accept:1.000000|c\nserf-agent.h.g:2.000000|g\n");
   });
 
-  it("reaches a statsite daemon by TCP", async () => {
+  it("sends to a statsite daemon over TCP", async () => {
     let received = "";
     const server = createServer((socket) => socket.on("data", (bytes) => (received += bytes)));
     await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
@@ -222,8 +222,9 @@ describe("Metrics (agent specification §12)", () => {
 
       for (let count = 0; count <= 100; count += 1) sink.write("counter", "x".repeat(700), count);
 
-      // Only STATSD_WAITING_LIMIT packets are queued during the lookup. The last line is sent
-      // later.
+      // Each line fills a packet. During the DNS lookup, STATSD_WAITING_LIMIT packets are queued
+      // and the rest are dropped. The last line arrives too, because it stays in the batch until
+      // the flush timer fires after the lookup.
       await until("the last line", () => packets.at(-1)?.includes(":100.") === true);
       expect(packets).toHaveLength(STATSD_WAITING_LIMIT + 1);
       sink.close();

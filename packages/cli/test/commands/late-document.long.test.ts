@@ -8,7 +8,10 @@ import { until } from "@x/test-support";
 import { it } from "vitest";
 import { FakeAgent, member, response } from "../support/fake-agent.ts";
 
-/** After this many lost responses, the document is overdue by the time of the next retry. */
+/**
+ * The number of document queries that get no response. This delays the service document until the
+ * catalogue treats it as overdue, which must not stop `serf render` from waiting for it.
+ */
 const LOST_RESPONSES = 4;
 
 it.concurrent.for(["-dry", "-once"])(

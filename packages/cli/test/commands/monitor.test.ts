@@ -12,7 +12,8 @@ afterEach(() => agent.close());
 
 async function monitor(...flags: string[]): Promise<[FakeTerminal, Promise<number>]> {
   const terminal = agent.terminal();
-  // The RPC commands are `handshake`, `monitor` and, unless events are disabled, `stream`.
+  // Wait for the RPC commands that `serf monitor` sends: `handshake`, `monitor` and, unless events
+  // are disabled, `stream`.
   const commands = flags.includes("-no-events") ? 2 : 3;
   const before = agent.commandCount;
   const running = runCli(["monitor", ...flags], terminal);

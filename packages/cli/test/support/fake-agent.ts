@@ -45,7 +45,7 @@ export class FakeAgent {
     await this.#server?.close();
   }
 
-  /** Runs one command against this agent. */
+  /** Runs one `serf` command against this agent, and returns its exit code and output. */
   async serf(
     words: readonly string[],
     options: FakeTerminalOptions = {},

@@ -36,7 +36,10 @@ async function scripted(): Promise<{ backend: ScriptedBackend; port: number }> {
   return { backend, port: server.address.port };
 }
 
-/** A TCP proxy that simulates a suspended process: it still accepts connections while paused. */
+/**
+ * Starts a TCP proxy that can be paused to simulate a suspended agent. Like a suspended process,
+ * the paused proxy still accepts connections.
+ */
 async function pausable(port: number): Promise<{ port: number; pause(): void; resume(): void }> {
   const sockets: Socket[] = [];
   let isPaused = false;
@@ -97,7 +100,7 @@ describe("RemoteAgent", () => {
     expect((await remote.trusted()).members.map(({ name }) => name)).toEqual(["a", "c"]);
   });
 
-  it("has no list until the agent has joined its seed", async () => {
+  it("has no service list until the agent has joined its seed", async () => {
     const seedPort = await freePort();
     const { agent } = await agents.start("own", { retryJoin: [`127.0.0.1:${seedPort}`] });
     await agent.startRpc("");

@@ -11,7 +11,10 @@ import { ScriptedAgent } from "../support/scripted-agent.ts";
 const LATER = new Set<string | symbol>(["services", "serviceList", "missingMembers", "call"]);
 const NOT_READY = { isReady: false, isAnswering: true, fault: "it has met nobody" };
 
-/** Creates an agent with one `web` instance and only the methods of the first release. */
+/**
+ * Creates a `GatewayAgent` that implements only the methods that the interface had in the first
+ * release. Its cluster has one instance of `web`.
+ */
 function oldAgent(more: Partial<GatewayAgent> = {}): {
   agent: GatewayAgent;
   script: ScriptedAgent;
@@ -60,7 +63,7 @@ describe("an agent with only the methods of the first release", () => {
     });
   });
 
-  it("has no list until it first becomes ready", async () => {
+  it("has no service list until it first becomes ready", async () => {
     const { agent, script } = oldAgent();
     script.link = NOT_READY;
 

@@ -31,7 +31,10 @@ describe("QueryIndexes", () => {
   });
 });
 
-/** A key-value store whose changes are key names. Each read takes one event loop iteration. */
+/**
+ * A key-value store that serves blocking reads. It reports each write to `BlockingQueries` as the
+ * name of the changed key. Computing a response takes one event loop iteration.
+ */
 class Store {
   readonly values = new Map<string, string>();
   readonly reads = new BlockingQueries<string>(() => Promise.resolve());

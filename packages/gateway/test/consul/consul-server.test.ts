@@ -108,7 +108,7 @@ describe("the Consul read endpoints", () => {
     expect(await json("health/service/web")).toHaveLength(1_000);
   });
 
-  it("return 503 while the list is unknown", async () => {
+  it("return 503 while the list state is unknown", async () => {
     const { agent, ask } = await serve();
     agent.state = "unknown";
     agent.link = { isReady: false, isAnswering: true, fault: "it has met no other member" };
@@ -200,7 +200,7 @@ describe("Consul's API", () => {
   });
 
   it.each(["catalog/services", "health/checks/web", "health/node/a", "health/state/any"])(
-    "wakes a reader of %s when an instance gets other fields",
+    "wakes a blocking query on %s when an instance's fields change",
     async (path) => {
       const { catalogue, ask } = await serve();
       const offer = (version: string): void =>
@@ -211,7 +211,8 @@ describe("Consul's API", () => {
 
       offer("2");
 
-      // Traefik also compares the lists of checks themselves.
+      // The body of each health endpoint must change too, not just its index, because Traefik
+      // reloads an instance only when its checks change. The list of services stays the same.
       expect((await waiting).text === before.text).toBe(path === "catalog/services");
     },
   );
@@ -231,7 +232,7 @@ describe("Consul's API", () => {
     ["GET", "health/connect/web", 400, "or mesh"],
     ["GET", "agent/maintenance?enable=true", 405, "supports PUT"],
     ["GET", "catalog/nodes?dc=DC1&filter=&ns=default&cached&pretty", 200, "[]"],
-  ])("answers %s %s with %i", async (method, path, status, words) => {
+  ])("responds to %s %s with %i", async (method, path, status, words) => {
     const { ask } = await serve();
 
     expect(await ask(path, { method })).toMatchObject({

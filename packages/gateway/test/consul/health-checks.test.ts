@@ -26,7 +26,7 @@ const cluster = fc.array(
 );
 type Cluster = typeof cluster extends fc.Arbitrary<infer Value> ? Value : never;
 
-/** The catalogue of the first member. */
+/** Builds the catalogue of the generated cluster, with the first member as the local member. */
 function catalogueOf(members: Cluster): Catalogue<ClusterMember> {
   const catalogue = new Catalogue<ClusterMember>();
   for (const [number, { status, drain, instances }] of members.entries()) {
@@ -50,7 +50,8 @@ function readingOf(members: Cluster, catalogue: Catalogue<ClusterMember>, query 
       output: "",
     }));
   const { instances = [], memberChecks = [] } = members[0] ?? {};
-  // The checks of a member count for all its instances.
+  // A member-level check applies to all of the member's instances, so allow it to be non-passing
+  // only if every instance is critical.
   const isPossible = (state: string): boolean =>
     state === "passing" || instances.every((each) => each.state === "critical");
   const ownChecks = {
@@ -76,7 +77,8 @@ describe("the checks of an instance", () => {
       for (const { name, serving, lastResort } of catalogue.services()) {
         lastResorts.add(lastResort);
         const entries = reading.instancesOf(name);
-        // As Traefik reads `health/service`, and as Fabio reads `health/state/any`.
+        // Find the healthy instances in two ways: `byEntry` as Traefik does from `health/service`,
+        // and `byNode` as Fabio does from `health/state/any`.
         const byEntry = entries.filter((judged) => !entryChecks(judged).some(isCritical));
         const byNode = entries.filter(({ instance: { member: node, id } }) =>
           allChecksOn(reading.node(node.name) ?? expect.unreachable())
@@ -93,7 +95,7 @@ describe("the checks of an instance", () => {
     expect(lastResorts).toEqual(new Set([undefined, "held", "failed-member", "fail-open"]));
   });
 
-  it("all pass under ?passing, unless the instance is a last resort", () => {
+  it("are all passing in the results of ?passing, unless the instance is a last resort", () => {
     const property = fc.property(cluster, (members) => {
       const catalogue = catalogueOf(members);
       for (const { name, serving, lastResort } of catalogue.services()) {

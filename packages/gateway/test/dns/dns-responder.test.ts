@@ -12,7 +12,11 @@ const responder = new DnsResponder({
   ttlSeconds: 0,
 });
 
-/** @param name - a dotted string or an array of raw labels. */
+/**
+ * Encodes a DNS query.
+ *
+ * @param name - a dotted string or an array of raw labels.
+ */
 function question(name: string | readonly Buffer[], type: string, ednsBytes = 0): Buffer {
   const labels = typeof name === "string" ? name.split(".").map((each) => Buffer.from(each)) : name;
   const opt = { type: "OPT", name: ".", udpPayloadSize: ednsBytes } as unknown as Answer;
@@ -38,7 +42,10 @@ function dataOf(records: readonly Answer[] = []): readonly string[] {
   });
 }
 
-/** The sorted data of the records, or the response code if there are none. */
+/**
+ * Sends a query to the responder. Returns the sorted data of the answer records, or the response
+ * code if there are no answer records.
+ */
 function ask(
   list: ClusterCatalogue | undefined,
   name: string,
@@ -55,7 +62,7 @@ describe("names with dots", () => {
     member(HOST, { role: "api.v2", port: "80", "service.web": "81:passing", dc: "eu.west" }),
   ]);
 
-  it("are several labels in SRV and PTR", () => {
+  it("are encoded as several labels in SRV and PTR records", () => {
     const labels = Buffer.from("\u0007compute\u0008internal\u0004node\u0004serf\0");
 
     expect(respond(list, question("_web._tcp.service.serf", "SRV")).includes(labels)).toBe(true);
@@ -80,7 +87,7 @@ describe("names with dots", () => {
   });
 
   it.each(["x".repeat(64), "a..b", "a.".repeat(127), "🦀".repeat(63), "host.example.com."])(
-    "give %s a target that has its address",
+    "give the member %s an SRV target that resolves to its address",
     (name) => {
       const odd = portTagCatalogue([member(name, { "service.web": "80:passing" })]);
 
@@ -111,7 +118,7 @@ describe("a query name with arbitrary bytes", () => {
   });
 
   it.each([undefined, portTagCatalogue([])])(
-    "gets no answer if it is an answer or too short",
+    "gets no response if the packet is itself a response or is too short",
     (list) => {
       const answer = respond(list, question("serf", "SOA"));
 
@@ -180,7 +187,7 @@ describe("services", () => {
     ]);
   });
 
-  it("return SERVFAIL with the question section while there is no list", () => {
+  it("return SERVFAIL with the question section while there is no service list", () => {
     expect(decode(respond(undefined, question("web.service.serf", "A")))).toMatchObject({
       rcode: "SERVFAIL",
       questions: [{ name: "web.service.serf" }],
@@ -237,7 +244,7 @@ describe("instances", () => {
     ["_web._v4.serf", "SRV", "NXDOMAIN"],
     ["_tcp.serf", "SRV", "NOERROR"],
     ["job.serf", "A", "NXDOMAIN"],
-  ])("answer %s %s", (name, type, data) => {
+  ])("resolve %s %s", (name, type, data) => {
     expect(ask(catalogue, name, type)).toEqual(data);
   });
 

@@ -14,7 +14,7 @@ import { parseListenAddress } from "../../src/listen-address.ts";
 import { hostileTexts, member } from "../support/members.ts";
 import { ScriptedAgent } from "../support/scripted-agent.ts";
 
-/** Adds `rcode`, which the library's types omit. */
+/** A decoded DNS response. It adds `rcode`, which the type declarations of `dns-packet` omit. */
 type Reply = DecodedPacket & { readonly rcode: string };
 const read = (packet: Buffer): Reply => decode(packet) as Reply;
 
@@ -42,7 +42,7 @@ class Client {
     return read(await this.send(question(name, type, more)));
   }
 
-  /** Sends two queries on one connection, split across writes. */
+  /** Sends `packet` twice on one TCP connection, with the bytes split across writes. */
   askTwiceOverTcp(packet: Buffer): Promise<readonly DecodedPacket[]> {
     return new Promise((resolve, reject) => {
       const length = Buffer.alloc(2);
@@ -143,7 +143,7 @@ describe("the DNS server", () => {
   });
 
   it.each(["web.service.serf", "_web._tcp.service.serf", "web.role.tag.serf"])(
-    "gives port, name and addresses for SRV of %s",
+    "returns the port, target and addresses for an SRV query for %s",
     async (name) => {
       const { answers, additionals } = await client.ask(name, "SRV");
 
@@ -186,7 +186,8 @@ describe("the DNS server", () => {
     for (const text of hostileTexts) {
       const labels = [text.slice(0, 14), "node", "serf"].map((label) => Buffer.from(label));
       const name = labels.flatMap((label) => [Buffer.of(label.length), label]);
-      // The library cannot encode these names, so splice them into a query for the root.
+      // `dns-packet` cannot encode these names, so encode a query for the root name and insert the
+      // raw labels after its 12-byte header.
       const packet = question("", "TXT", edns(1232));
       const head = packet.subarray(0, 12);
 
@@ -235,7 +236,8 @@ describe("the DNS server", () => {
     const answer = Buffer.from(good);
     answer.writeUInt16BE(0x8000, 2);
     answer.writeUInt16BE(1, 0);
-    // A reply to the first packet would arrive before the reply to the valid query.
+    // Send a packet that is marked as a response, then check that the server still answers a valid
+    // query.
     const [, reply] = [await sendOnly(answer), await client.send(good)];
     expect(decode(reply).id).toBe(7);
   });
@@ -266,7 +268,7 @@ describe("the DNS server", () => {
     expect(await exchange(Buffer.of(0xff, 0xff))).toHaveLength(0);
   });
 
-  it("answers with the last list while the agent is not ready", async () => {
+  it("answers from the last known service list while the agent is not ready", async () => {
     const { state, link } = agent;
     await client.ask("serf", "SOA");
     Object.assign(agent, {

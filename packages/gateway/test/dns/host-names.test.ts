@@ -46,7 +46,7 @@ enter(catalogue, member("b", {}, { address: [10, 0, 0, 2] }), [
   { service: "own", ownAddress: "debian" },
 ]);
 
-/** The names whose lookups have run out of time. */
+/** The host names whose lookups have timed out. */
 const timedOut: string[] = [];
 const lookUp: HostLookup = async (host, signal) => {
   if (host.startsWith("silent")) await once(signal, "abort").then(() => timedOut.push(host));
@@ -71,7 +71,10 @@ async function answerTo(
   return decode("late" in answer ? await answer.late : answer);
 }
 
-/** Returns the record data, and asserts that every record has the queried name. */
+/**
+ * Queries a service and returns the sorted data of the answer records. A record whose name differs
+ * from the queried name keeps that name as a prefix, so it does not match the expected data.
+ */
 async function ask(...asked: Parameters<typeof answerTo>): Promise<readonly string[]> {
   const found = lines(await answerTo(...asked));
   return found.map((line) => line.replace(`${asked[0]}.service.serf `, "")).toSorted();

@@ -8,7 +8,7 @@ describe("ResponseRateLimiter", () => {
   it.each([
     ["192.0.2.1", "::ffff:192.0.2.200", "192.0.3.1"],
     ["2001:db8::1", "2001:db8:0:ff::2", "2001:db8:0:100::1"],
-  ])("counts %s and %s together, and %s apart", (first, neighbour, stranger) => {
+  ])("rate-limits %s and %s together, and %s separately", (first, neighbour, stranger) => {
     const rate = new ResponseRateLimiter();
 
     const ways = Array.from({ length: 1_000 }, (_, index) =>
@@ -21,7 +21,7 @@ describe("ResponseRateLimiter", () => {
     expect(rate.admit(first, 1_000)).toBe("far");
   });
 
-  it("has a limit for all networks together", () => {
+  it("also has a global limit across all networks", () => {
     const rate = new ResponseRateLimiter();
 
     const ways = Array.from({ length: farTotal + 1 }, (_, index) =>

@@ -44,7 +44,8 @@ describe("a truncated response for 2,000 instances", () => {
     );
 
     expect(ask("SRV", "10.1.0.2")).toEqual(ask("SRV", "::ffff:10.1.0.2"));
-    // 200 random samples of 6 records cover about 900 distinct records.
+    // Each of the 200 clients gets a random 6 of the 2,000 records, so together they should see
+    // about 900 distinct records.
     expect(seen.size).toBeGreaterThan(800);
   });
 

@@ -64,7 +64,8 @@ describe("a browser request", () => {
     { origin: "http://127.0.0.1:8373", [site]: "same-origin" },
     { [site]: "none" },
     { referer: "http://127.0.0.1:8373/ui/" },
-    // nginx sends its own name for the gateway as the host, or the public name without its port.
+    // Behind nginx, the Host header can differ from the origin: nginx sends either the gateway's
+    // upstream address, or the public host name without its port.
     { origin: "http://ops.example.com" },
     { origin: "https://ops.example.com:8443", host: "ops.example.com" },
     { referer: "http://ops.example.com/serf/ui/" },
@@ -120,7 +121,10 @@ describe("tokens", () => {
     authorization: `Bearer ${Buffer.from(token).toString("latin1")}`,
   });
 
-  /** Lists the routes that return this status. Bodies are validated only after the token. */
+  /**
+   * Calls every route, and lists those that return `status`. The requests need no body, because the
+   * token is checked before the body is validated.
+   */
   async function routesWith(
     status: number,
     api: OpenApiCheckedClient,

@@ -89,7 +89,7 @@ describe("reading", () => {
     expect(await json("/v1/members?name=nobody")).toEqual({ members: null });
   });
 
-  it("finds a member by any name", async () => {
+  it("finds a member whose name contains arbitrary characters", async () => {
     agent.list = hostileTexts.map((name) => member(name));
 
     for (const name of hostileTexts) {
@@ -119,7 +119,7 @@ describe("reading", () => {
     });
   });
 
-  it("gives Prometheus its targets", async () => {
+  it("lists scrape targets for Prometheus", async () => {
     agent.list = [
       ...agent.list,
       member("c", { "exporter-port": "81", "x.y": "1" }, { address: [...Array(15).fill(0), 1] }),
@@ -283,7 +283,7 @@ describe("the doctor route", () => {
 });
 
 describe("event filters", () => {
-  it.each(["", " ", "*"])("%j lets everything through, as for event handlers", (text) => {
+  it.each(["", " ", "*"])("%j acts as a wildcard, as it does for event handlers", (text) => {
     const records = [
       { id: 1, event: "user", name: "deploy", json: "{}" },
       { id: 2, event: "member-join", name: "", json: "{}" },

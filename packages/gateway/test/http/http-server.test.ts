@@ -41,7 +41,7 @@ describe("the HTTP server", () => {
   });
 
   it.each(["GET /v1/keys HTTP/1.1", "GET /v1/events HTTP/1.1", "GET /none HTTP/1.1", "HELLO"])(
-    "forbids storing the answer to %s, and guessing its type",
+    "sets no-store and nosniff on the response to %s",
     async (line) => {
       const client = (await serve()).talk(`${line}\r\n\r\n`);
 
@@ -59,7 +59,7 @@ describe("the HTTP server", () => {
     ["HEAD /healthz?t=1 HTTP/1.1", 200],
     ["GET / HTTP/1.1\r\nHost: 10.0.1.185:8373\r\nUser-Agent: ELB-HealthChecker/2.0", 200],
     ["GET / HTTP/1.1\r\nHost: 10.0.1.185\r\nUser-Agent: GoogleHC/1.0", 200],
-  ])("answers the health request %j with %i", async (request, status) => {
+  ])("responds to the health request %j with %i", async (request, status) => {
     const { agent, talk } = await serve({ token: "secret" });
     agent.link = { isReady: false, isAnswering: true, fault: "it has met nobody" };
 

@@ -12,7 +12,7 @@ describe("unread responses", () => {
     return { keep, closed };
   }
 
-  it("count once if they are equal, however many clients wait", () => {
+  it("count only once towards the budget if they are identical, however many clients wait", () => {
     const { keep, closed } = bodies(500);
 
     for (const letter of "abcde".repeat(100)) keep(letter);
@@ -45,7 +45,8 @@ describe("unread responses", () => {
       readToken: "read",
       limits: { unreadBytes: 1 },
     });
-    // Larger than the kernel's socket buffers.
+    // Make the response larger than the kernel's socket buffers, so that the unread part stays in
+    // the server's memory.
     const motto = "x".repeat(12_000_000);
     const begin = async (token: string, name: string) => {
       agent.list = [member(name, { motto })];

@@ -34,13 +34,16 @@ function file(name: string, content: string | Buffer): string {
   return join(folder, name);
 }
 
-/** Trusts only this certificate. */
+/** Sends an HTTPS request from a client that trusts only the certificate `trusted`. */
 function ask(port: number, trusted: typeof old, path: string, token = ""): RawClient {
   const socket = connect({ port, host: "127.0.0.1", ca: readFileSync(trusted.httpCertFile) });
   return rawClient(socket, `GET ${path} HTTP/1.1\r\nAuthorization: Bearer ${token}\r\n\r\n`);
 }
 
-/** Checks whether a client that trusts only this certificate gets a response. */
+/**
+ * Whether the server presents the certificate `trusted`, tested with a client that trusts no other
+ * certificate.
+ */
 async function shows(port: number, trusted: typeof old): Promise<boolean> {
   const client = ask(port, trusted, "/healthz");
   const text = await client.firstText;
@@ -54,7 +57,7 @@ describe("the HTTP secret files", () => {
     ["as UTF-16", (text) => Buffer.from(`\ufeff${text}`, "utf16le")],
     ["indented", (text) => text.replaceAll(/^/gm, "    ")],
     ["without the last line break", (text) => text.trim()],
-  ])("are read the same %s", async (_, save) => {
+  ])("give the same values when saved %s", async (_, save) => {
     const saved = {
       httpReadTokenFile: file("token", save("pässword\n")),
       httpCertFile: file("cert", save(readFileSync(old.httpCertFile, "utf8"))),
@@ -115,7 +118,10 @@ describe("HTTPS", () => {
 describe("a certificate", () => {
   const limits = { renewalMs: 5 };
 
-  /** Puts the files behind a directory symlink, as Kubernetes does when it mounts a secret. */
+  /**
+   * Puts the certificate and key files behind a directory symlink, as Kubernetes does when it
+   * mounts a secret.
+   */
   function mount(first: typeof old): typeof old & { renew: (next: typeof old) => void } {
     const link = join(mkdtempSync(join(folder, "mount-")), "..data");
     let count = 0;
@@ -196,7 +202,7 @@ describe("a reload", () => {
     await expect.poll(() => agent.events.readerCount, soon).toBe(0);
   });
 
-  it("replaces the read token and the names, and ends the streams of the old token", async () => {
+  it("replaces the read token and the allowed host names, and ends the streams of the old token", async () => {
     const limits = { wrongTokenMs: 0 };
     const { server, talk } = await serve({ token: "all", readToken: "old", limits });
     const follow = (token: string, host = "localhost"): RawClient =>

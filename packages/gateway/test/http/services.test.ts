@@ -108,7 +108,7 @@ describe("a drain on an agent that supports only tags", () => {
   });
 
   it.each(["PUT", "DELETE"])(
-    "is not found by %s for a service that the member lacks",
+    "returns 404 to %s for a service that the member lacks",
     async (method) => {
       const { status, text } = await api.ask(method, "/v1/drain?service=wbe");
 

@@ -79,7 +79,7 @@ describe("a stream", () => {
     expect(reader.text()).toContain("last-event-id: 999\r\n");
   });
 
-  it("of a query is kept alive while no member answers", async () => {
+  it("of a query is kept alive while no member responds", async () => {
     const { agent, talk } = await serve({ limits: { keepAliveMs: 10 } });
     endlessQueries(agent);
 

@@ -23,7 +23,7 @@ function linesOf({
 }
 
 describe("the metrics page", () => {
-  it("counts held instances and standbys apart, and shows the last resort", () => {
+  it("counts held instances and standbys separately, and shows when the last resort is in use", () => {
     const members = ["held", "standby", "standby"].map((state, index) =>
       member(`m${index}`, { "service.db": "80:critical", "serf.withheld": `db:${state}` }),
     );

@@ -22,7 +22,10 @@ function start(nodeName: string, config: Partial<AgentConfig> = {}) {
   return startNode({ config: { ...usual, logLevel: "err", profile: "local", ...config } });
 }
 
-/** Reads the instances to which a node would route traffic, with their tags. */
+/**
+ * Returns a polling assertion on the node's usable instances. The polled value lists each instance
+ * as `id:tag:tag`, separated by spaces.
+ */
 function served({ httpUrl }: RunningNode) {
   const read = async () => {
     const services = await Promise.all(
@@ -50,7 +53,7 @@ async function folder() {
 }
 
 it.each(["127.0.0.1", loopback.host])(
-  "readers get the program's instances and the agent's, across a reload and new tags: %s",
+  "consumers see both the application's and the agent's instances, across a reload and a tag change: %s",
   { timeout: 60_000 },
   async (host) => {
     const bind = `${host}:0`;
@@ -157,7 +160,7 @@ it("an application can still take over a simple instance by deleting its tag", a
   expect((await node.agent.services.list()).instances).toMatchObject([{ id: "cache" }]);
 });
 
-it.each([followServices, followAny])("followServices takes a node", async (follow) => {
+it.each([followServices, followAny])("followServices accepts a node", async (follow) => {
   await using node = await start(SHOP);
   await announceService(node, WEB);
 

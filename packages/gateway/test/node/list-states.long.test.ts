@@ -39,7 +39,10 @@ function start(nodeName: string, config: Partial<AgentConfig>): Promise<Node> {
   return startNode({ config: { nodeName, bind: ANY, ...servers, ...config }, log });
 }
 
-/** Starts a node whose list contains the service `web` and has the given state. */
+/**
+ * Starts a node whose catalogue contains the service `web`. Its list state is the one described by
+ * `column`, a column heading in the manual's table.
+ */
 async function balancerIn(column: string, folder: string): Promise<Node> {
   const tags = { "service.web": "8080:passing" };
   if (column.startsWith("unknown")) {
@@ -58,7 +61,8 @@ async function balancerIn(column: string, folder: string): Promise<Node> {
   const first = await start("lb", config);
   await expect.poll(() => statusOf(first), { timeout: 30_000 }).toBe("complete");
   if (column === "complete") {
-    // A local instance stays usable after the other member is gone.
+    // The member `web` is closed when this function returns, so give this node its own instance,
+    // which stays usable.
     await first.serf.setTags(tags);
     return first;
   }
@@ -73,7 +77,10 @@ async function statusOf({ httpUrl }: Node): Promise<string> {
   return status.list.state;
 }
 
-/** Fetches the URLs and returns the distinct results. */
+/**
+ * Fetches the URLs and returns their distinct outcomes, in the wording of the manual's table:
+ * "answers" for status 200 or 404, and otherwise the status code.
+ */
 async function ask(...urls: string[]): Promise<string> {
   const codes = await Promise.all(urls.map(async (url) => (await fetch(url)).status));
   const results = codes.map((code) => (code === 200 || code === 404 ? "answers" : `${code}`));
@@ -93,7 +100,10 @@ function resolve({ dnsAddress = "" }: Node, name: string): Promise<string> {
     .then((result) => (result === expected ? "answers" : result.slice(1)));
 }
 
-/** Reports how `serf render -once` treats an existing file and a new file. */
+/**
+ * Renders a template once, as `serf render -once` does, to an existing file and to a new file.
+ * Returns the outcome for each file, in the wording of the manual's table.
+ */
 async function render({ rpcAddress = "" }: Node, folder: string): Promise<readonly string[]> {
   const [source, old, fresh] = [join(folder, "in"), join(folder, "old"), join(folder, "fresh")];
   await writeFile(source, "{% for s in services.web %}{{ s.address }}{% endfor %}");
@@ -111,12 +121,12 @@ async function render({ rpcAddress = "" }: Node, folder: string): Promise<readon
   return (await Promise.all(texts)).map((text) => (text.includes(":8080") ? written : text));
 }
 
-it("the table has every state", () => {
+it("the manual's table covers every list state", () => {
   expect(columns).toEqual(["complete", "remembered", "unknown", "unknown and ready"]);
 });
 
 it.each(columns)(
-  "every API behaves as the table says for: %s",
+  "every API behaves as the manual's table specifies for: %s",
   { timeout: 120_000 },
   async (column) => {
     const folder = await mkdtemp(join(tmpdir(), "list-states-"));

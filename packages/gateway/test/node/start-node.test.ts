@@ -21,7 +21,7 @@ function start(nodeName: string, config: Partial<AgentConfig> = {}) {
 
 const freeAddress = async (): Promise<string> => `127.0.0.1:${await freePort()}`;
 
-/** Rejects if the port is in use. */
+/** Checks that a port is free by briefly listening on it. Rejects if the port is in use. */
 async function listenOnce(port: number): Promise<void> {
   const server = createServer();
   await once(server.listen(port, "127.0.0.1"), "listening");

@@ -7,7 +7,10 @@ function push(feed: RecordFeed, ...names: readonly string[]): void {
   for (const name of names) feed.push({ event: "user", name, fields: { name } });
 }
 
-/** Reads all available records, as names or gap details. */
+/**
+ * Reads all available records. Returns the name of each event, and the details of each gap (a
+ * notice of missed records).
+ */
 async function read(reader: FeedReader): Promise<readonly unknown[]> {
   const seen: unknown[] = [];
   for (;;) {

@@ -19,7 +19,7 @@ interface CertificateOptions {
 const DAY_MS = 86_400_000;
 const LOOPBACK_ADDRESSES = [Buffer.of(127, 0, 0, 1), Buffer.alloc(16).fill(1, 15)];
 
-/** ASN.1 tags. The last four are specific to their place in a certificate. */
+/** ASN.1 tags. The last four are context-specific tags, which RFC 5280 defines for certificates. */
 const TAG = {
   boolean: 0x01,
   integer: 0x02,
@@ -112,7 +112,10 @@ function distinguishedName(commonName: string): Buffer {
   );
 }
 
-/** RFC 5280 requires a two-digit year until 2049. */
+/**
+ * Encodes the time that is `days` from now. RFC 5280 requires UTCTime (a two-digit year) until the
+ * end of 2049, and GeneralizedTime after that.
+ */
 function daysFromNow(days: number): Buffer {
   const date = new Date(Date.now() + days * DAY_MS);
   const digits = date.toISOString().replaceAll(/[-:T]|\.\d+/g, "");

@@ -9,7 +9,7 @@ import { parseListenAddress } from "../../src/listen-address.ts";
 import { member } from "./members.ts";
 import { ScriptedAgent } from "./scripted-agent.ts";
 
-/** For `expect.poll`. */
+/** Options for `expect.poll`: poll every 5 ms, for up to 30 s. */
 export const soon = { timeout: 30_000, interval: 5 };
 
 /** A raw connection and the data received on it. */
@@ -21,13 +21,13 @@ export interface RawClient {
   readonly firstText: Promise<string>;
 }
 
-/** A scripted agent behind a real server. */
+/** A fake agent behind a real HTTP server. */
 export interface ServedAgent {
   readonly agent: ScriptedAgent;
   readonly server: ReloadableHttpServer;
   readonly port: number;
   readonly warnings: readonly string[];
-  /** Connects, and sends these bytes. */
+  /** Opens a new connection to the server, and sends `request` verbatim. */
   readonly talk: (request: string, options?: { readonly allowHalfOpen: boolean }) => RawClient;
 }
 
@@ -63,7 +63,7 @@ export async function serve(more: Partial<ServerOptions> = {}): Promise<ServedAg
 /** Sends a request over a socket, and collects what comes back. */
 export function rawClient(socket: Socket, request: string): RawClient {
   let [text, isClosed] = ["", false];
-  // A reset is one way in which the server closes a connection.
+  // Ignore socket errors, because the server may close a connection by resetting it.
   socket.on("error", () => {});
   const firstText = new Promise<string>((resolve) => {
     socket.on("data", (chunk) => resolve((text += chunk.toString())));

@@ -8,7 +8,9 @@ import {
 import { hashedDocument } from "@x/serf/services/node";
 import type { ClusterCatalogue, ClusterMember } from "../../src/agent/cluster-agent.ts";
 
-/** A member with an address of its own. */
+/**
+ * Builds a member. Its address is 10.0.0.1, unless `more.address` gives the bytes of another one.
+ */
 export function member(
   name: string,
   tags: Readonly<Record<string, string>> = {},
@@ -48,14 +50,17 @@ export const hostileTexts: readonly string[] = [
   'a"b\\c\n# HELP x',
 ];
 
-/** Builds the catalogue of the member `own`, which is partitioned if all its peers have failed. */
+/**
+ * Builds a catalogue in which the member named `own` is the local member. The catalogue treats that
+ * member as partitioned if all other members have failed.
+ */
 export function cutOffCatalogue(members: readonly ClusterMember[]): ClusterCatalogue {
   const catalogue = new Catalogue<ClusterMember>();
   catalogue.update({ self: "own", members }, 0);
   return catalogue;
 }
 
-/** An instance in a test: it passes unless `state` says otherwise. */
+/** The description of a service instance for a test. Its `state` defaults to `passing`. */
 export type Offer = InstanceFieldsInput & Partial<Pick<AnnouncedInstance, "state">>;
 
 /** Adds a member and its service document to the catalogue. The local member is named `own`. */
@@ -73,7 +78,7 @@ export function enter(
   catalogue.addDocument(hash, bytes, 0);
 }
 
-/** The bytes of `fd00::LAST`. */
+/** Returns the 16 bytes of an IPv6 address in `fd00::/120` whose final byte is `last`. */
 export function ip6(last: number): readonly number[] {
   return [0xfd, ...Array.from({ length: 14 }, () => 0), last];
 }

@@ -28,7 +28,10 @@ export interface TextResponse {
 }
 
 const ajv = new Ajv2020({ strict: false });
-/** Shared by all apps, because building and compiling the document is slow. */
+/**
+ * The cached OpenAPI document. All clients share it, because building the document and compiling
+ * its schemas is slow.
+ */
 let document: Document | undefined;
 
 /** A client that validates every response against the app's OpenAPI document. */
@@ -39,7 +42,11 @@ export class OpenApiCheckedClient {
     this.#app = app;
   }
 
-  /** @param body - a string is sent verbatim, and any other value as JSON. */
+  /**
+   * Sends a request, and validates the response against the OpenAPI document.
+   *
+   * @param body - a string is sent verbatim, and any other value as JSON.
+   */
   async ask(
     method: string,
     path: string,

@@ -48,7 +48,7 @@ export class ScriptedAgent implements ClusterAgent {
   callResult: object = {};
   /** The method name and arguments of every mutating call. */
   readonly calls: unknown[] = [];
-  /** The error with which the next mutating call fails. */
+  /** If set, every mutating call fails with this error. */
   failure: RpcError | undefined;
 
   get list(): readonly ClusterMember[] {

@@ -1,4 +1,7 @@
-/** One member's values can neither break a file nor stop its updates. */
+/**
+ * Tests that a malicious member's name or tags can neither inject text into a rendered file nor
+ * stop the file from being updated.
+ */
 import { portTagCatalogue } from "@x/serf/services";
 import fc from "fast-check";
 import { Liquid } from "liquidjs";
@@ -37,7 +40,7 @@ describe("template taint tracking", () => {
   });
 
   it.each(["text", "origins", "origins[0].text", "valueOf", "toString", "toJSON"])(
-    "gives no way to a marked text through .%s",
+    "does not expose a tainted string through .%s",
     (property) => {
       expect(each(`{{ m.tags.x.${property} }}`, pair("ok", EVIL)).text).toBe("");
     },
@@ -59,7 +62,8 @@ describe("template taint tracking", () => {
       try {
         return each(`{{ ${use} }}`, members).text;
       } catch {
-        // Most filters do not accept all these arguments. Then no file is written.
+        // Most filters reject some of these arguments. A failed render writes no file, so it cannot
+        // leak the value.
         return "";
       }
     };

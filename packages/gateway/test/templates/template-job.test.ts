@@ -25,7 +25,7 @@ describe.skipIf(process.platform === "win32")("a template's commands", () => {
     return { outcome: await job.update(members), reports };
   }
 
-  it("run although the template reads a field that does not exist, which is reported", async () => {
+  it("run even if the template reads an unknown field, and that field is reported", async () => {
     writeFileSync(join(folder, "wrong"), "{{ members[0].address }}");
 
     expect((await update("empty", { source: "wrong", command: "echo ran" })).reports).toEqual([
@@ -43,7 +43,7 @@ describe.skipIf(process.platform === "win32")("a template's commands", () => {
     expect(readFileSync(join(folder, "out"), "utf8")).toBe("a ");
   });
 
-  it("say why they failed", async () => {
+  it("have their failure reason reported", async () => {
     expect(await update("late", { command: "echo no port >&2; exit 3" })).toEqual({
       outcome: "failed",
       reports: [
@@ -58,7 +58,7 @@ describe.skipIf(process.platform === "win32")("a template's commands", () => {
     });
   });
 
-  it("may leave a server that prints later", async () => {
+  it("may leave a server running, whose later output is still logged", async () => {
     const go = join(folder, "go");
     const server = `(until test -e ${go}; do sleep 0.02; done; echo a log line; echo alive >&2) &`;
 

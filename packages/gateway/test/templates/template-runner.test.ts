@@ -29,7 +29,11 @@ afterEach(() => {
   rmSync(folder, { recursive: true, force: true });
 });
 
-/** @param commands - the command for each output file name. */
+/**
+ * Creates `runner`, with one template job for each output file.
+ *
+ * @param commands - maps each output file name to the command that runs after the file is written.
+ */
 async function start(commands: Readonly<Record<string, string>>): Promise<void> {
   const report = (text: string): void => void reports.push(text.replaceAll(`${folder}/`, ""));
   const jobs = await Promise.all(
@@ -56,7 +60,8 @@ describe("TemplateRunner", () => {
     const following = runner.follow();
 
     fail("b");
-    // The runner keeps pinging the cluster because `c` is unresponsive.
+    // `c` does not ack pings but is not yet marked as failed, so the runner keeps pinging the
+    // cluster and postpones the write.
     await expect.poll(() => agent.calls.length, patience).toBeGreaterThan(2);
     expect(file()).toBe("a b c ");
     fail("c");
@@ -123,7 +128,7 @@ describe.skipIf(process.platform === "win32")("the commands of a TemplateRunner"
     expect(file("loaded")).toBe("a b c a b c ");
   });
 
-  it("run again after a failure, without a change of members", async () => {
+  it("run again after a failure, even if no member has changed", async () => {
     await start({ one: `cd ${folder}; test -e up && cp one loaded` });
     expect(await runner.updateAll()).toBe(false);
 

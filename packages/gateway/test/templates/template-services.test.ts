@@ -22,7 +22,7 @@ describe("services in a template", () => {
     member("g", { role: "web" }, { address: ip6(7) }),
   ]);
 
-  it("are the usable instances, by the name of their member", () => {
+  it("are the usable instances, sorted by member name", () => {
     const source =
       "{% for s in services.web %}{{ s.name }} {{ s.address }} {{ s.state }}\n{% endfor %}";
 
@@ -150,7 +150,7 @@ describe("instances in a template", () => {
   });
 
   it.each(["id", "service_tags", "meta.k", "meta.k | url_encode | url_decode"])(
-    "leave out only the one whose %s is no word",
+    "omit only the instance whose %s needs quoting",
     (field) => {
       const source = `{% for s in services.app %}{{ s.${field} }}{% endfor %} {{ members.size }}`;
 

@@ -13,9 +13,12 @@ describe("the value of -template", () => {
     ],
     ["win32", "in:\\\\?\\C:\\out", ["in", "\\\\?\\C:\\out", ""]],
     ["win32", "a:b", ["a", "b", ""]],
-  ] as const)("on %s is split: %s", (platform, text, [source, target, command]) => {
-    expect(parseSpecOn(platform, text)).toEqual({ source, target, command });
-  });
+  ] as const)(
+    "is split into source, target and command on %s: %s",
+    (platform, text, [source, target, command]) => {
+      expect(parseSpecOn(platform, text)).toEqual({ source, target, command });
+    },
+  );
 
   it.each([
     ["in::curl -u SECRET", "in…"],
@@ -28,7 +31,7 @@ describe("the value of -template", () => {
     );
   });
 
-  it("needs an OUT after a path with a drive", () => {
+  it("requires an output path after an input path with a drive letter", () => {
     expect(() => parseSpecOn("win32", "C:\\in")).toThrow("expected IN:OUT");
   });
 });
