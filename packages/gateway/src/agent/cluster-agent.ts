@@ -35,7 +35,7 @@ export type ClusterCatalogue = CatalogueView<ClusterMember>;
  * Both fields are updated in place.
  */
 export interface ServiceList {
-  /** The catalogue is updated in place, so this object stays the same for the agent's lifetime. */
+  /** The service catalogue. It is the same object for the agent's lifetime, updated in place. */
   readonly catalogue: ClusterCatalogue;
   readonly state: ListState;
 }
@@ -58,7 +58,7 @@ export interface ClusterQuery {
   readonly tags: Readonly<Record<string, string>>;
   readonly ack: boolean;
   readonly relayFactor: number;
-  /** A value of 0 selects the agent's default timeout. */
+  /** How long members have to respond, in milliseconds. 0 selects the agent's default timeout. */
   readonly timeoutMs: number;
 }
 

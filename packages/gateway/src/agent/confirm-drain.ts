@@ -7,9 +7,9 @@ import {
 import { RpcError, type RpcEvent } from "@x/agent/rpc-client";
 
 /**
- * Responds if the event is a draining member's query that asks consumers to confirm the drain. All
- * other events are ignored. An agent that responds to this query itself never forwards it to the
- * gateway.
+ * Responds to a `serf.confirm` query, with which a draining member asks whether consumers have seen
+ * its drain. All other events are ignored. If the agent supports this query itself, the query never
+ * reaches the gateway.
  */
 export async function confirmDrain(
   event: RpcEvent,
@@ -22,8 +22,9 @@ export async function confirmDrain(
   try {
     await connection.call((client) => client.respond(event.id, response));
   } catch (error) {
-    // Ignore RPC errors, because the draining member retries. Another gateway may have responded
-    // first, or our token may lack the permission.
+    // The agent may reject the response, for example because another gateway responded first or our
+    // token lacks the permission. RPC errors are safe to ignore, because the draining member
+    // repeats its query.
     if (!(error instanceof RpcError)) throw error;
   }
 }

@@ -19,7 +19,8 @@ export async function copyStream<Item>(
       droppedCount = stream.droppedCount;
     }
   } catch (error) {
-    // Ignore a lost connection, because the client reconnects and adds a gap record then.
+    // Treat an RPC error as a lost connection. The caller adds a gap record once it has
+    // reconnected.
     if (!(error instanceof RpcError)) throw error;
   }
 }

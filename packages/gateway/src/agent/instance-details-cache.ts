@@ -12,8 +12,9 @@ import type { ClusterInstance } from "./last-resort-view.ts";
 /** How long details are cached, unless an instance changes state. */
 const CACHE_TTL_MS = 1_000;
 /**
- * The cache TTL per requested instance, because each instance may need its own query. The total TTL
- * is kept between one and five times `CACHE_TTL_MS`.
+ * Scales the cache TTL with the number of instances requested, because fetching details may cost
+ * one query per instance. The resulting TTL is clamped to between one and five times
+ * `CACHE_TTL_MS`.
  */
 const CACHE_TTL_PER_INSTANCE_MS = 50;
 
@@ -21,8 +22,9 @@ const CACHE_TTL_PER_INSTANCE_MS = 50;
 type Details = Promise<readonly (InstanceDetails | undefined)[]>;
 
 /**
- * The cached details, by agent and then by the requested instances and their states. An agent is
- * identified by its event feed, because all wrappers of one agent share that object.
+ * One cache of details per agent, keyed by the requested instances and their states. The outer key
+ * is the agent's `events` object instead of the agent itself, so that an agent and its wrappers
+ * (such as the redacted view) share one cache.
  */
 const cache = new WeakMap<ClusterAgent["events"], Map<string, Details>>();
 

@@ -32,16 +32,17 @@ export interface FreshnessOptions {
  */
 export async function currentList(agent: ClusterAgent): Promise<ServiceList> {
   const list = await listOf(agent, {});
-  // Call `members` only so that it throws if the agent is unreachable.
+  // An empty list may mean that the agent has never been reached. `members` throws in that case,
+  // and its result is not needed.
   if (list.state === "unknown" && list.catalogue.members().length === 0) await agent.members();
   return list;
 }
 
 /**
- * Returns a list that is safe for routing traffic.
+ * Returns a service list that is safe for routing traffic.
  *
- * @throws {RpcError} if the list is unknown and the agent is not ready, so that clients keep their
- * old list instead of switching to a partial list.
+ * @throws {RpcError} if the list state is `unknown` and the agent is not ready. The list may then
+ *   be partial, and an error makes clients keep the list that they already have.
  */
 export async function readyList(
   agent: ClusterAgent,
@@ -64,9 +65,10 @@ export function requireKnown({ state }: ServiceList, { link }: ClusterAgent): vo
 }
 
 /**
- * Returns the list for rendering templates. An `unknown` list must not overwrite existing files.
+ * Returns the service list from which templates are rendered to files. If the list's state is
+ * `unknown`, the caller must not overwrite existing files.
  *
- * @returns `undefined` while no file may be written.
+ * @returns `undefined` if no file may be written yet, for example because the agent is unreachable.
  */
 export async function listForFiles(
   agent: ClusterAgent,
@@ -80,14 +82,19 @@ export async function listForFiles(
   return (list.state === "remembered" ? isAnswering : isReady) ? list : undefined;
 }
 
-/** Waits until a more complete service list is not expected any more, or `signal` is aborted. */
+/**
+ * Waits for as long as the service list is still loading (`isPending`), or until `signal` aborts.
+ */
 export async function waitWhilePending(agent: ClusterAgent, signal?: AbortSignal): Promise<void> {
   const pause = (): Promise<boolean> =>
     delay(POLL_INTERVAL_MS, true, { signal }).catch(() => false);
   while ((await pause()) && (await isPending(agent)));
 }
 
-/** Checks whether a more complete list is expected soon. */
+/**
+ * Checks whether the service list is still loading: it is incomplete, and is likely to become more
+ * complete within a minute. Returns `false` if the agent is not responding.
+ */
 export async function isPending(agent: ClusterAgent): Promise<boolean> {
   const { isAnswering, incomplete } = agent.link;
   return isAnswering && incomplete !== undefined && (await agent.serviceList(0)).isPending;

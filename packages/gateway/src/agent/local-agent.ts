@@ -122,7 +122,7 @@ export class LocalAgent implements ClusterAgent {
     );
     return {
       asked,
-      // The agent buffers all results until they are read.
+      // No responses are dropped, because the in-process agent buffers them until they are read.
       droppedCount: 0,
       [Symbol.asyncIterator]: () => answers[Symbol.asyncIterator](),
       close: () => answers.close(),
@@ -169,8 +169,9 @@ export class LocalAgent implements ClusterAgent {
   }
 
   /**
-   * Calls the backend and wraps any error in a `remote` `RpcError`. The messages of backend errors
-   * are intended for clients, and this wrapper marks them as such.
+   * Calls the in-process agent, and rethrows any error as an `RpcError` with the code `remote`.
+   * That code means "the agent rejected the request", so the client gets the error's message
+   * instead of a generic internal error.
    */
   async #callBackend<Value>(call: (backend: Backend) => Value | Promise<Value>): Promise<Value> {
     try {

@@ -27,7 +27,10 @@ export class LogFeeds {
     this.#open = open;
   }
 
-  /** Returns the feed for this level and above. `fault` is non-empty while it is disconnected. */
+  /**
+   * Returns the feed of log lines at this level and above. `fault` says why the log's source is
+   * disconnected, and is empty while the source is connected.
+   */
   async read(level: string): Promise<{ readonly feed: RecordFeed; readonly fault: string }> {
     const { feed, source } = this.#logs.get(level) ?? this.#start(level);
     return { feed, fault: (await source).disconnectReason };

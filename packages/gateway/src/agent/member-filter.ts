@@ -10,8 +10,8 @@ import { RequestFilters } from "@x/serf/node/internal";
 import type { ClusterMember, ClusterQuery } from "./cluster-agent.ts";
 
 /**
- * The maximum size of a filter expression. It bounds the CPU time spent on compiling, which is
- * spent even on an expression that is then rejected.
+ * The maximum size of a filter's regular expression. Compiling costs CPU time even if the
+ * expression turns out to be invalid, and this limit bounds that cost.
  */
 export const EXPRESSION_BYTE_LIMIT = 4096;
 
@@ -28,10 +28,11 @@ export interface MemberFilter {
 type TagExpressions = Readonly<Record<string, string>> | readonly (readonly [string, string])[];
 
 /**
- * Selects members whose values match the anchored expressions.
+ * Selects the members whose name, status and tags match the filter's regular expressions.
  *
- * As in HashiCorp Serf, anchors are added without a group, so in an alternation `^` applies only to
- * the first branch and `$` only to the last.
+ * Each expression is anchored by adding `^` and `$`. As in HashiCorp Serf, no parentheses are
+ * added, so `a|b` becomes `^a|b$` and matches any value that starts with `a` or ends with `b`.
+ *
  * Source: RPC specification §5.1, members-filtered.
  *
  * @throws {RpcError} `remote` if an expression is invalid or the CPU budget is exceeded.
@@ -48,7 +49,8 @@ export function filterMembers(
 }
 
 /**
- * Returns the names of the live members that match a query's unanchored filters.
+ * Returns the names of the live members that match a query's name and tag filters. A tag expression
+ * is not anchored, so it can match any part of the tag's value.
  *
  * @throws {RpcError} `remote` if an expression is invalid or the CPU budget is exceeded.
  */
@@ -79,8 +81,8 @@ function tagTests(tags: TagExpressions): StringPredicate[] {
 }
 
 /**
- * Returns the members that pass all tests. The tests share one CPU budget for compiling and
- * matching.
+ * Returns the members that match every regular expression in `tests`. Compiling and matching the
+ * expressions draws on a single CPU time budget.
  */
 function matching(
   members: readonly ClusterMember[],

@@ -1,4 +1,7 @@
-/** Creates `serf doctor` findings for missing members that only the gateway remembers. */
+/**
+ * Creates `serf doctor` findings for members that the agent has not seen since it restarted, and
+ * that only the gateway still remembers.
+ */
 import type { Finding } from "@x/agent/doctor";
 import { harmless } from "@x/agent/formats/internal";
 import type { MissingMember } from "./cluster-agent.ts";

@@ -12,7 +12,11 @@ export interface RemoteAddress {
   readonly authKey: string;
 }
 
-/** @throws {RpcError} */
+/**
+ * Opens an RPC connection to the agent.
+ *
+ * @throws {RpcError} if the connection fails or the agent rejects the token.
+ */
 export function dialAgent(
   { address, authKey }: RemoteAddress,
   signal: AbortSignal | undefined,

@@ -52,8 +52,8 @@ export interface RemoteAgentOptions extends RemoteAddress {
 
 /**
  * The default maximum age of the cached member list. It is long enough for a burst of requests to
- * share one RPC call. It is shorter than a process takes to start, so a command that is run after a
- * change sees that change.
+ * share one RPC call. Starting a process takes longer than this, so a CLI command that runs after a
+ * change never gets the outdated list.
  */
 const DEFAULT_AGE_MS = 5;
 
@@ -177,7 +177,8 @@ export class RemoteAgent implements ClusterAgent {
           filterNodes: nodes,
           filterTags: tags,
         },
-        // Abort if the agent hangs, so that the timeout is not blamed on the other members.
+        // Abort the query if the agent hangs. Otherwise the query would time out, and the queried
+        // members would wrongly be reported as not responding.
         { signal: this.#connection?.silence },
       );
       await answers.ready;
@@ -231,9 +232,9 @@ export class RemoteAgent implements ClusterAgent {
   }
 
   /**
-   * Returns the missing members that the agent reports (`ofAgent`) and those that only the gateway
-   * remembers (`ofGateway`). The latter exist because an agent without a snapshot forgets its
-   * members when it restarts.
+   * Returns the members that were known before the agent restarted and have not been seen since.
+   * `ofAgent` lists those that the agent reports. `ofGateway` lists those that only the gateway
+   * remembers, because an agent without a snapshot forgets its members when it restarts.
    */
   async #findMissing(): Promise<Record<"ofAgent" | "ofGateway", readonly MissingMember[]>> {
     const load = async (client: RpcClient): Promise<readonly MissingMember[]> =>
@@ -259,7 +260,8 @@ export class RemoteAgent implements ClusterAgent {
       void confirmDrain(event, connection, this.#replicator.reader);
       return eventRecord(event);
     }).catch((error: unknown) => {
-      // `link` already reports timeouts and disconnects. Reconnect after any other error.
+      // Timeouts and disconnects need no action here, because the replicator detects them and
+      // reports them in `link`. For any other error, drop the connection to force a reconnect.
       if (!(error instanceof RpcError) || error.code === "remote")
         this.#replicator.remote.drop(String(error));
     });
@@ -267,7 +269,8 @@ export class RemoteAgent implements ClusterAgent {
 
   #noteLoss(): void {
     this.#wasDisconnected = true;
-    // Close the dedicated connections, which would wait forever for a hung agent.
+    // If the agent hung before the main connection was lost, close the dedicated connections too.
+    // Their calls would otherwise wait forever for a response.
     if (this.#wasSilent) void this.#closeDedicatedClients();
   }
 

@@ -1,6 +1,7 @@
 /**
- * The exported agent classes. They extend the internal classes with the constructor signature and
- * the service list methods of published versions, for backward compatibility.
+ * The exported `LocalAgent` and `RemoteAgent` classes. They are thin subclasses of the internal
+ * classes, and keep the constructor signature and service list methods that published versions
+ * have.
  */
 import { isPending, listForFiles, waitWhilePending } from "../agent/list-state-policy.ts";
 import { LocalAgent as InnerLocalAgent } from "../agent/local-agent.ts";
@@ -46,15 +47,15 @@ export class RemoteAgent extends InnerRemoteAgent {
    * @throws {RpcError} `remote` if the agent rejects the token.
    */
   static override open(options: RemoteAgentOptions): Promise<RemoteAgent> {
-    // The cast is safe because the inherited method instantiates the class that it is called on.
+    // The cast is safe, because the base class's `open` calls `new this()` and `this` is our class.
     return super.open.call(RemoteAgent, options) as Promise<RemoteAgent>;
   }
 
   /** Returns the list from which a new output file would be rendered. @internal */
   async listForFiles(): Promise<TrustedList | undefined> {
     let list = await listForFiles(this, 0);
-    // One lost response is enough to delay a service document. Wait for the pending documents, as
-    // the template runner does before its first render.
+    // The service list may still be loading, for example because the response to a service document
+    // request was lost. Wait for it, as the template runner does before its first render.
     if (list === undefined && (await isPending(this))) {
       await waitWhilePending(this);
       list = await listForFiles(this, 0);

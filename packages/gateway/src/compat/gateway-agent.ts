@@ -14,7 +14,10 @@ import type { KeptCatalogue, TrustedList } from "./released-lists.ts";
 
 export type { AgentLink };
 
-/** The `ClusterAgent` properties that are absent, optional or less strict in released versions. */
+/**
+ * The `ClusterAgent` properties that the public `GatewayAgent` interface omits or declares more
+ * loosely, for backward compatibility. `completeAgent` supplies them.
+ */
 type Later = "link" | "services" | "serviceList" | "missingMembers" | "call";
 
 /**
@@ -46,8 +49,8 @@ export interface GatewayAgent extends Omit<ClusterAgent, Later> {
 }
 
 /**
- * The catalogues that the gateway builds for agents that have none. An agent is identified by its
- * event feed, because all wrappers of one agent share that object.
+ * The substitute catalogue of each agent that has no `catalogue` method. The key is the agent's
+ * `events` object instead of the agent itself, so that an agent and its wrappers share one entry.
  */
 const STAND_INS = new WeakMap<GatewayAgent["events"], StandIn>();
 
@@ -56,7 +59,12 @@ interface StandIn {
   isTrusted: boolean;
 }
 
-/** Adds the missing methods to an agent. Built-in agents are returned unchanged. */
+/**
+ * Wraps a user-written agent so that it implements all of `ClusterAgent`. Built-in agents are
+ * returned unchanged.
+ *
+ * @param use - `answers` if the agent backs a server, or `files` if it backs templates.
+ */
 export function completeAgent(agent: GatewayAgent, use: "answers" | "files"): ClusterAgent {
   if ("serviceList" in agent) return agent as ClusterAgent;
   const later: Pick<ClusterAgent, Later> = {
@@ -74,7 +82,8 @@ export function completeAgent(agent: GatewayAgent, use: "answers" | "files"): Cl
         agent,
       ),
   };
-  // Proxy a derived object, because a proxy cannot override frozen properties of its target.
+  // The proxy's target is a new object that inherits from `agent`. If `agent` itself were the
+  // target and were frozen, JavaScript would not let the proxy replace its properties.
   return new Proxy(Object.create(agent) as ClusterAgent, {
     get(_, key) {
       const value: unknown = Reflect.get(Object.hasOwn(later, key) ? later : agent, key);
@@ -83,7 +92,10 @@ export function completeAgent(agent: GatewayAgent, use: "answers" | "files"): Cl
   });
 }
 
-/** Returns the agent's service calls, or a fallback that supports only tag-based drains. */
+/**
+ * Returns the agent's methods for managing services. If it has none, returns substitutes that can
+ * only start and end drains, which they do by changing the member's tags.
+ */
 export function completeServices(
   agent: Pick<GatewayAgent, "services" | "stats" | "updateTags">,
 ): Required<ServiceCalls> {
@@ -131,8 +143,9 @@ async function standIn(agent: GatewayAgent, maxAgeMs: number | undefined): Promi
 }
 
 /**
- * Builds the catalogue for rendering templates, for an agent that has none. Such an agent has no
- * remembered list, so its `link` alone decides whether the catalogue is trusted.
+ * Builds a substitute catalogue for rendering templates, if the agent has no `catalogue` method.
+ * Such an agent has no remembered service list to fall back on. The catalogue is therefore trusted
+ * only while the agent is ready and shows no sign of a partition.
  */
 async function standInForFiles(
   agent: GatewayAgent,

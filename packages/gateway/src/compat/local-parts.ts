@@ -18,7 +18,12 @@ export interface LocalAgentParts {
   readonly authKey: string;
 }
 
-/** @param local - used for tag-based drains if the backend has no service calls. */
+/**
+ * Builds the internal `LocalAgent`'s dependencies from the public constructor argument.
+ *
+ * @param local - methods of the `LocalAgent` being constructed. If the backend cannot manage
+ *   services, drains use these methods to change the member's tags instead.
+ */
 export function completeParts(
   { agent, log, metrics }: LocalAgentParts,
   local: Pick<ClusterAgent, "stats" | "updateTags">,

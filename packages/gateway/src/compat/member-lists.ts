@@ -18,8 +18,11 @@ export function catalogueOf(list: TemplateInput): ClusterCatalogue {
 }
 
 /**
- * Loads a member list into a catalogue. If the list has last-resort members, all members are marked
- * as suspects, which makes the catalogue enable its fallback too.
+ * Loads a member list into a catalogue.
+ *
+ * A non-empty `list.lastResort` means that the agent may be partitioned. To pass that on, every
+ * member is marked as suspected. The catalogue then assumes a partition too, and falls back to
+ * recently failed members.
  */
 export function takeList(
   catalogue: Catalogue<ClusterMember>,

@@ -17,18 +17,19 @@ export interface KeptCatalogue {
   /** The catalogue, which is updated in place. Its contents survive an agent restart. */
   readonly catalogue: ClusterCatalogue;
   /**
-   * Whether the list is complete or remembered, in which case an unlisted entry can be treated as
-   * non-existent.
+   * Whether the catalogue's list state is `complete` or `remembered`. If so, a service or member
+   * that is not in the catalogue can be reported as non-existent.
    */
   readonly isTrusted: boolean;
   /**
-   * Set at startup, while the catalogue cannot be trusted until service documents have been
-   * fetched. Resolves when the wait for those documents ends.
+   * A promise that resolves when the initial wait for service documents ends. It is present only at
+   * startup, while the catalogue is still loading and cannot be trusted yet.
    */
   readonly starting?: Promise<void> | undefined;
   /**
-   * Set while the list is certain to become complete within about a minute, regardless of peers.
-   * Resolves when it does.
+   * Present while the service list is incomplete for a temporary reason: the agent knows only
+   * itself, or service documents are outstanding. The promise resolves once neither applies, which
+   * takes about a minute at most, even if no peer responds.
    */
   readonly completing?: Promise<void> | undefined;
 }
@@ -45,13 +46,14 @@ export interface TrustedList {
    */
   readonly suspects: ReadonlySet<string>;
   /**
-   * Recently failed members, shown as `alive`, as a fallback for responses that would otherwise be
-   * empty. Populated only while the agent may be partitioned.
+   * The members to fall back to if a response would otherwise be empty. These members failed
+   * recently, but are listed here with the status `alive`. The array is empty unless the agent may
+   * be partitioned.
    */
   readonly lastResort: readonly ClusterMember[];
   /**
-   * The live catalogue from which this list was built. If absent, port tags are the only source of
-   * service data.
+   * The catalogue from which this list was built, which keeps being updated. If it is absent,
+   * services are derived from the members' port tags alone.
    */
   readonly catalogue?: ClusterCatalogue;
 }
@@ -86,7 +88,9 @@ export async function trustedList(agent: ClusterAgent, maxAgeMs?: number): Promi
   return toTrustedList(list);
 }
 
-/** Converts a service list. Returns the same object as before if nothing has changed. */
+/**
+ * Converts a `ServiceList` to a `TrustedList`. The result is cached until the catalogue changes.
+ */
 export function toTrustedList({ catalogue }: ServiceList): TrustedList {
   const { revision, suspects } = catalogue;
   const last = LISTS.get(catalogue);

@@ -24,7 +24,7 @@ export class TemplateJob extends InnerJob {
    * @throws if the template is unreadable or invalid. A syntax error includes its position.
    */
   static override open(spec: TemplateSpec, options: TemplateJobOptions): Promise<TemplateJob> {
-    // The cast is safe because the inherited method instantiates the class that it is called on.
+    // The cast is safe, because the base class's `open` calls `new this()` and `this` is our class.
     return super.open.call(TemplateJob, spec, options) as Promise<TemplateJob>;
   }
 

@@ -2,10 +2,10 @@
  * Consul's blocking queries (long polling).
  *
  * A client sends the index (version number) of the last response that it saw, and waits until the
- * response changes. Identical requests share a `Watch`, which recomputes the response when a
- * request arrives or times out, and after a relevant change. The response goes to every client
- * whose index differs from the new index. Indexes are compared only for equality, so stale indexes
- * and indexes from other agents need no special handling.
+ * response changes. Identical requests share one `Watch`. The `Watch` recomputes the response after
+ * a relevant change, and whenever a request arrives or times out. It then responds to every waiting
+ * client whose index differs from the response's index. Indexes are compared only for equality, so
+ * stale indexes and indexes from other agents need no special handling.
  *
  * Source: https://developer.hashicorp.com/consul/api-docs/features/blocking
  */
@@ -46,7 +46,10 @@ export class BlockingQueries<Change> {
     this.#semaphore = new Semaphore(waitForTimeSlice);
   }
 
-  /** Resolves when the index changes or the wait times out. Rejects if `answer` fails. */
+  /**
+   * Returns the query's response once its index differs from `wait.index`, or after `wait.waitMs`.
+   * Rejects if computing the response fails.
+   */
   async read(question: BlockingQuery<Change>, wait: Wait): Promise<IndexedResponse> {
     const { key } = question;
     const watch = this.#watches.get(key) ?? new Watch(question, this.#indexes, this.#semaphore);
@@ -84,7 +87,10 @@ class Semaphore {
     this.#waitForTimeSlice = waitForTimeSlice;
   }
 
-  /** Waits for a permit and a time slice. The caller must call `release` afterwards. */
+  /**
+   * Waits for a semaphore permit, and then until the event loop has time for more request handling.
+   * The caller must call `release` afterwards.
+   */
   async acquire(): Promise<void> {
     if (this.#count < CONCURRENCY_LIMIT) this.#count += 1;
     else await new Promise<void>((resolve) => this.#waiting.push(resolve));
@@ -99,9 +105,9 @@ class Semaphore {
 }
 
 /**
- * If computing a response takes longer than this, the next computation is delayed by
- * `COOLDOWN_FACTOR` times that duration. Otherwise a large cluster, which changes constantly, would
- * keep the CPU busy rebuilding megabytes of health checks.
+ * A response that takes longer than this to compute is followed by a cooldown of `COOLDOWN_FACTOR`
+ * times the computation time. A large cluster changes constantly, so without the cooldown the CPU
+ * would be kept busy rebuilding megabytes of health checks.
  */
 const COSTLY_MS = 10;
 const COOLDOWN_FACTOR = 4;
@@ -182,7 +188,8 @@ class Watch<Change> {
   }
 
   async #respondToReaders(): Promise<void> {
-    // Read-your-writes: a reader that arrives during this computation waits for the next result.
+    // Respond only to the clients that are already waiting. A client that arrives during this
+    // computation waits for the next one, because this result may predate that client's own write.
     const readers = [...this.#readers];
     try {
       const body = await this.question.answer();

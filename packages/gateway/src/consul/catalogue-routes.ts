@@ -40,8 +40,8 @@ const oneService: ScopeOf = (catalogue, name) => ({
 });
 
 /**
- * The scope of a response about one node. It includes the node's services, because a change on
- * another member can turn this node's instances into a last resort.
+ * A response about one node depends on that node and on every service that it hosts. The services
+ * matter because this node's instances can become a last resort when an instance elsewhere fails.
  */
 const oneNode: ScopeOf = (catalogue, name) => {
   const isNamed = (other: string): boolean => other.toLowerCase() === name.toLowerCase();
@@ -62,11 +62,14 @@ const everything: ScopeOf = () => ({
 
 interface ResponseInputs extends Pick<ConsulCall, "name" | "datacenter"> {
   readonly reading: CatalogueView;
-  /** Compiles `?filter`. The predicate has a CPU budget, so do not keep it across an `await`. */
+  /**
+   * Compiles `?filter` to a predicate. Call this again after each `await`, or the CPU time of
+   * unrelated work would be charged to the old predicate's budget.
+   */
   readonly newFilter: () => ItemFilter;
   /**
-   * Converts each subject (a node or an instance) to items with `itemsOf`, and serialises all items
-   * as one JSON array. Applies `?filter` and `?near`.
+   * Builds a JSON array from nodes or instances (`subjects`). The subjects are sorted by `?near`,
+   * `itemsOf` converts each of them to array items, and `?filter` selects among those items.
    */
   readonly listText: <Subject extends { readonly member: ClusterMember }>(
     subjects: readonly Subject[],
@@ -77,7 +80,7 @@ interface ResponseInputs extends Pick<ConsulCall, "name" | "datacenter"> {
 /** How many nodes or instances are serialised before yielding to other work. */
 const BATCH_SIZE = 100;
 
-/** How a route's responses are watched for changes and filtered. */
+/** A route's settings for blocking queries and for filtering. */
 interface ReadRules {
   readonly scopeOf: ScopeOf;
   readonly shape: Shape;
@@ -107,7 +110,8 @@ function get(
       const selection = { ...given, isPassingOnly: given.isPassingOnly && takesPassing === true };
       const list = await call.catalogue();
       const { catalogue } = list;
-      // Never serve a partial cluster-wide list, because clients treat absent entries as removed.
+      // A response that covers the whole cluster must fail while the list state is `unknown`. The
+      // list may be partial, and clients would assume that the missing entries were removed.
       if (scopeOf === everything) requireKnown(list, agent);
       const scope = scopeOf(catalogue, name);
       const near = selection.near === "_agent" ? catalogue.self : selection.near;
@@ -178,8 +182,9 @@ const readRoutes: readonly ConsulRoute[] = [
         allChecksOn(node).filter(({ Status }) => name === "any" || Status === name),
       ),
   ),
-  // Spring Cloud looks for new instances only when the index of this list changes. The body does
-  // not list instances, so `hiddenState` makes the index depend on them.
+  // Spring Cloud looks for new instances only when this endpoint's `X-Consul-Index` changes. The
+  // body lists only service names and tags, so a new instance may not change it. `hiddenState`
+  // makes the index change whenever an instance changes.
   get(
     "/v1/catalog/services",
     "read",
@@ -229,8 +234,8 @@ function constantQuery(key: string, body: string): Parameters<ConsulCall["block"
 }
 
 /**
- * Emulates an empty key/value store. Fabio and Spring Cloud read their settings from the store.
- * They silently use their defaults if it is empty, so a read logs a warning.
+ * Routes that emulate an empty key/value store. Reading a key logs a warning, because clients such
+ * as Fabio and Spring Cloud look for their settings there and silently fall back to defaults.
  */
 const kvRoutes = ["/v1/kv/", "/v1/kv/{name}"].map((path): ConsulRoute => ({
   method: "get",

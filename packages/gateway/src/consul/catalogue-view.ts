@@ -45,7 +45,10 @@ export class CatalogueView {
     return member && isNode(member) ? this.#nodeHealth(member) : undefined;
   }
 
-  /** The tags of each service that the selected nodes have. */
+  /**
+   * Maps each service name to the service tags of its instances. Only instances that match
+   * `?node-meta` and `isWanted` count, and a service without such an instance is omitted.
+   */
   serviceTags(
     isWanted: (instance: Instance<ClusterMember>) => boolean,
   ): Readonly<Record<string, readonly string[]>> {
@@ -71,8 +74,9 @@ export class CatalogueView {
     const selected = (this.#parts.catalogue.service(name)?.instances ?? []).filter(
       (instance) => this.#isSelected(instance.member) && hasTags(instance),
     );
-    // `mostTrusted` drops deprioritised instances if better ones exist. Apply it after filtering,
-    // so that an instance is never dropped in favour of one that does not match the request.
+    // `mostTrusted` drops deprioritised instances, such as those on suspected members, if other
+    // usable instances exist. It must run after the filters. Otherwise it could drop the only
+    // matching instance in favour of an instance that the filters then remove.
     const trusted = new Set(mostTrusted(selected));
     return selected
       .map((instance) => ({

@@ -35,7 +35,8 @@ export function nodeId(name: string): string {
 export function nodeMeta({ tags }: ClusterMember): Readonly<Record<string, string>> {
   const isOrdinary = ([tag, value]: readonly [string, string]): boolean =>
     !isStateTag(tag) && !isDrainTag(tag) && readServiceTag(tag, value) === undefined;
-  // Sort the keys, because HashiCorp Serf's random tag order would look like a change.
+  // Sort the keys. HashiCorp Serf returns tags in random order, and a different order would look
+  // like a changed response to blocking queries.
   return sortedKeys(Object.fromEntries(Object.entries(tags).filter(isOrdinary)));
 }
 

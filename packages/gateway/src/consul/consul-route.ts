@@ -28,7 +28,10 @@ export interface ConsulCall {
   readonly body: () => Promise<object>;
   /** Returns the current service list, and subscribes blocking queries to its changes. */
   readonly catalogue: () => Promise<ServiceList>;
-  /** Waits for a time slice, so that a large response does not starve other work. */
+  /**
+   * Yields to the event loop if request handling has used up its current time slice. Call this
+   * while building a large response, so that other work is not starved.
+   */
   readonly waitForTimeSlice: () => Promise<void>;
   /** Runs a blocking query according to the request's `?index` and `?wait`. */
   readonly block: (query: BlockingQuery<CatalogueChange>) => Promise<HttpResponse>;
@@ -37,8 +40,9 @@ export interface ConsulCall {
 export interface ConsulRoute {
   readonly method: "get" | "put";
   /**
-   * The permission that a client needs. Use `nothing` only for endpoints that Consul also serves
-   * without a token. Spring Cloud's health page relies on such endpoints.
+   * The permission that a client needs. The value `nothing` makes the route work without a token.
+   * Use it only where Consul needs no token either. Spring Cloud's health page, for example, relies
+   * on calling those endpoints without one.
    */
   readonly needs: RequiredPermission;
   /** The path, with at most one parameter, as in `/v1/health/service/{name}`. */

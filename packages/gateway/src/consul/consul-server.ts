@@ -41,10 +41,10 @@ import { rejectKvWrite, redactedPath, unknownPath } from "./unsupported-endpoint
 import { writeRoutes } from "./write-routes.ts";
 
 /**
- * The default limits of the Consul API, where each blocking query counts as a stream. They are high
- * because Prometheus holds one blocking query per service and job. There are more connections than
- * streams, so that clients with the read token can use every stream and still make non-blocking
- * requests.
+ * The default limits of the Consul API. `streams` limits the number of blocking queries, and is
+ * high because Prometheus keeps one open per service and scrape job. `connections` is higher still,
+ * so that read-only clients have connections left for ordinary requests when their blocking queries
+ * reach the limit.
  */
 const LIMITS = { streams: 4_096, connections: 5_120 } as const;
 /**
@@ -170,8 +170,9 @@ class ConsulApp implements ServedApp {
   }
 
   /**
-   * Finds the route before authentication, so that an unsupported request is not mistaken for a
-   * token problem. Rejections are also logged, because many clients hide them.
+   * Finds a request's route, and rejects requests that Serf does not support. This runs before
+   * authentication, so that the user does not mistake an unsupported request for a token problem.
+   * Rejections are logged, because many clients do not show the error to their user.
    */
   #find(method: string, path: string, query: URLSearchParams): RouteMatch<ConsulRoute> {
     try {
@@ -192,7 +193,8 @@ class ConsulApp implements ServedApp {
   }
 
   async #catalogue(agent: ClusterAgent): Promise<ServiceList> {
-    // At startup, wait for the service documents, because clients back off for seconds after a 503.
+    // Until the first service list has been obtained, wait for service documents without the usual
+    // timeout. Giving up early would cause a 503, after which clients back off for seconds.
     const list = await readyList(
       agent,
       this.#unsubscribe === undefined ? { waitMs: Infinity } : {},
@@ -238,7 +240,11 @@ function indexHeaders(index: number): Record<string, string> {
   };
 }
 
-/** Converts the Consul token to a Latin-1 `Authorization` header value for admission control. */
+/**
+ * Returns the request's token as an `Authorization` header value. The token comes from `?token`,
+ * `X-Consul-Token` or `Authorization`, in that order. Node decodes header bytes as Latin-1, so a
+ * token from `?token` is converted to the same form.
+ */
 function authorizationOf({ headers }: HttpRequest, query: URLSearchParams): string | undefined {
   const inQuery = Buffer.from(query.get("token") ?? "").toString("latin1");
   const token = inQuery || headerValue(headers, "x-consul-token");

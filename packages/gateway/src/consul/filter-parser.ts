@@ -16,7 +16,9 @@ export interface FieldTest {
   readonly path: readonly string[];
   readonly operator: "equals" | "contains" | "empty" | "matches";
   /**
-   * Negates the test per array element, unlike an outer `not`, which negates the overall result.
+   * Whether the operator is negated, as in `!=`. For a path through an array, this differs from a
+   * leading `not`. `Checks.Status != passing` matches if any check is not passing, whereas
+   * `not Checks.Status == passing` matches only if no check is passing.
    */
   readonly isNegated: boolean;
   readonly value: string;
@@ -37,14 +39,14 @@ const AFTER_FIELD: readonly (readonly [RegExp, FieldTest["operator"]])[] = [
   [/(?:not\s+)?matches\b/y, "matches"],
 ];
 
-/** @throws {HttpProblem} 400. */
+/** @throws {HttpProblem} 400 if the filter is invalid or too long. */
 export function parseFilter(text: string): Expression {
   if (text.length > FILTER_LENGTH_LIMIT)
     rejectFilter(`it has more than ${FILTER_LENGTH_LIMIT} characters`);
   return new FilterParser(text).parseAll();
 }
 
-/** @throws {HttpProblem} 400. */
+/** Throws a 400 `HttpProblem` that says why the filter is invalid. */
 export function rejectFilter(why: string): never {
   throw new HttpProblem(400, `Invalid value for ?filter: ${why}`);
 }

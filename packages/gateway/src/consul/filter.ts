@@ -1,7 +1,8 @@
 /**
  * Evaluates Consul's `?filter` expressions.
  *
- * Field names are validated against a schema, so a typo is rejected even if the result is empty.
+ * Field names are validated against a schema instead of the data, so a misspelt field is rejected
+ * even if there are no items to filter.
  */
 import { Re2Error } from "@x/serf/internal";
 import { RequestFilters } from "@x/serf/node/internal";
@@ -28,8 +29,8 @@ export const everyItem: ItemFilter = () => true;
 const FLAGS: Readonly<Record<string, boolean>> = { true: true, false: false };
 
 /**
- * Compiles a filter to a predicate. Its regular expressions share one CPU budget, so do not `await`
- * between calls to the predicate.
+ * Compiles a filter to a predicate. Do not `await` between calls to the predicate. Its regular
+ * expressions have a CPU time budget, and any work that ran in between would be charged to it.
  *
  * @param text - the filter expression. An empty string matches all items.
  * @throws {HttpProblem} 400 if the expression is invalid.
@@ -85,7 +86,8 @@ function fieldFilter(
     );
   }
   const inner = fieldFilter(test, { path: rest, shape: known }, patterns);
-  // An omitted string field counts as empty, whereas a missing map key stays undefined.
+  // A string field that the item omits is treated as `""`, so `Kind == ""` matches. A key that is
+  // missing from a map stays undefined, so `Meta.x == ""` does not match.
   const absent = known === "text" && !("*" in fields) ? "" : undefined;
   return (object) => {
     if (object === undefined) return inner(undefined);

@@ -33,9 +33,9 @@ export interface HealthCheck {
   readonly Type: string;
   readonly Definition: object;
   /**
-   * A hash of the instance's fields, including its address. Traefik reloads addresses only when the
-   * checks change, so an address change must show up in the check. Unlike Consul's index, this
-   * value is not monotonic.
+   * A hash of the instance's fields, including its address. Traefik reloads addresses only when a
+   * check changes, and this hash makes the check change whenever the address does. Unlike Consul's
+   * `ModifyIndex`, the value can decrease.
    */
   readonly ModifyIndex?: number;
 }
@@ -49,7 +49,10 @@ export interface InstanceHealth {
    * usable instance.
    */
   readonly lastResort: LastResort | undefined;
-  /** Whether the instance is usable but excluded in favour of more trusted instances. */
+  /**
+   * Whether the instance is usable, but gets no traffic because it is deprioritised and better
+   * instances exist. For example, its member may be suspected.
+   */
   readonly isLeftOut?: boolean;
   /** The instance's individual checks, which are known only for local instances. */
   readonly ownChecks: readonly OwnCheck[];
@@ -89,9 +92,9 @@ export function allChecksOn(node: NodeHealth): readonly HealthCheck[] {
   const lastResort = isFailing ? instances.find((each) => each.lastResort)?.lastResort : undefined;
   const checksOf = (health: InstanceHealth): readonly HealthCheck[] => {
     if (lastResort === undefined || health.lastResort !== undefined) return instanceChecks(health);
-    // The node's critical check was downgraded to a warning, so that a last-resort instance on it
-    // receives traffic. Give every other instance on the node a critical check of its own, or
-    // clients would route to those instances too.
+    // This node is failing, but hosts a last-resort instance. To let that instance receive traffic,
+    // the node's critical checks are reported as warnings. Each of the node's other instances
+    // therefore needs a critical check of its own, or clients would route to it too.
     const instance = { ...health.instance, check: "critical" } as const;
     return instanceChecks({ ...health, instance, ownChecks: [] });
   };
@@ -106,8 +109,9 @@ export function instanceChecks(health: InstanceHealth): readonly HealthCheck[] {
     ModifyIndex: instanceFingerprint(instance),
   });
   if (isLeftOut === true) return [shown(excludedInstanceCheck(instance))];
-  // Show the local checks only if they agree with the catalogue. They can disagree during flap
-  // damping, or just before the catalogue is updated.
+  // Show a local instance's individual checks only if their worst state matches the instance's
+  // state in the catalogue, or the instance is drained. Otherwise show one summary check. The two
+  // states can differ during flap damping, or just before the catalogue is updated.
   const worst =
     ownChecks.length === 0
       ? undefined

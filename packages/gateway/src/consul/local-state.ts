@@ -1,6 +1,8 @@
 /**
- * Reads and modifies local instances by ID. HashiCorp Serf cannot list its instances, so with that
- * agent they come from the catalogue and only whole services can be drained.
+ * Reads and modifies the local agent's service instances by ID.
+ *
+ * A HashiCorp Serf agent cannot list its instances. For such an agent, the instances are read from
+ * the catalogue, and a drain applies to a whole service instead of a single instance.
  */
 import { RpcError } from "@x/agent/rpc-client";
 import { type ServiceCalls, ServiceError } from "@x/agent/services";
@@ -42,7 +44,8 @@ export class LocalState {
     const listing = await this.#listing();
     const member = await this.member();
     const checked = listing?.instances ?? [];
-    // Add instances that were announced through tags such as `role`, which the listing omits.
+    // The agent's own list of instances omits those that the member announces only through tags,
+    // such as `role`. Add them.
     const announced = listing
       ? instancesOf(member)
       : (await currentList(this.#agent)).catalogue.instancesOn(member.name);
@@ -60,7 +63,7 @@ export class LocalState {
     return { member, memberChecks: listing?.memberChecks ?? [], instances };
   }
 
-  /** @throws {HttpProblem} 404. */
+  /** @throws {HttpProblem} 404 if no local instance has this ID. */
   async find(id: string): Promise<LocalService> {
     const instance = (await this.list()).find((each) => each.id === id);
     if (instance !== undefined) return instance;
@@ -77,9 +80,11 @@ export class LocalState {
   }
 
   /**
-   * Runs `write` and reports which services' checks changed, ignoring check output.
+   * Runs `write` and reports the services whose health checks it changed. A change to a check's
+   * output alone does not count.
    *
-   * @param isWatched - whether a blocking query is waiting. This can become true during the write.
+   * @param isWatched - returns whether any blocking query is waiting. If none is, the comparison is
+   *   skipped. It is called before and after the write, because a query can arrive in between.
    */
   async watchChecks<Answer>(
     write: () => Promise<Answer>,
@@ -97,8 +102,8 @@ export class LocalState {
 
   /**
    * Deregisters an instance. As in Consul, an unknown ID is not an error, because a critical
-   * instance may already have been removed automatically. A warning is logged in case the client
-   * sent a service name by mistake.
+   * instance may already have been removed automatically. An unknown ID does log a warning, in case
+   * the client sent a service name instead of an ID.
    */
   async deregister(id: string, warn: (text: string) => void): Promise<void> {
     if (await isFound(this.calls.deregister(id))) return;
@@ -124,15 +129,16 @@ export class LocalState {
 
   async drain(id: string, reason: string): Promise<void> {
     const { service } = await this.find(id);
-    // Only an instance that the agent lists with its checks can be drained by ID. For any other
-    // instance, drain the whole service.
+    // The agent can drain an instance by ID only if the instance is in the agent's own list. Other
+    // instances, such as those announced through tags, are drained by draining their service.
     if ((await this.checks()).ofInstances.has(id)) await this.calls.drain({ id, reason });
     else await this.calls.drain({ service: await this.#requireSoleInstance(service), reason });
   }
 
   /**
-   * Ends the drain of an instance. It also ends a drain of the instance's whole service, because
-   * Consul clients cannot tell the two apart.
+   * Ends the drain of an instance. If the instance is drained because its whole service is drained
+   * on this member, that drain ends too. Consul clients see both kinds as the same maintenance
+   * mode.
    */
   async endDrain(id: string): Promise<void> {
     const { service } = await this.find(id);
@@ -161,8 +167,9 @@ export class LocalState {
 }
 
 /**
- * Serialises each instance's checks for comparison, keyed by instance ID. The member-level checks
- * also get an entry of their own, whose key is an empty string.
+ * Serialises the checks that apply to each instance, so that they can be compared before and after
+ * a write. The map is keyed by instance ID. An extra entry with the key `""` holds only the
+ * member-level checks.
  */
 function checkTexts(
   listing: Listing | undefined,

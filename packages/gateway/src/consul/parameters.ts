@@ -7,7 +7,10 @@ import { HttpProblem } from "../http/problem-details.ts";
 const DEFAULT_WAIT_MS = 300_000;
 const MAX_WAIT_MS = 600_000;
 
-/** Unsupported parameters that would restrict a result, each with the reason to report. */
+/**
+ * Consul's query parameters that narrow down a result and that Serf rejects. Each value is the
+ * explanation for the error message.
+ */
 const UNSUPPORTED: Readonly<Record<string, string>> = {
   filter: "only lists of nodes, services and checks can be filtered",
   ns: "there are no namespaces",
@@ -52,7 +55,7 @@ export function checkScope(
   }
 }
 
-/** @throws {HttpProblem} 400. */
+/** @throws {HttpProblem} 400 if a parameter is invalid. */
 export function readSelection(query: URLSearchParams): Selection {
   return {
     tags: query.getAll("tag").flatMap((tag) => (tag === "" ? [] : tag.toLowerCase())),
@@ -66,7 +69,11 @@ export function readSelection(query: URLSearchParams): Selection {
   };
 }
 
-/** Returns the filter or an empty string. @throws {HttpProblem} 400 for multiple filters. */
+/**
+ * Returns the value of `?filter`, or an empty string if it is absent.
+ *
+ * @throws {HttpProblem} 400 if the request has several filters.
+ */
 export function readFilter(query: URLSearchParams): string {
   const [filter = "", other] = query.getAll("filter").filter((text) => text !== "");
   return other === undefined
@@ -74,19 +81,31 @@ export function readFilter(query: URLSearchParams): string {
     : rejectParameter("filter", other, 'a single filter: combine conditions with "and"');
 }
 
-/** Reads a flag that is also true if present without a value. @throws {HttpProblem} 400. */
+/**
+ * Reads a boolean parameter that needs no value: `?passing` means the same as `?passing=true`.
+ *
+ * @throws {HttpProblem} 400 if the value is not a boolean.
+ */
 export function readSwitch(query: URLSearchParams, name: string): boolean {
   return query.get(name) === "" || readBoolean(query, name) === true;
 }
 
-/** @returns `undefined` if the parameter is absent. @throws {HttpProblem} 400. */
+/**
+ * Reads a boolean parameter. Returns `undefined` if it is absent.
+ *
+ * @throws {HttpProblem} 400 if the value is not a boolean.
+ */
 export function readBoolean(query: URLSearchParams, name: string): boolean | undefined {
   const text = query.get(name);
   if (text === null) return undefined;
   return parseBooleanText(text) ?? rejectParameter(name, text, "true or false");
 }
 
-/** Reads `?index` and `?wait`. Index 0 means non-blocking. @throws {HttpProblem} 400. */
+/**
+ * Reads `?index` and `?wait`. An index of 0 means that the request does not block.
+ *
+ * @throws {HttpProblem} 400 if either value is invalid.
+ */
 export function readWait(query: URLSearchParams): { index: number; waitMs: number } {
   const index = query.get("index") || "0";
   if (!/^\d{1,20}$/.test(index))

@@ -18,8 +18,9 @@ const QUERY_LIMIT = 16_384;
  */
 const INDEXES_PER_MS = 10;
 /**
- * The maximum random offset added to the clock, so that two agents are unlikely to generate the
- * same index. It must be shorter than a restart, or indexes could decrease across a restart.
+ * The maximum random offset that is added to the clock, so that two agents are unlikely to generate
+ * the same index. It must be less than the time that a restart takes. Otherwise an index from after
+ * a restart could be lower than an index from before it.
  */
 const JITTER_MS = 100;
 

@@ -23,8 +23,8 @@ function put(
 }
 
 export const writeRoutes: readonly ConsulRoute[] = [
-  // The cast is safe because the agent validates every entry. It accepts Consul's format here, as
-  // it does in configuration files.
+  // Casting the body to `InstanceEntry` is safe, because the agent validates it. The agent accepts
+  // Consul's service format in this call, just as it does in configuration files.
   put(
     "/v1/agent/service/register",
     calls.register.needs,
@@ -68,8 +68,8 @@ export const writeRoutes: readonly ConsulRoute[] = [
 ];
 
 /**
- * Sets `Weights.Warning` to 0 if only `Weights.Passing` is given. That is the default in an API
- * request, whereas the agent would apply the default for configuration files, which is 1.
+ * Sets `Weights.Warning` to 0 if only `Weights.Passing` is given, as Consul's HTTP API does.
+ * Otherwise the agent would use 1, which is the default in configuration files.
  */
 function withBothWeights(service: object): object {
   const complete = ([key, value]: [string, unknown]): [string, unknown] => {

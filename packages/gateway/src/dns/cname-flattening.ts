@@ -37,10 +37,11 @@ export interface HostQuery {
 const LOCALHOST = /(?:^|\.)localhost\.?$/i;
 
 /**
- * Resolves several host names concurrently, so that one bad name does not fail the query.
+ * Returns the IP addresses of a service's instances, resolving host names where necessary. Several
+ * names are resolved concurrently, so that one bad name does not fail the query.
  *
  * @param records - the address and CNAME records of the instances.
- * @returns addresses of both families.
+ * @returns both IPv4 and IPv6 addresses, regardless of the queried type.
  */
 export async function hostAddresses(
   records: readonly DnsRecord[],
@@ -64,9 +65,10 @@ export async function hostAddresses(
   };
   take(records);
   const isEnough = (): boolean => addresses.some((each) => each.type === type);
-  // A host name that resolves to a loopback address refers to this machine, whichever member
-  // registered it. For example, Debian maps a machine's own name to 127.0.1.1. Remote clients
-  // cannot use such an address, so substitute this machine's advertised address.
+  // A host name can resolve to a loopback address. For example, Debian maps a machine's own name to
+  // 127.0.1.1. Such a name refers to the machine that resolves it, but remote clients cannot use
+  // the loopback address. Replace it with this machine's advertised address, unless the name is
+  // `localhost`.
   const own = addressRecords(sources.ownAddress ?? new Uint8Array()).filter(
     (record) => isLocal || !isLoopback(record),
   );

@@ -15,11 +15,15 @@ export const dnsLimits = {
   /** UDP responses per second for each remote network (/24 or /56). */
   farAnswers: 100,
   /**
-   * The number of queries per second that are redirected to TCP once a remote network has exceeded
-   * `farAnswers`. Further queries are dropped.
+   * How many more UDP queries per second a remote network may send once it has used up
+   * `farAnswers`. They get an empty, truncated response, which makes the client retry over TCP. Any
+   * further queries are dropped.
    */
   farReferrals: 50,
-  /** Responses and TCP redirects per second across all remote networks. */
+  /**
+   * The maximum number of UDP responses per second to all remote networks together. This includes
+   * the truncated responses that redirect a client to TCP.
+   */
   farTotal: 5_000,
   /**
    * The maximum number of instance host names resolved per query. If a service has more, a random
@@ -29,8 +33,8 @@ export const dnsLimits = {
   /** How long the lookup of a host name may take, in milliseconds. */
   lookupMs: 1_000,
   /**
-   * The maximum number of in-flight or cached lookups. One member cannot use them all, because it
-   * has at most 256 host names.
+   * The maximum number of host name lookups that are in flight or cached. A single member cannot
+   * exhaust this limit, because it can register at most 256 instances.
    */
   lookups: 512,
   /** The maximum number of queries that can wait for a lookup. */

@@ -47,8 +47,8 @@ export interface DnsQuery {
   /** The opcode and the RD (recursion desired) flag, which the response echoes. */
   readonly flags: number;
   /**
-   * The labels of the queried name, in the client's letter case. Their bytes are decoded in the
-   * same way as member names.
+   * The labels of the queried name, in the client's letter case. They are decoded with
+   * `decodeName`, as member names are, so that even a name with invalid UTF-8 matches its member.
    */
   readonly labels: readonly string[];
   readonly type: number;

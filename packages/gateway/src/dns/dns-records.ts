@@ -1,6 +1,7 @@
 /**
- * Encodes DNS resource records. Names in record data are never compressed, as SRV requires, so an
- * encoded record has a fixed size and can be reused across responses.
+ * Encodes DNS resource records. Names inside record data are never compressed (SRV records forbid
+ * compression anyway). An encoded record therefore has a fixed size, and can be reused across
+ * responses.
  *
  * Source: RFC 1035 §3.3, RFC 2782 (SRV), RFC 3596 (AAAA).
  */

@@ -27,7 +27,10 @@ import { Zone, type ZoneOptions } from "./zone.ts";
  */
 export type ResponseTransport = "tcp" | "near" | "far" | "referral";
 
-/** A response that is waiting for a host name lookup and must not block other queries. */
+/**
+ * A response that is not ready yet, because it needs a host name lookup. The promise is wrapped in
+ * an object so that the caller can serve other queries instead of awaiting it.
+ */
 export interface DeferredResponse {
   readonly late: Promise<Buffer>;
 }
@@ -114,7 +117,8 @@ export class DnsResponder {
       if (addresses.length > 0) {
         return { code: answer.code, authority: this.#zone.authority(list.catalogue) };
       }
-      // Fail if the list is unknown, because the host may be a member not yet discovered.
+      // No host name could be resolved, so fall back to the CNAME record. While the list state is
+      // `unknown`, return SERVFAIL instead: the host may be a member that is not listed yet.
       return list.state === "unknown" ? { code: responseCode.serverFailure } : alias;
     });
     return { late: late.then((found) => writeResponse(question, found, setting)) };
@@ -127,9 +131,12 @@ export class DnsResponder {
 }
 
 /**
- * Returns the key that identifies a client for rendezvous hashing, which is normally its address. A
- * loopback address is the same on every machine, so it is replaced by the local member's address. A
- * DNS server on another machine would see that address for the same client.
+ * Returns the client's key for rendezvous hashing, which picks the SRV records of a truncated
+ * response. The key is normally the client's IP address.
+ *
+ * A client on the loopback address is identified by the local member's address instead. Otherwise
+ * the local clients of all machines would share one key. The member's address is also what a DNS
+ * server on another machine would see for this client.
  */
 function clientOf(address: string, catalogue: ClusterCatalogue | undefined): string {
   const plain = unmappedAddress(address);

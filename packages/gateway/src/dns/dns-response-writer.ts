@@ -1,9 +1,9 @@
 /**
  * Encodes and truncates DNS responses. Source: RFC 1035 §4.1, RFC 6891 §6.
  *
- * A truncated response holds a random subset of addresses, to spread load. For SRV records, each
- * client always gets the same subset, because HAProxy acts on truncated responses and marks a
- * server as down when its record disappears.
+ * If the address records do not all fit, a random subset is sent, to spread the load. If the SRV
+ * records do not all fit, each client always gets the same subset. That is necessary because
+ * HAProxy uses a truncated response as it is, and marks a server as down if its record is missing.
  */
 import { dnsLimits } from "./dns-limits.ts";
 import {
@@ -45,11 +45,12 @@ export const QUESTION_NAME: Uint8Array = pointerTo(HEADER_BYTES);
 const buffer = Buffer.allocUnsafe(MESSAGE_BYTE_LIMIT);
 
 /**
- * Encodes a response, and sets the TC (truncated) flag if its records do not fit. Additional
- * addresses of SRV targets are dropped without setting the flag.
+ * Encodes a response, and sets the TC (truncated) flag if its records do not fit. The addresses of
+ * SRV targets in the additional section are optional, so omitting them does not set the flag.
  *
- * @param limit - the maximum size in bytes. The header, question and OPT are always written.
- * @param client - a stable identifier of the client.
+ * @param limit - the maximum size in bytes. The header, the question and any OPT record are written
+ *   even if they exceed it.
+ * @param client - identifies the client, so that it always gets the same subset of SRV records.
  */
 export function writeResponse(
   question: DnsQuery,
@@ -102,8 +103,10 @@ export function writeErrorResponse(packet: Buffer, code: number): Buffer {
 }
 
 /**
- * @param targets - the message offset of each SRV record's target name.
- * @returns how many target addresses fitted into the additional section.
+ * Writes the address records of the SRV targets into the additional section.
+ *
+ * @param targets - where each SRV record's target name starts in the message, for name compression.
+ * @returns how many address records fitted.
  */
 function writeTargetAddresses(
   writer: RecordWriter,
@@ -163,7 +166,11 @@ class RecordWriter {
     return offset;
   }
 
-  /** @param highCode - the upper bits of the response code, for which the header has no room. */
+  /**
+   * Writes the EDNS OPT record.
+   *
+   * @param highCode - the bits of the response code above the four that fit in the header.
+   */
   writeOpt(highCode: number): void {
     buffer.fill(0, this.#offset, this.#offset + OPT_BYTES);
     buffer.writeUInt16BE(recordType.OPT, this.#offset + 1);

@@ -119,7 +119,8 @@ class QueryHandler {
   readonly #warn: (text: string) => void;
 
   constructor({ agent, listen: { host }, onFault, onWarning, ...zone }: DnsServerOptions) {
-    // The server's IP address is unknown for a host name, a wildcard or a scoped address.
+    // The zone's NS record needs this server's IP address. There is no usable address if the server
+    // listens on a host name, a wildcard address or a scoped IPv6 address (`fe80::1%eth0`).
     const isUnknown = isIP(host) === 0 || /^[0.:]+$|%/.test(host);
     const serverAddress = isUnknown ? new Uint8Array() : addressBytes(host);
     this.#agent = agent;
@@ -163,7 +164,8 @@ class QueryHandler {
     try {
       list = await readyList(this.#agent, { maxAgeMs: MEMBER_AGE_MS });
     } catch (error) {
-      // Without a list, the response is SERVFAIL. RPC errors have already been logged.
+      // Continue without a service list, which makes the responder return SERVFAIL. RPC errors are
+      // not logged here, because they have already been logged.
       if (!(error instanceof RpcError)) this.onError(error);
     }
     try {

@@ -11,8 +11,9 @@ import { addressRecords, distinct, type DnsRecord } from "./dns-records.ts";
 export type HostLookup = (host: string, signal: AbortSignal) => Promise<readonly string[]>;
 
 /**
- * How long lookups are cached. With a TTL of 0 on our responses, every query would otherwise cause
- * a lookup, which reads two files and sends two upstream queries.
+ * How long the result of a host name lookup is cached. If our responses have a TTL of 0, clients do
+ * not cache them. Without this cache, each of their queries would then cause a lookup, which reads
+ * two files and sends two upstream queries.
  */
 const CACHE_TTL_MS = 1_000;
 
@@ -30,11 +31,12 @@ export class ExternalResolver {
   }
 
   /**
-   * Resolves the names concurrently. Never rejects.
+   * Resolves host names concurrently. Never rejects.
    *
-   * @param isEnough - whether enough addresses have been found to stop waiting for slow lookups.
-   * @param onFound - receives each name's addresses, which are empty if the lookup failed or the
-   *   limit on lookups has been reached.
+   * @param isEnough - returns whether the caller has enough addresses. Once it does, the remaining
+   *   lookups are awaited only for `STRAGGLER_MS`.
+   * @param onFound - receives each name's addresses. The array is empty if the lookup failed, or
+   *   was skipped because `dnsLimits.lookups` had been reached.
    */
   async findAll<Named extends { readonly host?: string }>(
     names: readonly Named[],

@@ -1,8 +1,9 @@
 /**
  * Indexes members by their DNS names under one subdomain, such as `node.serf.`.
  *
- * Keys are lower-case dotted strings, so `web.1` and `web\.1` are the same name. The index is
- * updated incrementally, so the cost of a change does not depend on the cluster size.
+ * A key is a name's labels in lower case, joined with dots. The two labels `web` and `1` therefore
+ * have the same key as the single label `web.1`. The index is updated incrementally, so the cost of
+ * a change does not depend on the cluster size.
  */
 import type { ClusterCatalogue, ClusterMember } from "../agent/cluster-agent.ts";
 import { sortMembers } from "../agent/cluster-agent.ts";
@@ -19,8 +20,9 @@ export class MemberNameIndex {
   readonly #namesOf: (member: ClusterMember) => readonly string[];
   readonly #groups = new Map<string, Group>();
   /**
-   * The number of indexed names below each parent name. A parent without records of its own (an
-   * empty non-terminal) must not be reported as non-existent. Source: RFC 8020.
+   * How many indexed names exist below each parent name. For example, `a.b` counts towards `b`. A
+   * query for `b` must not get NXDOMAIN, even if `b` has no records (an empty non-terminal).
+   * Source: RFC 8020.
    */
   readonly #parents = new Map<string, number>([["", Number.POSITIVE_INFINITY]]);
   readonly #namesByMember = new Map<string, ReadonlySet<string>>();
@@ -37,9 +39,10 @@ export class MemberNameIndex {
   }
 
   /**
-   * Returns the sorted members that have this name. The array is reused until one of those members
-   * changes. The empty name refers to the subdomain itself.
+   * Returns the members that are indexed under a DNS name, sorted by member name. The same array is
+   * returned until one of those members changes.
    *
+   * @param name - relative to the subdomain. An empty string is the subdomain itself.
    * @returns `undefined` if the name does not exist.
    */
   find(name: string): readonly ClusterMember[] | undefined {

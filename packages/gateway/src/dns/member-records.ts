@@ -26,7 +26,10 @@ import { MemberNameIndex } from "./member-name-index.ts";
 export class MemberRecords {
   readonly #catalogue: ClusterCatalogue;
   readonly #domain: Labels;
-  /** Cached records, keyed by the member array that the tag index returns. */
+  /**
+   * The cached records of names under `tag.serf.`. The key is the array of members that have the
+   * tag. The tag index replaces that array when a member changes, which invalidates the entry.
+   */
   readonly #tagRecords = new WeakMap<readonly ClusterMember[], readonly DnsRecord[]>();
   #nodes: MemberNameIndex | undefined;
   #tags: MemberNameIndex | undefined;

@@ -1,6 +1,6 @@
 /**
- * Response rate limiting (RRL), which limits how far spoofed UDP queries can use this server to
- * flood a remote network (an amplification attack).
+ * Response rate limiting (RRL), a defence against amplification attacks. In such an attack, UDP
+ * queries with a spoofed source address make this server flood the victim's network with responses.
  *
  * The limiter uses fixed one-second windows instead of a token bucket per network. All state is
  * cleared each second, so spoofed sources can neither exhaust memory nor evict a victim's counter.
@@ -16,7 +16,12 @@ export class ResponseRateLimiter {
   #totalCount = 0;
   #startMs = Number.NEGATIVE_INFINITY;
 
-  /** Counts a query at the monotonic time `nowMs`. Returns `undefined` if it must be dropped. */
+  /**
+   * Counts a query from `address` at the monotonic time `nowMs`, and decides how to respond.
+   *
+   * @returns `far` for a normal response, `referral` for a truncated response that makes the client
+   *   retry over TCP, or `undefined` to drop the query.
+   */
   admit(address: string, nowMs: number): "far" | "referral" | undefined {
     if (nowMs - this.#startMs >= PERIOD_MS) {
       this.#startMs = nowMs;

@@ -27,8 +27,10 @@ const PROTOCOLS = new Set(["tcp", "udp"]);
 type ClusterService = CatalogueService<ClusterMember>;
 
 /**
- * One service's cached records, by service tag. `place` is the value that the local member's
- * `preferredTag` had when they were built, and the records are stale once that value changes.
+ * One service's cached records, keyed by the queried service tag.
+ *
+ * The records favour members that share the local member's value for `preferredTag`, such as its
+ * zone. `place` stores that value, so that the cache can be discarded when the value changes.
  */
 interface CachedRecords {
   readonly place: string | undefined;
@@ -37,7 +39,10 @@ interface CachedRecords {
 
 export interface ServiceRecordsOptions {
   readonly domain: Labels;
-  /** Prefer members that share this tag's value with the local member. Empty disables this. */
+  /**
+   * The name of a member tag, such as `zone`. Instances are preferred if their member has the same
+   * value for this tag as the local member. An empty string disables the preference.
+   */
   readonly preferredTag: string;
 }
 
@@ -56,12 +61,13 @@ export class ServiceRecords {
     this.#options = options;
   }
 
-  /** Looks up a lower-case name. Returns `undefined` if the name does not exist. */
+  /** Looks up a lower-case name under `service.serf.`. Returns `undefined` if it does not exist. */
   find(name: string): readonly DnsRecord[] | undefined {
     const [, service, tag = ""] = SRV_NAME.exec(name) ?? [];
     const servers = service && this.#records(service, PROTOCOLS.has(tag) ? undefined : tag);
     if (servers) return servers.filter(({ type }) => type === recordType.SRV);
-    // Tags and service names can both contain dots, so try every dot as the separator.
+    // The name is either `SERVICE` or `TAG.SERVICE`. Both parts can contain dots themselves, so try
+    // every dot as the separator.
     let records = this.#records(name, undefined);
     for (const { index: dot } of name.matchAll(/\./g)) {
       records ??= this.#records(name.slice(dot + 1), name.slice(0, dot));
@@ -98,8 +104,9 @@ export class ServiceRecords {
     const hasTag = ({ serviceTags }: ClusterInstance): boolean =>
       tag === undefined || serviceTags.some((each) => each.toLowerCase() === tag);
     if (!service.instances.some(hasTag)) return undefined;
-    // `mostTrusted` drops deprioritised instances if better ones exist. Filter by tag first, so
-    // that an instance without the tag cannot displace a matching instance.
+    // `mostTrusted` drops deprioritised instances, such as those on suspected members, if other
+    // usable instances exist. Filter by tag first. Otherwise it could drop the only instance with
+    // the tag in favour of an instance without it.
     const serving = service.lastResort
       ? service.serving.filter(hasTag)
       : mostTrusted(service.instances.filter(hasTag));
@@ -159,7 +166,7 @@ export class ServiceRecords {
   }
 }
 
-/** Returns the preferred instances, or all instances if none is preferred. */
+/** Returns the instances that satisfy `isBetter`, or all instances if none does. */
 function preferMatching(
   instances: readonly ClusterInstance[],
   isBetter: (instance: ClusterInstance) => boolean,

@@ -1,9 +1,9 @@
 /**
  * Serves DNS over UDP, on one address or on a wildcard address.
  *
- * A response must come from the queried address (RFC 2181 §4.1), but Node does not expose a
- * datagram's destination. We therefore bind one socket per local address. The wildcard socket
- * receives only datagrams for addresses that have no socket yet.
+ * A response's source address must be the address that the query was sent to (RFC 2181 §4.1). Node
+ * does not expose a datagram's destination address, so we bind one socket per local address. The
+ * wildcard socket receives only datagrams for addresses that have no socket yet.
  */
 import { createSocket, type RemoteInfo, type Socket } from "node:dgram";
 import { once } from "node:events";
@@ -15,8 +15,8 @@ import type { AttachedNetworks } from "@x/swim/internal";
 /** How often this machine's addresses are scanned for changes, in milliseconds. */
 const SCAN_MS = 5_000;
 /**
- * How many times per scan interval the server tries to work out which local address a query on the
- * wildcard socket was sent to.
+ * The maximum number of calls to `#bindQueriedAddress` per `SCAN_MS`. Each call reads system tables
+ * to guess the destination address of a query that arrived on the wildcard socket.
  */
 const SEARCH_LIMIT = 100;
 /** The maximum number of local addresses that get a dedicated socket. */
@@ -106,7 +106,10 @@ export class UdpSockets {
     (queriedSocket ?? receiver).send(answer, client.port, address, () => {});
   }
 
-  /** Guesses the address that the client queried, and binds a socket to that address. */
+  /**
+   * Guesses which local address a query on the wildcard socket was sent to, and binds a socket to
+   * that address for the response. Returns `undefined` unless there is exactly one candidate.
+   */
   async #bindQueriedAddress({ address, port }: RemoteInfo): Promise<Socket | undefined> {
     this.#searchCount += 1;
     if (this.#searchCount > SEARCH_LIMIT) return undefined;
@@ -148,8 +151,13 @@ export class UdpSockets {
 }
 
 /**
- * Finds the loopback addresses that a local client socket is connected to. Linux treats all of
- * 127.0.0.0/8 as local but lists only 127.0.0.1, and Debian maps the host name to 127.0.1.1.
+ * Finds the loopback address to which a local client sent its query, by looking up the client's
+ * socket in `/proc/net/udp`. There may be several candidates.
+ *
+ * Scanning the network interfaces is not enough. Linux accepts packets for all of 127.0.0.0/8, but
+ * its interfaces list only 127.0.0.1. Other addresses do get used: Debian maps the machine's host
+ * name to 127.0.1.1.
+ *
  * Source: proc_net(5).
  */
 async function loopbackPeers(clientPort: number, serverPort: number): Promise<readonly string[]> {

@@ -28,7 +28,7 @@ export interface ZoneOptions {
   readonly datacenter?: string | undefined;
 }
 
-/** The record sources built from one catalogue. */
+/** The objects that look up member and service records, and the catalogue that they read. */
 interface Branches {
   readonly catalogue: ClusterCatalogue;
   readonly members: MemberRecords;
@@ -68,7 +68,7 @@ export class Zone {
     return `${this.#domain.join(".")}.`;
   }
 
-  /** @param list - `undefined` while there is no list of members. */
+  /** @param list - the service list, or `undefined` if none is available, which causes SERVFAIL. */
   answer(question: DnsQuery, list: ServiceList | undefined): DnsResponse {
     const { labels, type, isInternet } = question;
     const isOwn = endsWith(labels, this.#domain);
@@ -81,7 +81,8 @@ export class Zone {
     const found = isOwn
       ? this.#find(labels.slice(0, -this.#domain.length), branches)
       : branches.members.findReverse(joined(labels.slice(0, -1)));
-    // We are not authoritative for reverse lookups of non-member addresses.
+    // Refuse a reverse lookup of an address that belongs to no member, because this server is not
+    // authoritative for that address.
     if (found === undefined && !isOwn) return REFUSED_RESPONSE;
     if (state === "unknown" && (found ?? []).length === 0)
       return { code: responseCode.serverFailure };
@@ -133,7 +134,10 @@ export class Zone {
     return this.#soa.record;
   }
 
-  /** Looks up labels relative to the domain. Returns `undefined` if the name does not exist. */
+  /**
+   * Looks up a name from which the zone's domain has been removed, such as `["web", "service"]` for
+   * `web.service.serf.`. Returns `undefined` if the name does not exist.
+   */
   #find(labels: Labels, branches: Branches): readonly DnsRecord[] | undefined {
     const name = joined(labels.slice(0, -1));
     const datacenter = (this.#options.datacenter ?? "dc1").toLowerCase();
@@ -169,9 +173,11 @@ export class Zone {
 }
 
 /**
- * Selects the records that match the query type. If an A or AAAA query finds CNAME records, the
- * addresses of both IP families are kept. CNAME flattening needs both: it responds with NODATA
- * instead of a CNAME if only the other family has addresses.
+ * Selects the records that match the query type.
+ *
+ * If an A or AAAA query finds CNAME records, the result has those records plus all IPv4 and IPv6
+ * addresses. CNAME flattening needs both families: if only the family that was not queried has
+ * addresses, the response is NODATA instead of a CNAME.
  */
 function recordsOfType(records: readonly DnsRecord[], type: number): readonly DnsRecord[] {
   const isAddress = (record: DnsRecord): boolean => isAddressType(record.type);
@@ -192,7 +198,7 @@ function joined(labels: Labels): string {
   return labels.join(".").toLowerCase();
 }
 
-/** @param end - in lower case. */
+/** Checks whether a name ends with the labels `end`, ignoring case. `end` must be in lower case. */
 function endsWith(labels: Labels, end: Labels): boolean {
   const start = labels.length - end.length;
   return start >= 0 && end.every((label, index) => labels[start + index]?.toLowerCase() === label);

@@ -99,16 +99,16 @@ export class HttpGate {
   }
 
   /**
-   * Yields to the event loop and then waits for a time slice, so that requests that woke up
-   * together build their responses one at a time.
+   * Like `waitForTimeSlice`, but always yields to the event loop first. If several requests resume
+   * at the same moment, this makes them build their responses one at a time.
    */
   takeTurnAlone(): Promise<void> {
     return this.#timeSlicer.takeAlone();
   }
 
   /**
-   * Calls `open` and counts the result against the limit on open streams, until it is released or
-   * the client disconnects.
+   * Opens a stream by calling `open`. The stream counts against the limit on open streams until it
+   * is released or the client disconnects.
    */
   hold<Source extends Closable>(
     client: HttpClient,

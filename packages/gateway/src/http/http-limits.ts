@@ -1,4 +1,4 @@
-/** The limits for the clients of one gateway. Tests check each of them. */
+/** The default limits that one HTTP server applies to its clients. */
 export const httpLimits = {
   /** The maximum size of a request body in bytes. */
   bodyBytes: 65_536,
@@ -16,13 +16,13 @@ export const httpLimits = {
    */
   pipelinedRequests: 32,
   /**
-   * The maximum number of bytes that a client may send while one of its pipelined requests is
-   * already queued. A connection that exceeds this limit is closed.
+   * The maximum number of bytes that a client may send after a pipelined request that is still
+   * waiting for its turn. A connection that exceeds this limit is closed.
    */
   pipelinedBytes: 32_768,
   /**
-   * The maximum number of bytes buffered per token for large responses that clients have not read
-   * yet. A response that several clients share counts once.
+   * The memory budget, in bytes, for large responses that clients have not read yet. Each token has
+   * its own budget. A response that is sent to several clients counts once.
    */
   unreadBytes: 16_777_216,
   /** The maximum number of concurrent event streams, log streams and queries. */

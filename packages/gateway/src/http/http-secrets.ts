@@ -18,8 +18,8 @@ type CertificateFiles = Pick<HttpSecretSources, "httpCertFile" | "httpKeyFile">;
 /** The secrets that a server can load from files. */
 export interface HttpSecrets {
   /**
-   * The token for read-only access, which excludes encryption keys and the log. It is disabled if
-   * empty or omitted.
+   * The token for read-only access. It cannot read encryption keys or the log. If it is empty or
+   * omitted, the server has no read-only token.
    */
   readonly readToken?: string | undefined;
   /** The TLS certificate and key. When they are set, the server accepts only HTTPS. */
@@ -56,9 +56,9 @@ export async function readHttpSecrets(sources: HttpSecretSources): Promise<HttpS
 }
 
 /**
- * Rejects a certificate that has expired or is not yet valid.
+ * Checks the certificate's validity period.
  *
- * @throws {RangeError} if the certificate has expired, or is not valid yet.
+ * @throws {RangeError} if the certificate has expired or is not valid yet.
  */
 export function checkCertificateDates({ cert, files }: TlsIdentity): void {
   const fault = certificateFault(cert, Date.now());

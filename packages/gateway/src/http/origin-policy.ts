@@ -1,8 +1,9 @@
 /**
  * Protects against cross-site request forgery (CSRF) and DNS rebinding.
  *
- * Any web page can make a browser send requests to local addresses. A DNS rebinding request is
- * indistinguishable from a non-browser request, so the `Host` check applies to all clients.
+ * Any web page can make a browser send requests to local addresses. With DNS rebinding, such a
+ * request looks just like a request from a non-browser client. The `Host` header is therefore
+ * checked for all clients.
  *
  * Source: https://www.w3.org/TR/fetch-metadata/; RFC 6454 for `Origin`.
  */
@@ -27,7 +28,8 @@ export class OriginPolicy {
   }
 
   /**
-   * Validates the host. A missing `Host` header is allowed, because load balancers omit it.
+   * Checks the `Host` header against the allowed names. A missing header is accepted, because some
+   * load balancers omit it.
    *
    * @param extraNames - matches additional names that this listener allows.
    * @throws {HttpProblem} 403 if the name is not allowed.
@@ -42,8 +44,8 @@ export class OriginPolicy {
   /** @throws {HttpProblem} 403 for a cross-site request. */
   checkOrigin(headers: RequestHeaders): void {
     const relation = headerValue(headers, "sec-fetch-site")?.toLowerCase();
-    // Fall back to `Referer`, because browsers send `Sec-Fetch-Site` only to HTTPS and loopback
-    // URLs, and omit `Origin` for images.
+    // A browser's request can lack both `Sec-Fetch-Site`, which is sent only to HTTPS and loopback
+    // URLs, and `Origin`, which is omitted for images. In that case, `Referer` identifies the page.
     const referer = relation === undefined ? headerValue(headers, "referer") : undefined;
     const page = headerValue(headers, "origin") ?? referer;
     if (relation !== undefined && relation !== "same-origin" && relation !== "none") {
@@ -63,9 +65,9 @@ export class OriginPolicy {
   }
 
   /**
-   * Checks whether the requesting page is on the same host and port as the request. A page on one
-   * of the configured names can also be allowed, because a proxy may rewrite `Host` or drop its
-   * port.
+   * Checks whether the web page that made a request has the host name and port in the `Host`
+   * header. A proxy may replace the name in that header or drop its port. Those two mismatches are
+   * therefore accepted if the page's host name is one of the gateway's configured names.
    */
   #isAllowedOrigin(page: Site, host: Site): boolean {
     if (page.name === "") return false;
@@ -87,7 +89,8 @@ export function isNavigation(method: string, headers: RequestHeaders): boolean {
 function siteOf(text: string): Site {
   const [, authority = ""] = /^(?:https?:\/\/)?([^/?#]*)/.exec(text.toLowerCase()) ?? [];
   const { host, port = "" } = splitAddress(authority);
-  // Keep a non-numeric port in the name, so that the name cannot match an allowed host.
+  // If the port is not a number, as in `localhost:evil`, treat the whole text as the name. Such a
+  // name matches no allowed host.
   return /^\d*$/.test(port)
     ? { name: host.replace(/\.$/, ""), port }
     : { name: authority, port: "" };

@@ -47,7 +47,11 @@ export function statusTitle(status: number): string {
   return TITLES[status] ?? "Error";
 }
 
-/** Converts a failure of the agent to an HTTP error. @returns `undefined` for an internal error. */
+/**
+ * Converts an agent's `RpcError` to an HTTP error. An `HttpProblem` is returned unchanged.
+ *
+ * @returns `undefined` for any other error, which is an internal error of the gateway.
+ */
 export function agentProblem(error: unknown): HttpProblem | undefined {
   if (error instanceof HttpProblem) return error;
   if (!(error instanceof RpcError)) return undefined;

@@ -33,12 +33,18 @@ const FORMATS = {
     type: "application/x-ndjson",
     record: ({ json }: FeedRecord) => `${json}\n`,
     position: () => "",
-    // Use a space, which JSON allows before a value. An empty line would break line-based parsers.
+    // The keep-alive is a space, which JSON parsers skip before the next record. A newline would
+    // produce an empty line, which breaks clients that parse each line.
     keepAlive: " ",
   },
 } as const;
 
-/** @param caughtUpId - the ID to resume from if the client receives no records. */
+/**
+ * Returns the headers of a streaming response.
+ *
+ * @param caughtUpId - sent as `Last-Event-ID`, so that a client that disconnects before its first
+ *   record still knows where to resume.
+ */
 export function streamHeaders(
   format: StreamFormat,
   caughtUpId: number | undefined,
@@ -65,8 +71,8 @@ export async function sendRecords(
   const { record, position, keepAlive } = FORMATS[format];
   let lastSentId = lastEventId;
   /**
-   * Returns the output that moves the client's resume position past records that its filter
-   * skipped, or an empty string if the position is unchanged.
+   * Returns a message that only updates the client's last event ID, or an empty string if that ID
+   * is up to date. This lets the client resume after the records that its filter excluded.
    */
   const newPosition = (): string => {
     const id = source.caughtUpId;

@@ -18,7 +18,10 @@ import { permissionsOf } from "./token-auth.ts";
 /** Matches the handler command that is embedded in an event handler's metric name. */
 const HANDLER_METRIC = /(?<=^[^.]*\.agent\.invoke\.).*/s;
 
-/** Wraps an agent to hide configured commands and log excerpts. */
+/**
+ * Wraps an agent so that its results hide log excerpts and the commands in its configuration, such
+ * as event handlers.
+ */
 export function redactedAgent(agent: ClusterAgent): ClusterAgent {
   const overrides: Partial<ClusterAgent> = {
     get link() {
@@ -36,7 +39,8 @@ export function redactedAgent(agent: ClusterAgent): ClusterAgent {
     },
     async call(name, fields) {
       const call = callOf(name);
-      // Defence in depth: check the call's permission regardless of what the route requires.
+      // Defence in depth: reject any call that the services token may not make, even if the route
+      // allowed the request. That token is the most privileged one to get this redacted agent.
       if (!permissionsOf.service[call.needs])
         throw new HttpProblem(403, "This token does not have permission for this call");
       const result = await agent.call(name, fields);
@@ -58,7 +62,8 @@ export function redactedAgent(agent: ClusterAgent): ClusterAgent {
 }
 
 /**
- * Returns the not-ready reason for unauthenticated clients, without commands, addresses or paths.
+ * Returns why the agent is not ready, in a form that is safe for unauthenticated clients. It omits
+ * the details in parentheses, which can contain commands, addresses or paths.
  *
  * @example
  * publicNotReadyReason({ isReady: false, isAnswering: true, fault: "it is alone (10.0.0.1 is down)" }); // => "it is alone"

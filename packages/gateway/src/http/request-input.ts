@@ -50,7 +50,10 @@ export function readInput(
   return { query: query.data, body: body?.data };
 }
 
-/** Converts repeatable or repeated parameters to arrays, and other parameters to strings. */
+/**
+ * Converts query parameters to an object for validation. A parameter becomes an array if the schema
+ * expects an array or if the parameter occurs more than once. Otherwise it stays a string.
+ */
 function queryFields(search: URLSearchParams, schema: z.ZodObject): Record<string, unknown> {
   const valuesByName = new Map<string, string[]>();
   for (const [name, value] of search) {
@@ -66,7 +69,11 @@ function queryFields(search: URLSearchParams, schema: z.ZodObject): Record<strin
   return Object.fromEntries(fields);
 }
 
-/** Parses JSON, treating an empty string as `{}`. @throws {HttpProblem} 400. */
+/**
+ * Parses a request body as JSON. An empty body is treated as `{}`.
+ *
+ * @throws {HttpProblem} 400 if the body is not valid JSON.
+ */
 export function parseJson(text: string): unknown {
   if (text.trim() === "") return {};
   try {

@@ -30,11 +30,15 @@ export interface HttpClient {
    * authenticated.
    */
   readonly role: Role | undefined;
-  /** Sets `role`. Returns `false` instead if that role has reached its connection limit. */
+  /**
+   * Sets `role`, and returns whether that succeeded. It fails for the read and services tokens if
+   * they have reached their shared connection limit.
+   */
   takeRole(role: Role): boolean;
   /**
-   * Treats a TCP half-close during this request as a disconnect. The server cannot tell a
-   * half-close from a full close, and a disconnected client must not keep a stream open.
+   * Closes the connection if the client half-closes it during this request. Use this for long-lived
+   * responses. A client that has disconnected looks the same as one that has only half-closed, so
+   * the response would otherwise stay open.
    */
   watchForEnd(): void;
 }
@@ -45,11 +49,15 @@ export interface HttpClient {
  * - `operator` has full access.
  * - `reader` has presented the read token.
  * - `service` has presented the services token.
- * - `neighbour` is a local user of a gateway that has no token, while RPC access is restricted.
+ * - `neighbour` has full access except to encryption keys. Every client gets this role if the
+ *   gateway has no token and the agent's RPC server is closed to other local users.
  */
 export type Role = "operator" | "reader" | "service" | "neighbour";
 
-/** Checks whether a role gets the redacted agent and a reduced share of connections and streams. */
+/**
+ * Checks whether a role belongs to the read token or the services token. Such clients see redacted
+ * data, and may use only a share of the server's connections and streams.
+ */
 export function isLimited(role: Role | undefined): boolean {
   return role === "reader" || role === "service";
 }

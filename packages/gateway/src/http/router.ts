@@ -74,7 +74,10 @@ export class RouteTable<Route extends RoutePattern> {
     this.#withSlashes = patterns(".+");
   }
 
-  /** @throws {HttpProblem} 404 for an unknown path, 405 for a wrong method, 400 for a bad name. */
+  /**
+   * @throws {HttpProblem} 404 for an unknown path, 405 for a wrong method, or 400 if a path
+   *   parameter is not percent-encoded UTF-8.
+   */
   find(method: string, path: string): RouteMatch<Route> {
     let matches = this.#strict.filter(([pattern]) => pattern.test(path));
     if (matches.length === 0) matches = this.#withSlashes.filter(([pattern]) => pattern.test(path));

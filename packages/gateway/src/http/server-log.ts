@@ -11,7 +11,7 @@ export interface ServerLogOptions {
 
 /** The maximum number of log lines per minute. Errors and warnings are counted separately. */
 const LINES_PER_MINUTE = 10;
-/** The maximum number of distinct messages that `warnOnce` logs per kind. */
+/** The maximum number of distinct warnings that `warnOnce` logs for each value of `kind`. */
 const ONCE_LIMIT = 100;
 
 export class ServerLog {
@@ -32,7 +32,12 @@ export class ServerLog {
     this.#write("warnings", text, this.#options.onWarning ?? this.#options.onFault);
   }
 
-  /** Logs each distinct warning once. `kind` is a plural noun, such as "rejected requests". */
+  /**
+   * Logs a warning, unless the same text has already been logged.
+   *
+   * @param kind - the warning's category, as a plural noun such as "rejected requests". Each
+   *   category is limited to `ONCE_LIMIT` warnings.
+   */
   warnOnce(kind: string, text: string): void {
     const logged = this.#logged.get(kind) ?? new Set();
     if (logged.size >= ONCE_LIMIT || logged.has(text)) return;

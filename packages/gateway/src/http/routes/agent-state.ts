@@ -8,7 +8,10 @@ import type {
 } from "../../agent/cluster-agent.ts";
 
 export interface AgentState {
-  /** Whether the agent is responding and ready. `link.doubt` is empty unless the agent is ready. */
+  /**
+   * Whether the agent is responding and ready. `link.doubt`, which warns of a possible partition,
+   * is set only if the agent is ready.
+   */
   readonly link: Required<ReaderLink>;
   /** The agent's statistics, which are empty if the agent has never been reached. */
   readonly stats: AgentStats;

@@ -68,7 +68,10 @@ const metricsRoute = route({
   },
 });
 
-/** Formats the certificate expiry gauge, which comes from the listener instead of the agent. */
+/**
+ * Formats the gauge for the time until the TLS certificate expires. It is separate from the agent's
+ * metrics, because the certificate belongs to the HTTP server.
+ */
 function certificateGauge(endMs: number | undefined): string {
   if (endMs === undefined) return "";
   const name = "serf_http_certificate_remaining_seconds";

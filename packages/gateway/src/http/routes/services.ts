@@ -109,9 +109,9 @@ const serviceRoute = route({
     const details = query.usable ? undefined : await instanceDetails(agent, service.instances);
     await waitForTimeSlice();
     if (!query.usable) return jsonResponse(serviceJson(service, details));
-    // Last-resort instances normally do not count as usable. The exception is an agent that may be
-    // partitioned, because every other member is gone or suspected: it keeps returning the
-    // instances on the failed members.
+    // `?usable` normally excludes last-resort instances. There is one exception: if every other
+    // member is gone or suspected, this agent may be partitioned. The instances on failed members
+    // may then still be running, so they are returned.
     const { lastResort, serving, instances: all } = service;
     const areUsable = !lastResort || (lastResort === "failed-member" && catalogue.isAlone);
     const instances = areUsable ? serving.map(asServed) : [];
