@@ -38,8 +38,8 @@ const BROADCASTS: ResultContract = {
 };
 
 /**
- * The required return value of each hook. Common hooks come first, because the warning about a
- * misspelt hook suggests the first similar name in this list.
+ * What each hook must return. The order matters: the warning about a misspelt hook suggests the
+ * first similar name in this list, so commonly used hooks come first.
  */
 const HOOK_CONTRACTS: Readonly<Record<HookName, ResultContract>> = {
   handleUserMessage: NOTHING,

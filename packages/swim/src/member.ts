@@ -5,8 +5,8 @@ import type { Endpoint } from "./endpoint.ts";
 export type MemberState = "alive" | "suspect" | "dead" | "left";
 
 /**
- * The minimum, maximum and current version of the SWIM protocol that a member speaks, and the same
- * three versions of its delegate's protocol.
+ * The protocol versions that a member speaks. It announces a minimum, maximum and current version
+ * both for SWIM itself and for the delegate's protocol, which runs on top of SWIM.
  */
 export interface ProtocolVersions {
   readonly protocolMin: number;

@@ -2,8 +2,9 @@
  * Decodes UDP packets and dispatches their messages, like memberlist's `ingestPacket`.
  *
  * Pings, acks and nacks are handled immediately (`ping-responder.ts`, `ack-table.ts`). Other
- * messages pass through `inbound-queue.ts` to `membership.ts` or the delegate. The delegate returns
- * a verdict for each user message, and the gossip strategy receives the verdicts grouped by packet.
+ * messages pass through `inbound-queue.ts` to `membership.ts` or the delegate. For each user
+ * message, the delegate returns a verdict: new, duplicate or rejected. The gossip strategy then
+ * receives the verdicts of each packet together.
  */
 import type { Membership } from "../claims/membership.ts";
 import { effectivePort, type CoreContext } from "../core-context.ts";
@@ -124,8 +125,8 @@ export class InboundDatagrams implements PacketSink {
   }
 
   /**
-   * Whether an alive message from this source is acceptable, which requires the source to be in
-   * `allowedNetworks`. Reports the packet if it is not.
+   * Whether to accept an alive message from this source address. If `allowedNetworks` is not empty
+   * and does not include the address, reports the packet as rejected and returns false.
    *
    * Source: behaviour specification §13.
    */
@@ -140,8 +141,9 @@ export class InboundDatagrams implements PacketSink {
 
   #drain(nowMs: number): void {
     if (this.#inbound.size === 0) return;
-    // Group verdicts by datagram. A datagram with more than `DRAIN_SLICE` messages is split across
-    // groups, but correct members never send that many.
+    // Collect the delegate's verdicts by datagram, because the gossip strategy handles one packet
+    // at a time. A datagram with more than `DRAIN_SLICE` messages reaches the strategy in several
+    // parts, but well-behaved members never send that many.
     const judged = new Map<InboundDatagram, JudgedMessage[]>();
     for (let count = 0; count < DRAIN_SLICE; count += 1) {
       const item = this.#inbound.take();
@@ -171,8 +173,9 @@ export class InboundDatagrams implements PacketSink {
     else if (message.kind === "dead") this.#membership.handleDead(message, origin, nowMs);
     else {
       const port = effectivePort(message.port, this.#context.options);
-      // If `effectivePort` replaced the port, do not forward the original bytes. The claim is then
-      // re-encoded, so that peers receive the usable port.
+      // `effectivePort` may have replaced the claim's port, for example because it was 0. The
+      // received bytes then contain the wrong port, so omit them. The claim is encoded again before
+      // it is forwarded to peers.
       const isPortUnchanged = port === message.port;
       const claim = isPortUnchanged ? message : { ...message, port };
       this.#membership.handleAlive(claim, isPortUnchanged ? origin : { source }, nowMs);

@@ -1,8 +1,8 @@
 /**
  * A priority queue for received claims and user messages, like memberlist's handoff queues.
  *
- * Alive claims have priority, so that a backlog of accusations cannot delay a refutation. Pings and
- * acks bypass the queue.
+ * Alive claims have priority, so that a backlog of suspect and dead claims cannot delay a
+ * refutation. Pings and acks bypass the queue.
  *
  * Deviation: memberlist's queues are LIFO, which reorders user messages. These queues are FIFO.
  *
@@ -49,7 +49,10 @@ export class InboundQueue {
     return this.#alive.length + this.#other.length;
   }
 
-  /** Queues a message. Returns false if its queue is full. */
+  /**
+   * Queues a message. Returns false if the message was dropped because the queue for its kind is
+   * full.
+   */
   offer(item: InboundItem): boolean {
     const queue = item.message.kind === "alive" ? this.#alive : this.#other;
     return queue.offer(item) === "queued";

@@ -36,11 +36,17 @@ interface SharedVersions {
   readonly versions: ProtocolVersions;
 }
 
-/** Caches unpacked version tuples. Most clusters have only two or three distinct tuples. */
+/**
+ * Caches the decoded form of each combination of protocol versions, so that records can share it.
+ * Most clusters have only two or three combinations.
+ */
 const SHARED_VERSIONS = new Map<string, SharedVersions>();
 const SHARED_VERSIONS_LIMIT = 256;
 
-/** An immutable member description, shared by all tables that use the same pool. */
+/**
+ * A member's name, address, metadata and protocol versions. A record is immutable, so all member
+ * tables that use the same `MemberRecordPool` can share it.
+ */
 export class MemberRecord {
   readonly key: NameKey;
   readonly port: number;
@@ -52,8 +58,8 @@ export class MemberRecord {
   readonly #versions: SharedVersions;
   #endpoint: Endpoint | undefined;
   /**
-   * The last result of `member`. It is cached because most tables that share this record have the
-   * same incarnation and state for the member.
+   * The object that the `member` method last returned. Most member tables that share this record
+   * agree on the member's incarnation and state, so they can share this object too.
    */
   #lastMember: Member | undefined;
 
@@ -88,7 +94,10 @@ export class MemberRecord {
     return this.#versions.versions;
   }
 
-  /** The six version bytes. Other records share this array, so do not modify it. */
+  /**
+   * The minimum, maximum and current version of the SWIM protocol and of the delegate's protocol,
+   * one byte each. Other records share this array, so do not modify it.
+   */
   get versionBytes(): Uint8Array {
     return this.#versions.bytes;
   }
@@ -140,7 +149,7 @@ export class MemberRecord {
     return versions.length >= VERSION_COUNT && hasBytesAt(this.#packed, 0, versions, VERSION_COUNT);
   }
 
-  /** The record as it is sent in a push/pull. */
+  /** Returns this member's entry for the member list in a push/pull message. */
   node(incarnation: number, state: number): PushPullNode {
     const { address, meta, name, port, versionBytes: versions } = this;
     return { name, address, port, meta, incarnation, state, versions };
@@ -165,14 +174,20 @@ export class MemberRecord {
 /** An interned member name. */
 export interface NameKey {
   readonly name: string;
-  /** A numeric ID for use as an array index. It is recycled once no table holds the name. */
+  /**
+   * A numeric ID for use as an array index. Once no member table contains this name, the ID may be
+   * reused for another name.
+   */
   readonly number: number;
-  /** The 32-bit hash of the name, which determines the member's position on the broadcast ring. */
+  /**
+   * The 32-bit hash of the name. It is the member's position on the hash ring from which the
+   * broadcast tree is built.
+   */
   readonly hash: number;
 }
 
 interface PooledName extends NameKey {
-  /** How many tables hold the name. */
+  /** The reference count: how many member tables contain this name. */
   holderCount: number;
   latest: MemberRecord | undefined;
 }
@@ -205,7 +220,7 @@ export class MemberRecordPool {
     return undefined;
   }
 
-  /** How many names the pool has. */
+  /** The number of interned names. */
   get size(): number {
     return this.#names.size;
   }
@@ -276,7 +291,8 @@ function versionsOf(packed: string): SharedVersions {
     delegateMax,
     delegateCurrent,
   });
-  // Clear the cache to bound its size. Only forged messages produce this many distinct tuples.
+  // Clear the cache to bound its size. Only forged messages produce this many combinations of
+  // protocol versions.
   if (SHARED_VERSIONS.size >= SHARED_VERSIONS_LIMIT) SHARED_VERSIONS.clear();
   const shared = { bytes, versions };
   SHARED_VERSIONS.set(key, shared);

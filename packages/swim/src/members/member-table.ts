@@ -2,8 +2,8 @@
  * The table of known members, equivalent to memberlist's `nodes` and `nodeMap`.
  *
  * Each row consists of a 16-byte cell (incarnation, state and time of the last change) and a shared
- * `MemberRecord`. Most claims only need the cell, which matters because memory access dominates the
- * cost in a large table.
+ * `MemberRecord`. The cells are stored together in one typed array, and most claims can be handled
+ * from the cell alone. This keeps a large table fast, because memory access is its main cost.
  *
  * Removing a row moves the last row into its slot, so a row number is valid only until the next
  * `remove`. Use a `NameKey` for longer-lived references.
@@ -30,11 +30,14 @@ const STATE_NUMBERS: Readonly<Record<MemberState, number>> = {
 };
 
 /**
- * A flag in a cell's state word: the member's last state change was a recovery from suspect or
- * dead.
+ * A flag stored together with a member's state number. It is set if the member's last state change
+ * was from suspect or dead back to alive.
  */
 const RECOVERED_BIT = 4;
-/** A flag in a cell's state word: the member is dead and is not expected to return. */
+/**
+ * A flag stored together with a member's state number. It is set if the member is dead and is not
+ * expected to return.
+ */
 const RETIRED_BIT = 8;
 
 /** The 32-bit words per cell: one for the incarnation, one for the state, two for the timestamp. */
@@ -51,12 +54,14 @@ export class MemberTable {
   readonly #pool: MemberRecordPool;
   readonly #records: MemberRecord[] = [];
   /**
-   * The cells of all rows, as 32-bit words. `#times` is a view of the same memory as 64-bit floats,
-   * for the timestamps.
+   * The incarnation, state and timestamp of every row, packed into `CELL_WORDS` 32-bit words per
+   * row. `#times` views the same memory as 64-bit floats, to access the timestamps.
    */
   #words = new Uint32Array(0);
   #times = new Float64Array(0);
-  /** Maps `NameKey.number` to a row. */
+  /**
+   * Maps the numeric ID of a member's name (`NameKey.number`) to the member's row, or to `NO_ROW`.
+   */
   #rows: Int32Array;
   /** How many rows are in each state. */
   readonly #counts = [0, 0, 0, 0];
@@ -72,8 +77,8 @@ export class MemberTable {
   }
 
   /**
-   * The number of known members, including those that are dead or have left. This is `n` in the
-   * protocol's formulas.
+   * The number of known members, including those that are dead or have left. This is the cluster
+   * size `n` in the protocol's formulas.
    */
   get size(): number {
     return this.#records.length;
@@ -84,7 +89,9 @@ export class MemberTable {
     return this.#version;
   }
 
-  /** Looks up a row by `NameKey.number`. O(1). */
+  /**
+   * Returns the row of the member whose name has this numeric ID (`NameKey.number`), if any. O(1).
+   */
   rowOf(number: number): number | undefined {
     const row = this.#rows[number] ?? NO_ROW;
     return row === NO_ROW ? undefined : row;
@@ -113,7 +120,8 @@ export class MemberTable {
 
   row(key: NameKey): number | undefined {
     const row = this.#rows[key.number] ?? NO_ROW;
-    // Compare the names too, because the numeric ID may have been recycled.
+    // Compare the names too, because the key may be stale and its numeric ID reused for another
+    // name.
     return row === NO_ROW || this.record(row).name !== key.name ? undefined : row;
   }
 
@@ -143,8 +151,8 @@ export class MemberTable {
   }
 
   /**
-   * Whether the member died at or after `sinceMs` and may still return (it is not marked as
-   * retired). Such members still receive gossip, so that they can refute.
+   * Whether the member died at or after `sinceMs` and has not been flagged by `markRetired`. Such a
+   * member still receives gossip, so that it can refute its death if it is in fact alive.
    */
   isRecentlyDead(row: number, sinceMs: number): boolean {
     const isRetired = ((this.#words[row * CELL_WORDS + 1] ?? 0) & RETIRED_BIT) !== 0;

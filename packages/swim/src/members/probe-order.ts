@@ -49,7 +49,8 @@ export class ProbeOrder {
   remove(row: number): void {
     let index = this.#indexOfRow[row] ?? 0;
     if (index < this.#position) {
-      // Fill the gap with the most recently probed row, which moves the gap to the unprobed part.
+      // The removed row leaves a gap in the already probed part of `#order`. Fill it with the most
+      // recently probed row. The gap is then at the start of the unprobed part.
       this.#position -= 1;
       this.#put(index, this.#order[this.#position] ?? 0);
       index = this.#position;
@@ -68,7 +69,8 @@ export class ProbeOrder {
    * sometimes skips a probe. This method always finds a target if one exists.
    */
   next(isEligible: (row: number) => boolean): number | undefined {
-    // 2n steps cover the rest of this pass and all of the next, so every row is checked.
+    // Twice the table size is enough steps to finish this pass and the whole next pass, so every
+    // row is checked at least once.
     for (let checked = 0; checked < 2 * this.#size; checked += 1) {
       if (this.#position >= this.#size) this.#position = 0;
       const chosen = this.#position + randomIndex(this.#random, this.#size - this.#position);

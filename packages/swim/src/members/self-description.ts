@@ -1,5 +1,6 @@
 /**
- * Creates the description that this member announces, and `Member` objects from received claims.
+ * Builds the local member's description: the address, port, metadata and protocol versions that it
+ * announces in alive messages. This module also converts received claims to `Member` objects.
  *
  * Source: behaviour specification §12, §17.
  */
@@ -17,7 +18,10 @@ import { addressBytes, canonicalAddress } from "../wire/ip.ts";
 export const PROTOCOL_MIN = 1;
 export const PROTOCOL_MAX = 5;
 
-/** Encodes the advertised address for the first announcement, as 4 or 16 bytes. */
+/**
+ * Encodes the address that this member advertises at startup. An IPv4 address takes 4 bytes, or 16
+ * bytes in IPv4-mapped form if `mappedAddress` is set.
+ */
 function initialLocalAddress({ advertiseEndpoint, mappedAddress }: SwimOptions): Uint8Array {
   const bytes = canonicalAddress(addressBytes(advertiseEndpoint.address));
   const isMapped = mappedAddress === true && bytes.length === 4;
@@ -46,12 +50,15 @@ export function describeSelf(
   };
 }
 
-/** The member that a claim describes, whether or not the claim is accepted. */
+/**
+ * Converts a received claim to a `Member` object, without using the member table. It therefore also
+ * works for a claim that has not been accepted.
+ */
 export function claimedMember(
   claim: MemberDescription & Pick<AliveMessage, "incarnation" | "node">,
   state: MemberState = "alive",
 ): Member {
-  // This record is not pooled, so its key uses placeholder values.
+  // The record is temporary and never enters a pool, so its numeric ID and hash are placeholders.
   const record = new MemberRecord({ name: claim.node, number: -1, hash: 0 }, claim);
   return record.member(claim.incarnation, state);
 }

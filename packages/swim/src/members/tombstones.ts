@@ -27,7 +27,10 @@ export class Tombstones {
     return this.#byName.size;
   }
 
-  /** Returns the incarnation that an alive claim must exceed, or 0 if there is no tombstone. */
+  /**
+   * Returns the last incarnation of a reaped member, or 0 if it has no tombstone. An alive claim
+   * needs a higher incarnation to bring the member back.
+   */
   incarnation(name: string): number {
     return this.#byName.get(name)?.incarnation ?? 0;
   }

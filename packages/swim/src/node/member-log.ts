@@ -19,8 +19,8 @@ const WINDOW_MS = 10_000;
 const TEXT_LIMIT = 1_024;
 
 /**
- * Option names that users may try instead of `log`, each paired with the correction that
- * `warnOfMisplacing` suggests.
+ * Wrong names that users may try for the `log` option. Each is paired with the correction to
+ * suggest in a warning.
  */
 export const logOptionAliases: readonly (readonly [string, string])[] = [
   ["logger", "log"],
@@ -29,9 +29,12 @@ export const logOptionAliases: readonly (readonly [string, string])[] = [
   ["logLevel", "log, with a logger that is set to that level"],
 ];
 
-/** Identifies a class of log lines. Each class has its own rate limit. */
+/**
+ * The fields by which log lines are grouped for rate limiting. Each combination of values is a
+ * class with its own limit.
+ */
 interface LineClass {
-  /** The prefix of the line. */
+  /** The component that logs the line, such as `swim`. It is printed before the message. */
   readonly component: string;
   readonly kind: string;
   readonly level: ReportLevel;
@@ -48,7 +51,10 @@ export class MemberLog {
     this.#clock = clock;
   }
 
-  /** Returns `undefined` if the options contain no logger. */
+  /**
+   * Creates the log for a member's startup options, or returns `undefined` if they contain no valid
+   * logger.
+   */
   static of(options: {
     readonly log?: Logger;
     readonly transport?: Transport;

@@ -47,8 +47,8 @@ export interface Cancellable {
 /** Options for a call that broadcasts an update to the cluster. */
 export interface Timed extends Cancellable {
   /**
-   * How long to wait for the broadcast to finish retransmitting. 0 disables the timeout. Default
-   * 5,000 ms.
+   * How long to wait, in milliseconds, until this member has finished gossiping the update. 0
+   * disables the timeout. Default 5,000.
    */
   readonly timeoutMs?: number;
 }
@@ -332,7 +332,8 @@ export class RunningSwim implements AsyncDisposable {
   }
 
   async #close(): Promise<void> {
-    // Reject pending calls first, because shutting down the core would resolve them as successful.
+    // Reject pending calls first. Shutting down the core completes its operations, which would make
+    // those calls appear to have succeeded.
     this.#pending.rejectAll(shutDownError());
     this.#readinessGate.abandon(shutDownError());
     this.#driver.call((nowMs) => this.#core.shutdown(nowMs));

@@ -261,8 +261,8 @@ const START_KINDS: Readonly<
 const KNOWN_OPTIONS = new Set([...Object.keys(START_KINDS), ...swimOptionNames]);
 
 /**
- * Maps option names that users may know from `startSerf`, the core or other libraries to the
- * `startSwim` equivalent.
+ * Option names that `startSwim` does not accept but users may try, because they know them from
+ * `startSerf`, the core or other libraries. Each maps to the correction to suggest in a warning.
  */
 const MISPLACED_OPTION_HINTS = new Map([
   ["keyringPath", "keyring"],

@@ -16,8 +16,8 @@ export function startSwimRetryJoin(
   options: RetryJoinSetup,
 ): void {
   if (options.retryJoin === undefined) return;
-  // The addresses of members that left gracefully, which seed polling normally skips. They are
-  // tracked here because the member table reaps such members soon after they leave.
+  // The addresses of members that left gracefully. The poller needs them in order to skip seeds
+  // that have left. The member table cannot supply them, because it soon removes such members.
   const left = new Map<string, Endpoint>();
   const follow = async (): Promise<void> => {
     for await (const event of swim.events()) {

@@ -91,8 +91,9 @@ export function advertisedAddress(options: AdvertisedAddressOptions): Endpoint {
 }
 
 /**
- * Whether pings must carry an explicit reply address. The reply address can be omitted when the
- * socket sends from the advertised endpoint.
+ * Whether pings must state the address to send the ack to. Without that address, a peer replies to
+ * the datagram's source address. That is sufficient only if the socket is bound to the advertised
+ * endpoint.
  *
  * @param bound - the endpoint that the socket is bound to.
  *
@@ -118,12 +119,13 @@ export interface WhereFound {
 }
 
 /**
- * Derives the core's address options for a member that listens on `bound`.
+ * Chooses the address to advertise for a member that listens on `found.bound`, and returns the
+ * address-related options for the protocol core.
  *
  * @internal
  * @param found.advertise - the advertise address configured by the user, with an optional port.
- * @param found.isForeign - true if the application supplied its own transport. The source address
- *   of its datagrams is unknown, so pings must carry a reply address.
+ * @param found.isForeign - true if the application supplied its own transport. We cannot know which
+ *   source address that transport's datagrams have, so pings must carry a reply address.
  * @param found.isEncrypted - true if inbound traffic must be encrypted, in which case a public
  *   address may be chosen.
  * @throws {TypeError} if `advertise` is malformed.

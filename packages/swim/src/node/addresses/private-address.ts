@@ -152,7 +152,8 @@ export function defaultRouteInterface(routeTable: string): string | undefined {
  * with the destination and prefix length, and ends with the interface.
  */
 export function defaultIpv6RouteInterface(routeTable: string): string | undefined {
-  // Skip `lo`, because the kernel's "unreachable" entry looks like a default route over `lo`.
+  // Skip the loopback interface `lo`. The kernel lists an "unreachable" route on `lo` that would
+  // otherwise be mistaken for the default route.
   return /^0{32} 00 .* (?!lo$)(\S+)$/m.exec(routeTable)?.[1];
 }
 

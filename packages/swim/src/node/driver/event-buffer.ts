@@ -26,9 +26,9 @@ export interface SubscribeOptions {
    */
   readonly bufferLimit?: number;
   /**
-   * Whether this consumer skips the replay of events that were buffered during startup. Consumers
-   * that ignore user events set this option, so that the buffered events are still available to the
-   * application's own first consumer.
+   * Whether this consumer leaves the events buffered during startup to another consumer. Normally,
+   * those events are replayed to the first consumer and then discarded. A consumer that ignores
+   * user events sets this option, so that it does not take them away from the application.
    *
    * @internal
    */
@@ -94,9 +94,10 @@ export class EventBuffer<Event> {
   }
 
   /**
-   * Buffers an event emitted before the application could subscribe, subject to the per-consumer
-   * limits. The event is replayed to the first consumer, and to any others that subscribe before
-   * the next `await`. Does nothing once a consumer has subscribed.
+   * Stores an event that was emitted before the application could subscribe. The stored events have
+   * the same count and size limits as a consumer's queue. They are replayed to the first consumer,
+   * and to any others that subscribe synchronously after it. This method does nothing once the
+   * replay has happened.
    */
   keep(event: Event): void {
     if (this.#hasHadReader) return;

@@ -45,7 +45,8 @@ type Notice<Event, Report> =
 const MAX_TIMER_MS = 0x7fff_ffff;
 
 /**
- * If the core's deadline moves later by less than this, the existing timer is kept and fires early.
+ * How early the timer may fire. If the core's next deadline moves to less than this after the
+ * timer's due time, the driver keeps the timer instead of rescheduling it.
  */
 const NEGLIGIBLE_WAIT_MS = 100;
 
@@ -173,8 +174,9 @@ export class NodeDriver<Event, Report> implements AsyncDisposable {
   }
 
   /**
-   * Calls the core from a socket or timer callback. An error thrown here becomes an uncaught
-   * exception, so it is marked to let the application recognise it with `isCoreError`.
+   * Calls the core from a socket or timer callback. If the core throws, the error becomes an
+   * uncaught exception. This method marks the error, so that the application can recognise it with
+   * `isCoreError`.
    */
   #enterFromEventLoop(timeMs: number, enter: (nowMs: number) => void): void {
     try {
@@ -265,10 +267,10 @@ export class NodeDriver<Event, Report> implements AsyncDisposable {
   /**
    * Schedules the timer for the core's next deadline.
    *
-   * If the existing timer is only slightly early, it is kept, because one spurious wake-up is
-   * cheaper than rescheduling on every datagram. A timer that is much too early, such as the
-   * timeout of a ping that has been acked, is rescheduled. Letting such timers fire would cost an
-   * idle process about 8% of its CPU time.
+   * If the existing timer would fire only slightly before that deadline, it is kept. One spurious
+   * wake-up is cheaper than rescheduling on every datagram. A timer that would fire much too early
+   * is rescheduled. This happens, for example, when an ack cancels a ping's timeout. Letting such
+   * timers fire would cost an idle process about 8% of its CPU time.
    */
   #arm(): void {
     if (this.#isClosed) return;
@@ -278,8 +280,8 @@ export class NodeDriver<Event, Report> implements AsyncDisposable {
     if (dueMs > timerDueMs && dueMs < timerDueMs + NEGLIGIBLE_WAIT_MS) return;
     this.#disarm();
     if (dueMs === Infinity) return;
-    // There is no need to read the clock again: Node's timers also count from a cached time, the
-    // start of the current event loop iteration.
+    // `#lastNowMs` may be slightly old, but it is accurate enough here. Node also measures a
+    // timer's delay from a cached time, the start of the current event loop iteration.
     const waitMs = dueMs - this.#lastNowMs;
     this.#timerDueMs = dueMs;
     if (this.clock !== systemClock) {

@@ -7,9 +7,9 @@ import type { DetectionTiming } from "../../option-defaults.ts";
 import { type Clock, systemClock } from "../runtime/clock.ts";
 
 /**
- * The range of the pause threshold, which is how overdue a timer must be to count as a process
- * pause. The minimum is above ordinary timer jitter, and the maximum is above the delays of an
- * application that is merely busy.
+ * The bounds of the pause threshold. A timer that is overdue by at least the threshold indicates a
+ * process pause. The lower bound keeps ordinary timer jitter from counting as a pause. The upper
+ * bound is long enough to ignore an application that is merely busy.
  */
 const THRESHOLD_MS = { min: 100, max: 1_000 } as const;
 
@@ -23,9 +23,9 @@ export class PauseDetector {
   readonly #core: { nextDeadlineMs(): number };
   readonly #isRealTime: boolean;
   /**
-   * When the core was last known to be on schedule. Lateness is measured from this time at the
-   * earliest. A core with immediate work may report a deadline far in the past, which would
-   * otherwise look like a pause.
+   * The last time at which the core had no overdue timers, or the driver was handling them. A
+   * deadline before this time counts as overdue only from this time. This matters because a core
+   * with immediate work may report a deadline far in the past, which would look like a pause.
    */
   #onTimeMs: number;
   #wallOffsetMs: number;
@@ -52,7 +52,8 @@ export class PauseDetector {
    * to detect every pause that is long enough for peers to declare this member failed.
    */
   adaptTo({ probeIntervalMs, suspicionMultiplier }: DetectionTiming): void {
-    // If probing is disabled locally, the peers' timing cannot be inferred, so keep the default.
+    // The threshold assumes that peers use the same timing as this member. If this member does not
+    // probe, its settings say nothing about their timing, so keep the default threshold.
     if (probeIntervalMs === 0) return;
     const halfMs = (suspicionMultiplier * probeIntervalMs) / 2;
     this.#thresholdMs = Math.min(THRESHOLD_MS.max, Math.max(THRESHOLD_MS.min, halfMs));
@@ -78,8 +79,8 @@ export class PauseDetector {
 
   /**
    * Returns how far the wall clock has jumped ahead of the monotonic clock since the last call.
-   * This detects a paused VM, whose monotonic clock may freeze but whose wall clock is corrected
-   * later.
+   * Such a jump reveals a VM pause: the monotonic clock may freeze during the pause, whereas the
+   * wall clock is corrected afterwards.
    */
   #suspendedMs(nowMs: number): number {
     if (!this.#isRealTime) return 0;

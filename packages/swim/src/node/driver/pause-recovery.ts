@@ -3,8 +3,8 @@
  *
  * During the pause, peers may have declared this member failed, and new members may have joined.
  * Packets queued in the sockets may be as old as the pause, so the list counts as fresh only after
- * a push/pull that started after the pause. That push/pull also lets this member refute its
- * failure.
+ * a push/pull that started after the pause. If peers have declared this member failed, that
+ * push/pull also lets it refute the claim.
  */
 import type { Swim } from "../../swim.ts";
 import type { NodeDriver } from "./node-driver.ts";
@@ -43,8 +43,9 @@ export class PauseRecovery {
   }
 
   /**
-   * Starts a push/pull if the member list is stale after a pause. Keep calling this function until
-   * a peer has responded or all peers have failed.
+   * Refreshes the member list if it is stale after a pause, by starting a push/pull. Nothing is
+   * retried in the background, so the caller must poll this function. The list stops being stale
+   * once a push/pull has succeeded or no live peers remain.
    *
    * @returns the milliseconds since the list was refreshed, 0 while it is still stale, or
    *   `Infinity` if this member has never been paused while it had peers.

@@ -35,7 +35,10 @@ const KEY_ERROR_CODES: ReadonlySet<WireErrorCode | undefined> = new Set([
 
 /** The result of contacting one address. */
 export interface AddressOutcome {
-  /** The seed as the caller specified it. A host name may have several outcomes. */
+  /**
+   * The seed as the caller specified it. If a host name resolves to several addresses, each address
+   * has its own outcome with the same `text`.
+   */
   readonly text: string;
   /** The `ip:port` that was contacted, or an empty string if `kind` is `unresolved`. */
   readonly address: string;
@@ -44,12 +47,15 @@ export interface AddressOutcome {
   readonly message: string;
 }
 
-/** The state of the local member after a join. */
+/**
+ * What `addressOutcomes` needs to know about the local member in order to recognise a join that
+ * reached only the member itself.
+ */
 export interface JoiningMember {
   readonly endpoint: Endpoint;
   /**
-   * Whether the member has a live peer. If it has none, every address that responded must belong to
-   * the member itself.
+   * Whether the local member has a live peer after the join. If it has none, the join found no
+   * other member, so any address that responded must lead to the local member itself.
    */
   readonly hasCompany: boolean;
 }

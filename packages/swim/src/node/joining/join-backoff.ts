@@ -4,9 +4,9 @@
  * The first retries use a fixed interval. The delay then grows, so that many joining members do not
  * overload the seeds. After a successful join, `seed-poller.ts` takes over.
  *
- * Deviation: HashiCorp Serf stops retrying even if the member has reached only itself. If the seeds
- * themselves start during a network outage, each seed reaches only itself and stays isolated
- * forever.
+ * Deviation: HashiCorp Serf treats a join as successful even if the member has reached only itself,
+ * and stops retrying. Seeds that start during a network outage therefore stay isolated forever. We
+ * keep retrying.
  *
  * Source: agent specification §9.
  */

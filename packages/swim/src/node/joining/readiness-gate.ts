@@ -22,11 +22,14 @@ const WARNING_ADDRESS_LIMIT = 3;
 
 export interface ReadinessGateOptions {
   /**
-   * Whether seeds are configured. If there are no seeds and `missing` returns no members, the
-   * member is ready immediately.
+   * Whether seeds are configured. Without seeds, the member is ready immediately, unless it is
+   * waiting for peers from its snapshot (`missing`).
    */
   readonly hasSeeds: boolean;
-  /** Returns the members recorded in the snapshot that have not responded yet. */
+  /**
+   * Returns the peers that this member knew before it restarted, according to its snapshot file,
+   * and has not heard about since.
+   */
   readonly missing?: () => readonly { readonly address: string }[];
   readonly clock: Pick<Clock, "startTimer">;
   readonly timeoutMs?: number | undefined;
@@ -38,7 +41,10 @@ export interface ReadinessGateOptions {
 
 /** Delays readiness until the member finds a peer or the timeout expires. */
 export class ReadinessGate {
-  /** Rejects if the member closes before it is ready, but never causes an unhandled rejection. */
+  /**
+   * Resolves when the member is ready, and rejects if the member closes first. The rejection is
+   * marked as handled, so callers need not await this promise.
+   */
   readonly ready: Promise<void>;
   readonly #missing: NonNullable<ReadinessGateOptions["missing"]>;
   readonly #timers: LongTimer[] = [];
@@ -69,8 +75,9 @@ export class ReadinessGate {
   }
 
   /**
-   * Records the latest outcome for each seed. The member becomes ready if it is the only seed and
-   * is not waiting for any member from the snapshot.
+   * Records the latest join outcome for each seed. If every seed turns out to be this member
+   * itself, the member becomes ready, unless it is still waiting for peers that it knew before a
+   * restart.
    */
   noteSeeds(outcomes: readonly AddressOutcome[]): void {
     if (this.#isReady) return;

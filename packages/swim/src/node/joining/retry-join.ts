@@ -30,12 +30,14 @@ export type FindAddresses = (signal: AbortSignal) => readonly string[] | Promise
 /** Options for joining a cluster in the background, with retries. */
 export interface RetryJoinOptions {
   /**
-   * The seeds to join. Pass an address as `[name/]host[:port]`, a name with SRV records
-   * (`_serf._tcp.example.com`), an array of these, or a function that returns them. The list may
-   * include the member itself. The member retries in the background until it has joined. After
-   * that, it keeps polling the listed addresses for unknown members until it leaves or closes, so
-   * remove retired seeds from the list. A malformed entry makes startup fail, but unreachable seeds
-   * do not.
+   * The seeds to join in the background. Pass an address as `[name/]host[:port]`, a name with SRV
+   * records (`_serf._tcp.example.com`), an array of these, or a function that returns them. The
+   * list may include the member itself. A malformed entry makes startup fail, but an unreachable
+   * seed does not.
+   *
+   * The member retries until it has joined. It then keeps polling the seeds to discover unknown
+   * members, until it leaves or closes. Remove decommissioned seeds from the list, or the member
+   * will keep contacting their addresses.
    */
   readonly retryJoin?: string | readonly string[] | FindAddresses;
   /**
@@ -78,9 +80,9 @@ export const retryJoinKinds: Readonly<Record<keyof RetryJoinOptions, ArgumentKin
 };
 
 /**
- * Validates static seeds at startup, because a malformed entry would otherwise fail forever in the
- * background. A discovery function's result can change, so its errors are reported through
- * `onRetryJoin` instead.
+ * Validates the addresses in `retryJoin` at startup. Otherwise the member would retry a malformed
+ * address forever in the background. If `retryJoin` is a function, nothing is checked here, because
+ * its result can change between calls. Errors in that result are reported through `onRetryJoin`.
  *
  * @throws {TypeError} if an entry is malformed.
  * @internal

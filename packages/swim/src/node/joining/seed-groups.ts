@@ -6,16 +6,18 @@ export interface SeedListInfo {
   /** Maps an address to the DNS or SRV name that it was resolved from. */
   readonly origins: ReadonlyMap<string, string> | undefined;
   /**
-   * Whether the seed list will be polled again. If so, polling retries the unreachable addresses,
-   * so the member does not need to remember them.
+   * Whether the seed poller will try this list again. If so, the poller retries the unreachable
+   * seeds, so a Serf member does not schedule its own retries for them.
    */
   readonly isPolled: boolean;
 }
 
 /**
- * Labels each target with the DNS or SRV name that it came from, so that the join can contact only
- * a sample of each name's addresses. For an explicit call to `join`, `list` is `undefined` and the
- * targets are returned unchanged, so all of them are contacted.
+ * Sets each target's `group` to the DNS or SRV name that the target was resolved from. A join
+ * contacts only a sample of each group.
+ *
+ * @param list - `undefined` when the application calls `join` itself. The targets then get no
+ *   group, so all of them are contacted.
  */
 export function groupedTargets(
   targets: readonly JoinTarget[],

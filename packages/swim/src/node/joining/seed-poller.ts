@@ -6,9 +6,9 @@
  * cannot discover members that it has never known. Polling finds those members, for example after
  * machines have been replaced or when separate clusters have formed.
  *
- * An isolated member tries the whole list in every round. In a cluster, about two members per round
- * read the list and contact one address each (`seed-tracker.ts`), so the load does not grow with
- * cluster size.
+ * A member without peers tries the whole list in every round. A member with peers polls only in
+ * randomly chosen rounds, and contacts at most one address (`seed-tracker.ts`). Across the cluster,
+ * about two members poll per round, so the load on the seeds does not grow with cluster size.
  *
  * Deviation: HashiCorp Serf never uses the seed list again after it has joined.
  */
@@ -31,14 +31,20 @@ type Outcomes = readonly AddressOutcome[];
 /** The member operations that the seed poller depends on. */
 export interface SearchingMember {
   readonly endpoint: Endpoint;
-  /** Counts live members, including the local member. It runs every round, so it must be cheap. */
+  /**
+   * Counts the live members, including the local member. The poller calls this function in every
+   * round, so it must be cheap.
+   */
   liveCount(): number;
   /**
    * Returns the addresses of live members (including the local member) and of members that left.
    */
   endpoints(): { readonly live: readonly Endpoint[]; readonly left: readonly Endpoint[] };
   resolve(text: string, signal: AbortSignal): Promise<readonly JoinTarget[]>;
-  /** Joins without replaying old events. It may reject if no address responds. */
+  /**
+   * Joins the given addresses during a polling round, without replaying user events from before the
+   * join. May reject if no address responds.
+   */
   readonly join: (addresses: readonly string[], options: SearchJoinOptions) => Promise<unknown>;
 }
 
@@ -53,7 +59,10 @@ export interface SearchJoinOptions {
 export interface SeedList {
   /** The seeds, as `[name/]host[:port]`. */
   readonly addresses: readonly string[];
-  /** An outcome for each seed source that failed, such as an SRV lookup or a discovery function. */
+  /**
+   * The errors from fetching the list, such as a failed SRV lookup or a discovery function that
+   * threw. Each error is an outcome of kind `unresolved`.
+   */
   readonly unresolved: Outcomes;
   /** Maps an address to the SRV name that it was resolved from. */
   readonly origins?: ReadonlyMap<string, string>;
@@ -68,7 +77,10 @@ type ReadSeedList = (signal: AbortSignal) => Promise<SeedList>;
  */
 export interface InitialJoinAttempts {
   readonly readList: ReadSeedList;
-  /** Resolves to the number of addresses that responded, or rejects if none did. */
+  /**
+   * Makes one join attempt. Resolves to the number of addresses that responded, or rejects if none
+   * did.
+   */
   readonly join: (list: SeedList, options: Required<SearchJoinOptions>) => Promise<number>;
   /**
    * The poller stops after this many failed retries if the member has no peers. 0 means no limit.
@@ -89,7 +101,10 @@ export interface SeedPollerOptions extends RetryTiming {
    * join.
    */
   readonly readList: ReadSeedList | undefined;
-  /** Outcomes carried over from a previous poller. */
+  /**
+   * The last known outcome for each seed, if this poller replaces an earlier one. The agent
+   * replaces its poller when its configuration changes.
+   */
   readonly outcomes?: Outcomes;
   /** Called after each attempt or polling round with the latest outcome for every seed address. */
   readonly onOutcomes: (outcomes: Outcomes) => void;
@@ -154,11 +169,13 @@ export class SeedPoller {
     const { signal } = (this.#attempting = new AbortController());
     const join = async (): Promise<number> => {
       const list = await attempts.readList(signal);
-      // The member may have joined or left during the lookup.
+      // While the seed list was being fetched, another join may have succeeded or the poller may
+      // have been stopped. Both abort the signal.
       signal.throwIfAborted();
       const onOutcomes = (each: Outcomes): void =>
         this.#publishOutcomes([...list.unresolved, ...each]);
-      // `join` does not call `onOutcomes` for an empty list, so report any lookup failures here.
+      // `join` does not call `onOutcomes` for an empty list. Call it here, so that the lookup
+      // failures in `list.unresolved` are still published.
       if (list.addresses.length === 0) onOutcomes([]);
       const listed = { origins: list.origins, isPolled: this.#options.readList !== undefined };
       return attempts.join(list, { signal, listed, onOutcomes });
@@ -218,8 +235,8 @@ export class SeedPoller {
       listed: { origins, isPolled: true },
       onOutcomes,
     };
-    // Ignore the rejection, because the outcomes already describe each failure. A join fails
-    // without outcomes only when the member is leaving.
+    // Ignore a rejection, because `onOutcomes` has already received the failure of each address.
+    // The join rejects without calling `onOutcomes` only when the member is leaving.
     await this.#options.member.join([...origins.keys()], options).catch(() => undefined);
     return contacted;
   }

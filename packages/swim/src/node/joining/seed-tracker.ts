@@ -5,7 +5,10 @@ import type { JoinTarget } from "../../exchange/join.ts";
 import { addressKey } from "../../exchange/address-key.ts";
 import type { AddressOutcome } from "./address-outcome.ts";
 
-/** The maximum backoff for an address that responds but does not lead to a new member. */
+/**
+ * The maximum backoff, in polling rounds, for a seed address that responds but does not become a
+ * live member.
+ */
 const MAX_BACKOFF_ROUNDS = 16;
 
 interface SeedState {
@@ -42,9 +45,10 @@ export class SeedTracker {
    * Replaces the tracked seed list, and returns the targets to contact. Seeds that are already live
    * members are never returned.
    *
-   * Seeds that left gracefully are normally skipped too, because they may have been retired and
-   * restarted as standalone members. The exception is when no seed is a live member. A restarted
-   * seed then cannot find the cluster through the seed list, so the cluster must contact that seed.
+   * A seed that left gracefully is normally skipped too. It may have been removed on purpose and
+   * restarted on its own, and a join would pull it back into the cluster. If none of the seeds is a
+   * live member, seeds that left are returned after all. In that case, a restarted seed cannot find
+   * the cluster through the seed list, so the cluster must contact it.
    */
   refreshCandidates(
     targets: readonly JoinTarget[],
@@ -86,9 +90,10 @@ export class SeedTracker {
   note(outcome: AddressOutcome): void {
     const seed = this.#seeds.get(outcome.address);
     if (seed === undefined) return;
-    // Retrying an unreachable address is cheap, so back off only from addresses that respond. Those
-    // cost more: a member of another cluster logs every attempt, and a second address of a known
-    // member (such as a load balancer) causes a full push/pull.
+    // Back off only from addresses that respond, because retrying an unreachable address is cheap.
+    // An address that responds costs more. If it belongs to another cluster, that member logs every
+    // attempt. If it leads to a known member, as a load balancer does, every attempt is a full
+    // push/pull.
     const isUnreachable = outcome.kind === "unanswered" || outcome.kind === "refused";
     seed.outcome = outcome;
     seed.backoffRounds = isUnreachable ? 1 : Math.min(MAX_BACKOFF_ROUNDS, seed.backoffRounds * 2);

@@ -46,7 +46,7 @@ export function guardedWriter(logger: Logger): LogWriter {
       code: "LOGGER_FAILED",
     });
   };
-  // The method is looked up for every line, because pino replaces it when the level changes.
+  // Do not cache `logger[level]`, because pino replaces its methods when its log level changes.
   const write = async (level: ReportLevel, line: string): Promise<unknown> => logger[level](line);
   return (level, line) => void write(level, line).catch(warn);
 }

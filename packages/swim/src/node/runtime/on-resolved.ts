@@ -17,16 +17,19 @@ const LISTENERS = new WeakMap<Promise<unknown>, Listeners>();
  */
 export function onResolved(promise: Promise<unknown>, listener: () => void): () => void {
   const listeners = LISTENERS.get(promise) ?? watch(promise);
-  // As with `then`, an exception becomes an unhandled rejection, and the other listeners still run.
+  // The async wrapper turns an exception from the listener into an unhandled rejection, as `then`
+  // would. The other listeners therefore still run.
   const notify = async (): Promise<void> => listener();
   listeners.add(notify);
   return () => void listeners.delete(notify);
 }
 
 /**
- * Creates the listener set for a promise, and runs the listeners when the promise resolves. If this
- * code were inside `onResolved`, its closures would keep the first listener in memory even after
- * that listener had unsubscribed.
+ * Creates the listener set for a promise, and runs the listeners when the promise resolves.
+ *
+ * Do not inline this function into `onResolved`. Closures in one function share their captured
+ * variables, so the `then` callbacks would retain the first listener even after it had
+ * unsubscribed.
  */
 function watch(promise: Promise<unknown>): Listeners {
   const listeners: Listeners = new Set();

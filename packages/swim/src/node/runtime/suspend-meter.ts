@@ -1,9 +1,10 @@
 /**
  * Measures how long the machine has been suspended.
  *
- * On Linux, the monotonic clock stops during a suspend. Without a correction, a member would
- * underestimate how long ago it joined. It reports that time to its peers, so it would miss the
- * events sent while it was suspended.
+ * On Linux, the monotonic clock stops during a suspend, which could make a member lose events. A
+ * member tells its peers how long ago it joined, and they use that age to decide which past events
+ * it should receive. If the age left out the suspend, the member would seem to have joined later
+ * than it did, and would miss events sent during the suspend.
  *
  * The wall clock keeps running during a suspend, but also jumps when it is set. The uptime keeps
  * running and cannot be set, but is coarse and slow to read. We therefore watch for wall-clock
@@ -20,7 +21,7 @@ const MIN_SUSPEND_MS = 1_000;
 export interface MachineClocks {
   monotonicMs(): number;
   dateMs(): number;
-  /** Returns `NaN` if the uptime is unavailable. */
+  /** Returns the system uptime, or `NaN` if it is unavailable. */
   uptimeMs(): number;
 }
 
@@ -55,9 +56,11 @@ export class SuspendMeter {
   }
 
   /**
-   * Checks whether a wall-clock jump was a suspend, and if so adds it to the total. All clocks are
-   * read again, because the apparent jump may only mean that the process was stopped between two
-   * clock readings.
+   * Checks whether a wall-clock jump was a suspend, and if so adds it to the total.
+   *
+   * This method takes fresh readings of all clocks, because the caller's readings may be
+   * inconsistent. If the process was stopped between reading the monotonic clock and the wall
+   * clock, the wall clock only appears to have jumped.
    */
   #measure(): void {
     const clocks = this.#clocks;
@@ -67,7 +70,8 @@ export class SuspendMeter {
     this.#dateLeadMs += jumpMs;
     this.#uptimeLeadMs += gainMs;
     if (jumpMs > 0 && gainMs > MIN_SUSPEND_MS) {
-      // If the wall clock and the uptime agree, use the wall clock, which is more precise.
+      // Prefer the wall clock's jump, which is more precise. If that jump is much larger than the
+      // uptime's gain, the wall clock was also set forward, so use the uptime's gain instead.
       this.#suspendedMs += jumpMs <= gainMs + MIN_SUSPEND_MS ? jumpMs : gainMs;
     }
   }

@@ -20,8 +20,8 @@ interface StreamEnd {
   readonly streamId: StreamId;
   other?: StreamEnd;
   /**
-   * Whether a partition has dropped a stream event on its way to this end. All later events are
-   * then dropped too, because a TCP stream cannot have gaps.
+   * Whether anything sent to this end of the connection was lost in a partition. If so, everything
+   * sent later is dropped too, because a TCP stream cannot have gaps.
    */
   isBroken?: boolean;
 }

@@ -142,8 +142,11 @@ export class TestNetwork<Member extends TestMember, Options> implements AsyncDis
 
   /**
    * Starts a member on a simulated host of the same name. Other members can pass that name to
-   * `join`. Before it resolves, this call runs all work that takes no virtual time. With zero
-   * latency, that includes any join at startup and the resulting events.
+   * `join`.
+   *
+   * Before this call resolves, the network runs everything that is due at the current virtual time.
+   * With zero latency, a join requested in the options has therefore completed, and its events have
+   * been emitted.
    */
   async start(
     options: Options & {

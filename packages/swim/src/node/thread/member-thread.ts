@@ -43,7 +43,10 @@ export interface MemberThreadParts extends ThreadOptions {
   readonly closedError: () => Error;
 }
 
-/** The callbacks that belong to an in-flight request. */
+/**
+ * The parent's state for one async call that is running in the worker. The worker's messages about
+ * that call are dispatched to these callbacks.
+ */
 interface Callbacks {
   readonly options: Readonly<Record<string, unknown>>;
   readonly backlogs: ReadonlyMap<string, Int32Array>;
@@ -127,8 +130,9 @@ export class MemberThread {
     const cells = this.#cells;
     Atomics.compareExchange(cells, Cell.call, CallState.done, CallState.running);
     this.#post({ kind: "now", name, args });
-    // Count the waits instead of setting a deadline. If the whole process were paused, a deadline
-    // would expire although the worker had no chance to respond.
+    // Time out after a number of short waits, rather than at a fixed deadline. If the whole process
+    // is paused, a deadline could pass before the worker has had a chance to respond. With short
+    // waits, a pause uses up only one of them.
     for (let count = 0; count < RESPONSE_WAIT_LIMIT; count += 1) {
       this.#sendHeartbeat();
       if (Atomics.wait(cells, Cell.call, CallState.running, RESPONSE_WAIT_MS) === "not-equal")
@@ -254,9 +258,9 @@ function sharedCells(): Int32Array {
 }
 
 /**
- * Splits options into plain values, which can be cloned to the worker, and the functions and
- * `signal`, which need proxies. Invalid options are passed on unchanged, so that the member's own
- * validation reports them.
+ * Splits options into plain values, which can be cloned to the worker, and functions and `signal`,
+ * which need proxies. This function validates nothing. Invalid values are passed on as plain
+ * values, so that the member in the worker reports them.
  */
 function splitOptions(options: object): {
   plain: unknown;
@@ -281,9 +285,9 @@ function splitOptions(options: object): {
 }
 
 /**
- * Copies an argument for the worker, replacing any option that cannot be cloned with an empty
- * object. The member then ignores that option if it is unknown, or rejects it with an error that
- * names the option.
+ * Makes an argument safe to post to the worker, by replacing each value that cannot be cloned with
+ * `{}`. This leaves validation to the member in the worker. If the replaced value belongs to a
+ * known option, the member throws an error that names the option. An unknown option is ignored.
  */
 function toCloneable(argument: unknown): unknown {
   const copy = (value: unknown): unknown => {

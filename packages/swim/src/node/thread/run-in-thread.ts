@@ -12,17 +12,19 @@ export interface RunListener {
 }
 
 /**
- * Invokes the worker's `run` method, which starts the member, calls `onStarted`, and keeps running
- * until the member stops.
+ * Starts the member in the worker by calling the worker's `run` method. That call stays pending
+ * until the member stops, so the worker signals a successful start through an `onStarted` callback.
  *
- * Resolves once the member has started. If startup fails, terminates the worker and rethrows.
+ * This function resolves once the member has started. If startup fails, it terminates the worker
+ * and rethrows the error.
  */
 export async function runInThread(
   thread: MemberThread,
   { signal, log, ...options }: { readonly signal?: AbortSignal; readonly log?: Logger },
   listener: RunListener,
 ): Promise<void> {
-  // Use a separate controller, because the caller's signal must have no effect after startup.
+  // The caller's signal may cancel only startup, but the `run` call lasts as long as the member.
+  // Give that call its own signal, which follows the caller's signal until startup ends.
   const starting = new AbortController();
   const abort = (): void => starting.abort(signal?.reason);
   const onDropped = (option: string, droppedCount: number): void => {
@@ -45,7 +47,8 @@ export async function runInThread(
         end = listener.onEnd;
         resolve();
       };
-      // A logger cannot be copied to the thread, so the thread sends its formatted lines back.
+      // A logger cannot be cloned to the worker, so the worker sends each log line to this
+      // callback.
       const onLogLine = logOptionWriter(log);
       const all = { ...options, onLogLine, onStarted, signal: starting.signal };
       thread.request("run", [], all, onDropped).then(

@@ -21,9 +21,12 @@ import {
 const BACKLOG_LIMIT_BYTES = 32 * 1024 * 1024;
 /** The estimated size of a callback message, excluding its payload. */
 const MESSAGE_BYTES = 512;
-/** The estimated size of each member in a callback message. */
+/**
+ * The estimated size of one entry in an event's `members` array. It counts towards
+ * `BACKLOG_LIMIT_BYTES`.
+ */
 const MEMBER_BYTES = 1_024;
-/** The number of times that the worker checks the parent's heartbeat per `blockedLimitMs`. */
+/** How many times the worker checks the parent's heartbeat within one `blockedLimitMs` period. */
 const CHECKS_PER_LIMIT = 8;
 
 /**
@@ -116,8 +119,9 @@ function callback(
     const { payload, members = [] } = first ?? {};
     const contentBytes = textBytes(first) + textBytes(given.slice(1)) + (payload?.length ?? 0);
     const bytes = MESSAGE_BYTES + contentBytes + MEMBER_BYTES * members.length;
-    // After a drop, keep dropping until the parent has read the drop count. Otherwise later drops
-    // would be reported at the wrong position in the stream.
+    // The first drop posts one `dropped` marker, and further drops only increase its count. Keep
+    // dropping until the parent has read that count. If another message got through in between,
+    // drops after that message would be reported as if they had happened before it.
     const hasGap = Atomics.load(backlog, Backlog.droppedCount) > 0;
     if (hasGap || Atomics.load(backlog, Backlog.bytes) >= BACKLOG_LIMIT_BYTES) {
       if (Atomics.add(backlog, Backlog.droppedCount, 1) === 0)
@@ -132,8 +136,8 @@ function callback(
 }
 
 /**
- * Sums the lengths of an object's string fields. They count towards the backlog limit, because a
- * name received from a peer can be as large as a payload.
+ * Sums the lengths of an object's string fields. Strings must count towards the backlog limit,
+ * because a peer can send a name that is as large as a payload.
  */
 function textBytes(message: object | undefined): number {
   const texts = Object.values(message ?? {}).filter((value) => typeof value === "string");

@@ -12,7 +12,10 @@ import { isError } from "../runtime/error-inspection.ts";
 export interface ThreadData {
   /** The port that carries the results of synchronous calls. */
   readonly results: MessagePort;
-  /** Shared memory, indexed by `Cell`. */
+  /**
+   * Memory shared with the parent, which holds the state of the current synchronous call and the
+   * parent's heartbeat counter. `Cell` defines the indices.
+   */
   readonly cells: Int32Array;
   /**
    * How long the parent thread may be blocked before the worker stops responding to peers. 0
@@ -41,8 +44,9 @@ export const Backlog = { bytes: 0, droppedCount: 1 } as const;
 export type OptionProxy =
   | { readonly kind: "callback"; readonly option: string; readonly backlog: Int32Array }
   /**
-   * A function option whose result the worker needs, meaning any whose name does not start with
-   * `on`. Its proxy in the worker returns a promise of the function's result.
+   * A function that returns a result to the worker, such as `retryJoin`. Every function option
+   * whose name does not start with `on` is of this kind. In the worker, the proxy returns a promise
+   * of the result.
    */
   | { readonly kind: "question"; readonly option: string }
   | { readonly kind: "signal"; readonly option: string };
@@ -55,7 +59,8 @@ export type ParentMessage =
       readonly id: number;
       readonly name: string;
       /**
-       * The call's arguments. The last argument is the options object, minus the proxied options.
+       * The call's arguments, ending with the options object. Functions and `signal` cannot be
+       * cloned, so they are removed from that object and listed in `proxies`.
        */
       readonly args: readonly unknown[];
       readonly proxies: readonly OptionProxy[];

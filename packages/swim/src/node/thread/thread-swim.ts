@@ -14,8 +14,8 @@ import { rejectMainThreadOptions, runInThread, warnOfFailedThread } from "./run-
 
 /**
  * The options of `startSwimThread`. They include all options of `startSwim` except `transport`,
- * `delegate` and `disableStreamPingsFor`, which the member would have to call synchronously across
- * threads.
+ * `delegate` and `disableStreamPingsFor`. Those three need synchronous calls into the application,
+ * which a worker thread cannot make.
  */
 export interface StartSwimThreadOptions
   extends
