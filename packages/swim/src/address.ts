@@ -117,8 +117,8 @@ export function isMalformedIpv4(host: string): boolean {
 /** Matches a strict IPv4 address: four numbers from 0 to 255, without leading zeros. */
 const IPV4 = /^(?:(?:25[0-5]|2[0-4]\d|1\d\d|[1-9]?\d)(?:\.(?!$)|$)){4}$/;
 /**
- * Matches one to four dot-separated numbers, in decimal or hexadecimal. A leading decimal number
- * may have at most ten digits, so that a longer all-numeric container name is treated as a host
- * name.
+ * Matches one to four dot-separated numbers, in decimal or hexadecimal. If the first number is
+ * decimal, it may have at most ten digits. A longer run of digits, such as an all-numeric container
+ * name, is therefore treated as a host name.
  */
 const IPV4_LOOKALIKE = /^(?:0x[\da-f]+|\d{1,10})(?:\.(?:0x[\da-f]+|\d+)){0,3}\.?$/i;

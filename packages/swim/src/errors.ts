@@ -48,7 +48,10 @@ export type SeedFailure =
 export class SwimError extends Error {
   override readonly name = "SwimError";
   readonly code: SwimErrorCode;
-  /** For `no-seed-answered`: why each address failed, in the given order. Otherwise empty. */
+  /**
+   * Why each seed address failed, in the order that the addresses were passed to `join`. Empty
+   * unless `code` is `no-seed-answered`.
+   */
   readonly failures: readonly SeedFailure[];
 
   constructor(

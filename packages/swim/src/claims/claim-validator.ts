@@ -99,7 +99,10 @@ export class ClaimValidator {
     return this.validateNetwork(claim.address);
   }
 
-  /** Checks the address of a new member, or the new address of a known one. */
+  /**
+   * Rejects an address outside the allowed networks. Called for new members and for address
+   * changes.
+   */
   validateNetwork(address: Uint8Array): Refusal | undefined {
     if (this.#networks.allows(address)) return undefined;
     return {

@@ -12,10 +12,10 @@
 export const MAX_INCARNATION = 0xffff_ffff;
 
 /**
- * An accusation against the local member is always refuted if its incarnation is below this bound,
- * however far ahead of the local counter it is. Such an accusation may be genuine, because the
- * counter resets to 0 on restart. The bound is half of the range, which leaves the other half for
- * later refutations.
+ * The local member refutes every accusation against it whose incarnation is below this bound, even
+ * one that is far ahead of its own incarnation. Such an accusation may be genuine, because a
+ * restart resets the member's incarnation to 0. The bound is half of the 32-bit range, which leaves
+ * the other half for later refutations.
  */
 export const ALWAYS_REFUTED_BELOW = 0x8000_0000;
 

@@ -44,7 +44,10 @@ export interface ClaimOrigin {
    */
   readonly encoded?: Uint8Array;
   readonly source?: Endpoint;
-  /** Suppresses the rebroadcast, for claims that peers already know or must verify themselves. */
+  /**
+   * Applies the claim locally without gossiping it. This is used for records that the cluster
+   * already has, and for a death that no peer has confirmed.
+   */
   readonly skipsGossip?: boolean;
 }
 
@@ -160,9 +163,9 @@ export class Membership {
     const row = this.#add(claim.node, claim);
     const lastIncarnation = table.tombstones.incarnation(claim.node);
     if (claim.incarnation > lastIncarnation) return this.#accept(row, claim, origin, nowMs);
-    // The member was reaped, and this claim is not newer than its tombstone, so put the member back
-    // in the table as dead. Until the row is reaped again, our push/pulls and ping responses report
-    // the death.
+    // The member was reaped, and this claim is not newer than its tombstone. Put the member back in
+    // the table as dead, so that our push/pulls and our responses to its pings report the death. If
+    // the member is running, it can then refute.
     table.setIncarnation(row, lastIncarnation);
     table.setState(row, "dead", nowMs);
     this.#rejectedAlive.handleStale(row, claim, channelOf(origin), nowMs);
@@ -329,8 +332,8 @@ export class Membership {
     const record = table.record(row);
     const isMetaChanged = !record.hasMeta(claim.meta);
     const hasVersions = hasAllVersions(claim.versions);
-    // Keep the previous versions if the claim has none, because memberlist rejects a push/pull that
-    // contains a record without versions.
+    // If the claim has no protocol versions, keep the ones already recorded. memberlist would
+    // reject our push/pulls if they contained a record without versions.
     const completeClaim = hasVersions ? claim : { ...claim, versions: record.versionBytes };
     table.setDescription(row, completeClaim);
     table.setIncarnation(row, claim.incarnation);

@@ -1,7 +1,8 @@
 /**
- * Detects accusers that were recently partitioned from the cluster. Their dead messages are
- * probably false positives, so they are downgraded to suspicions, which the accused member can
- * refute. See docs/evidence.md#other-optimisations for measurements.
+ * Detects accusers that were recently partitioned from the cluster. If such an accuser declares a
+ * member dead, that is probably a false positive. We therefore treat its dead message as a
+ * suspicion, which the accused member can refute. See docs/evidence.md#other-optimisations for
+ * measurements.
  *
  * The trade-off is slower detection if the death is real, because each member waits for its own
  * suspicion timeout. Newly joined members do not know about the partition, so they still accept the

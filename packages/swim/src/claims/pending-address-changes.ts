@@ -18,7 +18,7 @@ import type { ClaimNotifier } from "./claim-notifier.ts";
 export const PENDING_ADDRESS_LIMIT = 1_024;
 /** How many times the dead message is sent to a pending address, to allow for packet loss. */
 const NOTIFICATION_COUNT = 4;
-/** The rate at which the dead message is resent to a pending address, per probe interval. */
+/** Resends of the dead message are spaced at the probe interval divided by this value. */
 const NOTIFICATIONS_PER_INTERVAL = 3;
 
 export class PendingAddressChanges {
@@ -40,7 +40,10 @@ export class PendingAddressChanges {
     if (this.#endpoints.size > PENDING_ADDRESS_LIMIT) this.#endpoints.delete(oldest);
   }
 
-  /** Notifies the member's pending address, if any, that the old record is now dead or left. */
+  /**
+   * Called when a member is marked as dead or left. If its name was claimed from a new address,
+   * sends the dead message there, so that the restarted member can refute it.
+   */
   handleDeparture(name: string, nowMs: number): void {
     const endpoint = this.#endpoints.get(name);
     if (endpoint === undefined) return;

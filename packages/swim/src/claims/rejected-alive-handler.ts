@@ -40,8 +40,9 @@ export class RejectedAliveHandler {
   }
 
   /**
-   * Handles a claim that is not newer than the record. If the member is recorded as dead or left,
-   * notifies it at the claimed address.
+   * Handles an alive claim whose incarnation is not newer than the one in the member table. If the
+   * table lists the member as dead or left, notifies the member of this at the address in the
+   * claim.
    */
   handleStale(row: number, claim: AliveMessage, channel: ClaimChannel, nowMs: number): void {
     const { table } = this.#context;
@@ -58,8 +59,9 @@ export class RejectedAliveHandler {
     const hasMoved = record.port !== claim.port || !record.hasAddress(claim.address);
     const { endpoint } = hasMoved ? claimedMember(claim) : record;
     this.#notifier.notifyAccused(row, nowMs, hasMoved ? endpoint : undefined);
-    // Check over TCP only if the member has a new address or was reaped before. Otherwise it died
-    // recently, and stale alive claims are normal while the dead message is still spreading.
+    // Check by push/pull whether the member has rejoined, but only if it has a new address or was
+    // reaped before. Any other member died only recently, and stale alive claims are normal while
+    // its dead message is still spreading.
     if (!hasMoved && !table.tombstones.has(claim.node)) return;
     this.#verifyRejoin({ name: claim.node, endpoint }, channel, nowMs);
   }
@@ -70,7 +72,8 @@ export class RejectedAliveHandler {
     const existing = table.member(row);
     const other = claimedMember(claim);
     if (options.acceptNewAddress !== false && claim.node !== options.name) {
-      // A dead member may change its address, so this claim failed only because it is stale.
+      // A dead member may return at a new address if it has a higher incarnation. This claim does
+      // not have one, so treat it as stale rather than as a name conflict.
       if (!table.isLive(row)) return this.handleStale(row, claim, channel, nowMs);
       this.addressChanges.note(claim.node, other.endpoint);
     }

@@ -6,10 +6,11 @@
  * third of the timeout. The timeout is not extended, because the silent peers may be dead too, or
  * may already know of the death. See docs/evidence.md#other-optimisations for measurements.
  *
- * Deviation: a late confirmation does not expire a suspicion immediately. The suspect is notified
- * and gets a grace period of one probe interval. This is needed because, when an accusation spreads
- * slowly, the confirmations can arrive before the refutation. A refused connection halves the grace
- * period, just as it halves the suspicion timeout.
+ * Deviation: a late confirmation can move the deadline into the past. Instead of declaring the
+ * suspect dead at once, we notify it and give it a grace period of one probe interval. Otherwise,
+ * when an accusation spreads slowly, the confirmations could arrive before the refutation. If the
+ * suspect's host has refused a TCP connection, the grace period is halved, like the suspicion
+ * timeout.
  *
  * Deviation: only live members are expected to confirm a suspicion. memberlist also counts members
  * that have recently left or failed, so a small cluster waits for confirmations that cannot arrive.
@@ -73,8 +74,9 @@ export class SuspicionTable {
   }
 
   /**
-   * The minimum suspicion timeout to include in this member's dead messages. It is `undefined` if
-   * the timeout equals the default for the timing profile.
+   * This member's minimum suspicion timeout, or `undefined` if it equals the default of the timing
+   * profile. Our dead messages carry the value, so that peers can tell whether the member was
+   * declared dead unusually early.
    */
   get tunedMinMs(): number | undefined {
     const { options, table } = this.#context;
@@ -151,8 +153,9 @@ export class SuspicionTable {
   }
 
   /**
-   * If there has been a new confirmation, gives the suspect a grace period to refute and returns
-   * true.
+   * If a confirmation has shortened the timeout, makes sure that the suspect still has about one
+   * probe interval to refute. Returns true in that case, meaning that the suspicion must not expire
+   * yet.
    */
   #grantGracePeriod(running: RunningSuspicion, row: number, nowMs: number): boolean {
     if (!running.hasNewConfirmation) return false;

@@ -123,7 +123,7 @@ export class Suspicion {
     return this.#accusers.size - 1;
   }
 
-  /** When the suspect is declared dead unless it refutes. */
+  /** The time at which the suspect will be declared dead, unless it refutes first. */
   get deadlineMs(): number {
     return Math.max(this.#startedMs + this.#waitMs, this.#minDeadlineMs);
   }
@@ -133,8 +133,8 @@ export class Suspicion {
   }
 
   /**
-   * Shortens a wait if the suspicion is fully confirmed and the suspect's machine refused our
-   * connection.
+   * Returns half of `waitMs` if the suspect's host has refused a TCP connection and the suspicion
+   * has all its expected confirmations. Otherwise returns `waitMs` unchanged.
    */
   adjustForRefusal(waitMs: number): number {
     return this.#wasRefused && this.isFullyConfirmed ? waitMs * REFUSED_TIMEOUT_FACTOR : waitMs;

@@ -65,7 +65,8 @@ export function checkOptions(
   options: unknown,
   kinds: Readonly<Record<string, ArgumentKind>>,
 ): void {
-  // This runs for every event, so avoid building the error label unless the check fails.
+  // This function runs for every user event that is sent, so build the argument's description only
+  // if the check fails.
   if (!isRecord(options)) {
     checkArgument(`argument "options" of ${call}`, options, argumentKinds.record);
   }

@@ -16,15 +16,16 @@
  */
 export const JITTER_THRESHOLD_MEMBERS = 64;
 /**
- * The width of the jitter window per responding member. This is the time that the receiving agent
- * needs to process one member's ack and response.
+ * The maximum jitter grows by this much for each member that responds. It is the time that the
+ * receiving agent needs to process one member's ack and response.
  */
 const MS_PER_MEMBER = 0.2;
 
 /**
  * Returns a random delay in milliseconds, or 0 if `count` is at most `JITTER_THRESHOLD_MEMBERS`.
  *
- * @param count - the number of responding members, assuming two datagrams from each.
+ * @param count - the number of members that respond. The delay assumes that each sends two
+ *   datagrams, such as an ack and a response.
  * @param random - returns a uniform number in [0, 1). Only called if jitter is needed.
  * @param limitMs - an exclusive upper bound on the delay.
  *

@@ -38,8 +38,8 @@ export class LineLimit {
   }
 
   /**
-   * Returns true and counts the line as suppressed if the current window is full. Use this as a
-   * cheap check before `allows`.
+   * Whether a line of this kind must be suppressed because its rate limit has been reached. If so,
+   * counts the line as suppressed. Use this as a cheap check before `allows`.
    */
   hides(kind: string, nowMs: number): boolean {
     this.reportHidden(nowMs);
@@ -68,7 +68,10 @@ export class LineLimit {
     return true;
   }
 
-  /** Reports the suppressed counts of expired windows. Also called by `hides` and `allows`. */
+  /**
+   * For each rate limit window that has ended, reports how many lines it suppressed. `hides` and
+   * `allows` call this automatically.
+   */
   reportHidden(nowMs: number): void {
     if (nowMs < this.#reportDueMs) return;
     this.#reportDueMs = Infinity;

@@ -4,9 +4,10 @@
  * A member that fails to receive expected acks and nacks, or that others suspect, is probably slow
  * itself. It then probes less often and waits longer before it suspects others.
  *
- * Deviation: the Lifeguard paper also scales the probe timeout, and penalises a failed probe in
- * addition to its missed nacks. Like memberlist, we scale only the probe interval, and count the
- * missed nacks instead of the failed probe. This keeps scores comparable in a mixed cluster.
+ * Deviation: we follow memberlist rather than the Lifeguard paper in two respects, so that scores
+ * are comparable in a mixed cluster. The paper scales both the probe interval and the probe
+ * timeout, whereas we scale only the interval. The paper penalises both a failed probe and its
+ * missed nacks, whereas we count only the missed nacks if any were expected.
  *
  * Source: Lifeguard §IV-A, arXiv:1707.00788; behaviour specification §6.
  */

@@ -2,13 +2,15 @@
 
 /** Returns a random integer in [0, length). */
 export function randomIndex(random: () => number, length: number): number {
-  // A random source may return 1 because of rounding.
+  // Clamp the result, in case rounding makes `random()` return exactly 1.
   return Math.min(Math.floor(random() * length), length - 1);
 }
 
 /** Rejection sampling gives up after this many draws per table row. */
 const DRAWS_PER_ROW = 3;
-/** A table is searched exhaustively if it has fewer than this many rows per row to be chosen. */
+/**
+ * `chooseRows` searches exhaustively if the table has fewer than `EXHAUSTIVE_FACTOR * count` rows.
+ */
 const EXHAUSTIVE_FACTOR = 3;
 
 /**

@@ -105,7 +105,8 @@ export class TimerTable {
       const timer = this.#heap[0];
       if (timer === undefined || timer.dueMs > nowMs) break;
       this.cancel(timer);
-      // Mark the timer so that an earlier callback in this batch can still cancel it.
+      // An earlier callback in this batch may still cancel the timer. Cancelling clears the `DUE`
+      // mark, and the loop below then skips the timer.
       timer.heapIndex = DUE;
       due.push(timer);
     }

@@ -65,8 +65,8 @@ export function warnOfMisspelling(call: string, options: object, known: readonly
 }
 
 /**
- * Warns once about each option that the function named by `call` expects under a different name or
- * path.
+ * Warns about options that exist, but under a different name or at a different nesting level. Each
+ * option is reported only once.
  *
  * @param places - maps each misplaced option to its correct name.
  * @internal
@@ -84,8 +84,9 @@ export function warnOfMisplacing(
 
 /**
  * Warns if the caller apparently tried to set an encryption key or bind address, but used an
- * unknown option or an empty key. Other libraries have very different names for these options,
- * which typo detection would miss. Call this before `warnOfMisspelling` and `warnOfMisplacing`.
+ * unknown option or an empty key. Callers often use another library's name, such as `secretKey` for
+ * `encryptKey`, which is too different for typo detection to catch. Call this before
+ * `warnOfMisspelling` and `warnOfMisplacing`.
  *
  * @param isKnown - whether an option name is valid. Nested options are passed as `swim.NAME`.
  * @internal

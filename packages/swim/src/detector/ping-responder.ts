@@ -48,11 +48,13 @@ export class PingResponder {
   readonly #acks: AckTable;
   readonly #onUnknownPinger: UnknownPingerListener;
   /**
-   * Rate-limits packets to non-members whose address comes from a message body: a reply address, or
-   * the target of an indirect ping.
+   * Rate-limits packets to a non-member address that was read from a message body, where it could
+   * be forged. This covers the reply address of a ping and the target of an indirect ping.
    */
   readonly #nonMemberTokens: TokenBucket;
-  /** Rate-limits responses to the UDP source address of a non-member. */
+  /**
+   * Rate-limits responses to unknown senders that go back to the source address of the datagram.
+   */
   readonly #unknownSenderTokens = new TokenBucket(UNKNOWN_SENDERS_PER_SECOND);
   readonly #notifier: ClaimNotifier;
   #relayCount = 0;
@@ -75,7 +77,7 @@ export class PingResponder {
     this.#nonMemberTokens = new TokenBucket(options.strangerAnswersPerSecond);
   }
 
-  /** Resets the per-datagram limits. */
+  /** Starts a new datagram, in which at most one ping and one indirect ping will be handled. */
   beginDatagram(): void {
     this.#hasPing = false;
     this.#hasIndirectPing = false;
@@ -194,7 +196,9 @@ export class PingResponder {
     return undefined;
   }
 
-  /** The endpoint of the member with this name, if it has this address. Allocates nothing. */
+  /**
+   * Returns the endpoint of the named member if it matches `address` and `port`. Does not allocate.
+   */
   #memberEndpoint(name: string, address: Uint8Array, port: number): Endpoint | undefined {
     const { table } = this.#context;
     const row = name === "" ? undefined : table.find(name);

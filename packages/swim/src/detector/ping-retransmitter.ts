@@ -3,9 +3,9 @@
  *
  * Most missing acks are caused by packet loss. A retransmission costs two datagrams, whereas an
  * indirect probe through three relays costs twelve and a TCP connection. Each retransmission is
- * sent halfway through the remaining timeout, so retransmitting does not lengthen the probe. A
- * retransmission has a new sequence number, so that its ack is not timed from the first ping, which
- * would inflate the measured RTT.
+ * sent halfway through the remaining timeout, so retransmitting does not lengthen the probe. Each
+ * retransmission has a new sequence number. Otherwise its ack would be timed from the first ping,
+ * which would inflate the measured RTT.
  *
  * Deviation: memberlist sends one direct ping.
  */
@@ -20,7 +20,7 @@ export interface RetransmittedProbe extends Pick<AckWaiter, "expectsFrom"> {
   /** The time after which acks are ignored. */
   readonly deadlineMs: number;
   ping(sequenceNumber: number): void;
-  /** Completes the probe successfully, without taking an RTT sample. */
+  /** Completes the probe when a retransmitted ping is acked. Takes no RTT sample. */
   succeedLate(nowMs: number): void;
 }
 

@@ -153,7 +153,10 @@ class Probe implements AckWaiter, RetransmittedProbe {
   #isPingSent = true;
   /** The members that we asked to ping the target. */
   #relays: readonly Endpoint[] = [];
-  /** The number of relays that support nacks. */
+  /**
+   * How many of the members that we asked to ping the target will send a nack if it does not
+   * respond.
+   */
   #expectedNacks = 0;
   readonly #nackSources = new Set<string>();
   #streamPing: StreamExchange | undefined;
@@ -176,8 +179,8 @@ class Probe implements AckWaiter, RetransmittedProbe {
     this.#incarnation = table.incarnation(row);
     this.#sentMs = nowMs;
     this.deadlineMs = nowMs + health.scale(options.probeIntervalMs);
-    // Set the indirect probe timer before `expect` sets the probe's expiry timer. Timers with equal
-    // deadlines run in insertion order, so indirect probing then starts first.
+    // Set the timer for indirect probing before `acks.expect` sets the timer that ends the probe.
+    // If both are due at the same time, they run in that order, so indirect probing still starts.
     this.indirectMs = Math.min(nowMs + options.probeTimeoutMs, this.deadlineMs);
     this.#indirectTimer = context.timers.set(this.indirectMs, (firedMs) => {
       const { endpoint, name } = this.#record;
@@ -215,7 +218,8 @@ class Probe implements AckWaiter, RetransmittedProbe {
   handleDatagramFailure(failure: DatagramFailure, nowMs: number): void {
     const { address, port } = this.#record.endpoint;
     if (failure.target.address !== address || failure.target.port !== port) return;
-    // If the direct ping has already timed out, this failure concerns an unrelated datagram.
+    // A send failure after the direct ping has timed out must be for some other datagram to this
+    // peer.
     if (!this.#indirectTimer.isWaiting) return;
     const { name } = this.#record;
     const { message } = failure;
@@ -331,8 +335,9 @@ class Probe implements AckWaiter, RetransmittedProbe {
     this.#parts.pushPull.repair.noteProbeFailure(name);
     const missingCount = this.#expectedNacks - this.#nackSources.size;
     if (missingCount > 0) outbox.report({ kind: "nacks-missing", name, missingCount });
-    // Each missing nack worsens the local health score. If no nacks were expected, the failed probe
-    // worsens it instead, unless a refused connection shows that our network works.
+    // A relay that sent no nack suggests a problem on our side, so each missing nack worsens our
+    // health score. If no nacks were expected, the failed probe itself worsens the score. The
+    // exception is a refused TCP connection, which shows that our network works.
     if (this.#expectedNacks > 0) health.apply(missingCount);
     else if (!this.#wasRefused) health.apply(1);
     const claim = { incarnation: this.#incarnation, node: name, from: options.name };

@@ -7,9 +7,10 @@
  * contains only the local record, since peers already know the other records.
  *
  * After a mass join or a partition, every member catches up
- * (`gossip/strategies/catch-up-trigger.ts`). Periodic push/pulls continue meanwhile. The suspect
- * records in them count as confirmations, and in a mass failure probes alone would confirm too few
- * suspicions. See docs/evidence.md#other-optimisations for measurements.
+ * (`gossip/strategies/catch-up-trigger.ts`). Catch-ups do not replace the periodic push/pulls,
+ * which failure detection needs: a suspect record in a periodic push/pull confirms the suspicion.
+ * In a mass failure, probes alone would produce too few confirmations. See
+ * docs/evidence.md#other-optimisations for measurements.
  *
  * Deviation: memberlist waits for the next periodic push/pull.
  */
@@ -20,9 +21,9 @@ import { type PushPullMessage, WireState } from "../wire/index.ts";
  * can up to double the delay.
  */
 const BASE_DELAY_MS = 800;
-/** A catch-up is postponed until this long after a burst of joins or accusations. */
+/** How long a catch-up push/pull waits after a burst of joins or accusations has ended. */
 const QUIET_PERIOD_MS = 300;
-/** The maximum jitter added to the quiet period, so that members do not all sync at once. */
+/** The maximum jitter added to `QUIET_PERIOD_MS`, so that members do not all sync at once. */
 const JITTER_MS = 400;
 /**
  * The longest that bursts of joins or accusations can postpone a catch-up. If the periodic
@@ -30,7 +31,8 @@ const JITTER_MS = 400;
  */
 const MAX_DELAY_MS = 30_000;
 /**
- * Catch-up push/pulls are unnecessary if the periodic push/pull interval is this long or shorter.
+ * The time within which a catch-up push/pull normally starts, including jitter. If periodic
+ * push/pulls are at least this frequent, no catch-up is needed.
  */
 export const CATCH_UP_WITHIN_MS: number = 2 * BASE_DELAY_MS;
 /** Catch-up ends after this many consecutive push/pulls that find no new members. */
@@ -56,7 +58,9 @@ export class CatchUpSchedule {
   /** The time at which the pending catch-up was requested, if there is one. */
   #requestedMs: number | undefined;
   #exchangesLeft = 0;
-  /** A random value in [0, 1) that jitters both the base delay and the quiet period. */
+  /**
+   * A random value in [0, 1) that sets the jitter for both `BASE_DELAY_MS` and `QUIET_PERIOD_MS`.
+   */
   #jitterFraction = 0;
 
   constructor(random: () => number) {

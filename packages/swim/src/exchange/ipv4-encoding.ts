@@ -12,7 +12,10 @@ import type { CoreContext } from "../core-context.ts";
 import { WireState, type PushPullNode } from "../wire/index.ts";
 import { sameAddress } from "../wire/ip.ts";
 
-/** Re-announces the local member if the remote state encodes its address differently. */
+/**
+ * Checks how a peer's push/pull state encodes the local member's IPv4 address (4 or 16 bytes). If
+ * that differs from our encoding, broadcasts a new alive message with the peer's encoding.
+ */
 export function adoptIpv4Encoding(
   { options, table }: CoreContext,
   membership: Membership,
@@ -24,9 +27,9 @@ export function adoptIpv4Encoding(
   if (known === undefined || row === undefined || membership.isLeaving) return;
   const { address, meta } = table.record(row);
   if (known.address.length === address.length || !sameAddress(known.address, address)) return;
-  // Keep the current encoding if the peer's record of this member is dead or left, and we already
-  // know other members. That record will soon be reaped, and the other members have accepted the
-  // current encoding.
+  // If the peer lists us as dead or left, it will soon reap that record, so its encoding matters
+  // little. In that case, keep our encoding if we already know other members, since they have
+  // accepted it.
   const isGone = known.state === WireState.dead || known.state === WireState.left;
   if (isGone && table.size > 1) return;
   membership.announceSelf(meta, nowMs, undefined, known.address);

@@ -45,7 +45,11 @@ export class JoinTargetSampler<
     return [...this.#groups.values()].flatMap(({ waiting }) => waiting);
   }
 
-  /** Returns the next target in list order. Targets within a group are shuffled. */
+  /**
+   * Returns the next target to contact, in list order. For a target that belongs to a group,
+   * returns a random unused target of that group instead. Skips groups that have had enough
+   * responses.
+   */
   takeNext(): Target | undefined {
     for (;;) {
       const target = this.#targets.next().value;

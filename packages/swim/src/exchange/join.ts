@@ -33,7 +33,10 @@ export interface JoinTarget {
 export interface JoinFailure {
   readonly target: JoinTarget;
   readonly code?: ExchangeFailureCode;
-  /** The reason why either side rejected the other's data, if known. */
+  /**
+   * Why the exchange failed at the wire level, if known, for example `undecryptable`. The error can
+   * come from the seed or from the local member.
+   */
   readonly wireCode?: WireErrorCode;
   readonly message: string;
 }

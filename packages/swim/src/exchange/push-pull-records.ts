@@ -24,11 +24,13 @@ export function recordsToSend(
 /**
  * Returns the records for a push/pull response. O(n).
  *
- * If the request has a stale alive record for a reaped member, the response includes a dead record
- * built from the tombstone. A restarted member thus learns of its death and can refute it. A reaped
- * member that left is also reported as dead, in case it has just rejoined. The receiver treats a
- * dead record only as a suspicion, which the member can refute, whereas it would apply a left
- * record immediately.
+ * The request may list a member as alive that we have already reaped. Unless its incarnation is
+ * newer than our tombstone, the response lists that member as dead. A restarted member thus learns
+ * of its death and can refute it.
+ *
+ * The response says `dead` even if the reaped member had left, because the member may have just
+ * rejoined. The receiver would apply a `left` record immediately. It treats a `dead` record only as
+ * a suspicion, which the member can refute.
  */
 export function recordsForResponse(
   context: CoreContext,

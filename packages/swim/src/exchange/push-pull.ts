@@ -43,9 +43,9 @@ const NO_STATE = new Uint8Array(0);
  */
 const SCALE_THRESHOLD_MEMBERS = 32;
 /**
- * The maximum number of records that a member rebroadcasts after its first join. Only the seed's
- * newest records are rebroadcast, since the cluster already knows the older records. Rebroadcasting
- * nothing would slow down mass joins (docs/evidence.md#other-optimisations).
+ * On its first join, a member receives the seed's whole member list. It gossips only this many
+ * records from the end of that list, because the cluster already knows the older records. Gossiping
+ * none of them would slow down mass joins (docs/evidence.md#other-optimisations).
  *
  * Deviation: memberlist rebroadcasts every record, as we do when eager gossip is disabled.
  */
@@ -55,7 +55,10 @@ type ExchangePurpose = "join" | "catch-up" | "repair" | "regular";
 
 type Settled = (failure: ExchangeFailure | undefined, nowMs: number) => void;
 
-/** The result of validating remote state: either a record filter or the reason for rejection. */
+/**
+ * The result of validating a peer's push/pull state. Accepted state comes with a predicate that
+ * says which records to skip. Rejected state comes with the reason.
+ */
 type CheckedState =
   | Extract<VersionCompatibility, { kind: "agreed" }>
   | ({ readonly kind: "refused" } & ExchangeFailure);
@@ -89,8 +92,8 @@ export class PushPull {
   #hasRegularExchanges = false;
   #catchUpTimer: Timer | undefined;
   /**
-   * The timer for the extra push/pull that follows a join in a small cluster. Joins that happen
-   * while the timer is pending share that one push/pull.
+   * The timer for the extra push/pull that a member of a small cluster runs if it sees a burst of
+   * updates just after joining. Further joins while the timer is pending share that push/pull.
    */
   #afterJoinTimer: Timer | undefined;
   readonly #catchUpSchedule: CatchUpSchedule;
@@ -107,7 +110,8 @@ export class PushPull {
     this.#catchUpSchedule = new CatchUpSchedule(context.random);
     this.repair = new Repair(context, (partner, nowMs) => this.#startExtraExchange(nowMs, partner));
     this.unknownPingerSync = new UnknownPingerSync(context, (pinger, nowMs) => {
-      // Do not sync with an unknown pinger in a large cluster. Push/pulls are expensive there, and
+      // An unknown peer has pinged us, so our member list may be incomplete. Start a push/pull with
+      // that peer only in a small cluster. In a large cluster, push/pulls are expensive, and
       // catch-up push/pulls complete the member list anyway.
       if (context.table.size > SCALE_THRESHOLD_MEMBERS) return;
       if (membership.allowsAddress(addressBytes(pinger.endpoint.address))) {
@@ -195,7 +199,8 @@ export class PushPull {
           this.#context.measure("push-pull-ms", mergedMs - nowMs);
           if (mustCatchUp) this.catchUpSoon(mergedMs);
           if (isJoin && table.size <= SCALE_THRESHOLD_MEMBERS) {
-            // A mass join may be just starting, so check the cluster size again shortly.
+            // The cluster is too small to need a catch-up push/pull, but a mass join may be just
+            // starting. Check the cluster size again shortly.
             timers.set(mergedMs + CATCH_UP_WITHIN_MS, (dueMs) => this.#afterJoin(nowMs, dueMs));
           }
           settled(undefined, mergedMs);
@@ -217,7 +222,8 @@ export class PushPull {
    */
   accept(request: PushPullMessage, remote: Endpoint, nowMs: number): StreamMessage | undefined {
     const { options, outbox, settings } = this.#context;
-    // The per-message record limit also applies to the merge queue as a whole.
+    // `pushPullNodes` limits the member records in one message. Apply the same limit to the total
+    // in the merge queue, in order to bound its memory.
     const memberCount = this.#merges.memberCount + request.nodes.length;
     if (
       this.#merges.size >= options.pushPullServeLimit ||
@@ -272,7 +278,8 @@ export class PushPull {
   }
 
   #startExtraExchange(nowMs: number, partner = this.#choosePartner()): void {
-    // Failures are already reported, and the periodic push/pulls serve as the retry.
+    // Ignore the outcome. `#exchange` reports a failure, and the next periodic push/pull is the
+    // retry.
     if (partner !== undefined) this.#exchange(partner, "repair", nowMs, () => {});
   }
 
@@ -280,7 +287,8 @@ export class PushPull {
     const { random, table, timers } = this.#context;
     if (table.size > SCALE_THRESHOLD_MEMBERS) return this.catchUpSoon(nowMs);
     if (this.#strategy.lastBurstMs < joinedMs || this.#intervalMs <= CATCH_UP_WITHIN_MS) return;
-    // In a small cluster, only packet loss causes missed updates, so one extra push/pull suffices.
+    // There has been a burst of updates since we joined, and we may have missed some. In a small
+    // cluster, this only happens through packet loss, so a single extra push/pull is enough.
     if (this.#afterJoinTimer?.isWaiting === true) return;
     this.#afterJoinTimer = timers.set(nowMs + (1 + random()) * CATCH_UP_WITHIN_MS, (dueMs) =>
       this.#startExtraExchange(dueMs),
@@ -325,7 +333,10 @@ export class PushPull {
     return { kind: "push-pull", isJoin, nodes, userState };
   }
 
-  /** Builds the minimal response to a `sendState` request, whose sender discards the response. */
+  /**
+   * Builds a response that contains only the local member's record. This is enough for a request
+   * from `Swim.sendState`, which discards the response.
+   */
   #selfOnlyState(): PushPullMessage {
     const nodes = recordsToSend(this.#context, "self");
     return { kind: "push-pull", isJoin: false, nodes, userState: NO_STATE };

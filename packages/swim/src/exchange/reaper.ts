@@ -19,17 +19,20 @@ import { DAY_MS } from "../option-defaults.ts";
 import type { Timer } from "../core/timer-table.ts";
 
 /**
- * How many times the reaper runs per `gossipToTheDeadMs`, which is how long dead members stay in
- * the table. The resulting interval is clamped to the bounds below.
+ * How many times the reaper runs during one `gossipToTheDeadMs`, the time for which dead members
+ * stay in the table. The interval between runs is clamped to the bounds below.
  */
 const RUNS_PER_WINDOW = 4;
 const MIN_INTERVAL_MS = 1_000;
 const MAX_INTERVAL_MS = 60_000;
-/** Caps the exponential backoff between reconnect attempts to a lost member. */
+/**
+ * Caps the exponential backoff for reconnecting to a failed member that has been reaped. The
+ * longest delay is `lostMemberRetryMs` times 2 to the power of this value.
+ */
 const MAX_BACKOFF_EXPONENT = 6;
 /**
- * When a reconnect attempt to a lost member is due, only this many members of the cluster make it,
- * on average. The other members skip the attempt.
+ * The average number of members in the cluster that try to reconnect to a reaped member each time a
+ * retry is due. Each member decides at random whether to take part.
  */
 const RECONNECTING_MEMBERS = 3;
 
@@ -40,12 +43,17 @@ interface LostMember {
   nextAttemptMs: number;
 }
 
-/** Reaps dead and left members, and reconnects to lost members. */
+/**
+ * Removes dead and left members from the table. Keeps trying to reconnect to the dead ones, which
+ * are then called *lost*.
+ */
 export class Reaper {
   readonly #context: CoreContext;
   readonly #membership: Membership;
   readonly #pushPull: PushPull;
-  /** Lost members by name, the oldest first. */
+  /**
+   * The failed members that have been reaped but are still being retried, by name, oldest first.
+   */
   readonly #lost = new Map<string, LostMember>();
 
   constructor(context: CoreContext, membership: Membership, pushPull: PushPull) {
@@ -54,7 +62,7 @@ export class Reaper {
     this.#pushPull = pushPull;
   }
 
-  /** The number of lost members that are still being retried. */
+  /** The number of failed members that have been reaped but are still being retried. */
   get lostCount(): number {
     return this.#lost.size;
   }
@@ -94,9 +102,9 @@ export class Reaper {
 
   #addTombstone(name: string, incarnation: number, nowMs: number): void {
     const { deathMemoryMs = 0, incarnationJumpLimit } = this.#context.options;
-    // Skip the tombstone if the incarnation exceeds the jump limit. After a restart, a member that
-    // runs an earlier release would reject a dead claim so far above its own incarnation. It would
-    // never refute the claim, so the tombstone would lock it out.
+    // Keep no tombstone if the incarnation exceeds `incarnationJumpLimit`, because it could lock
+    // the member out. A restarted member counts its incarnation from 0 again. If it runs an earlier
+    // release of this package, it rejects a dead claim that is so far ahead, and never refutes it.
     if (deathMemoryMs === 0 || incarnation > incarnationJumpLimit) return;
     this.#context.table.tombstones.remember(name, { incarnation, untilMs: nowMs + deathMemoryMs });
   }
@@ -138,8 +146,8 @@ export class Reaper {
       const { endpoint } = lost.partner;
       outbox.report({ kind: "lost-member-tried", name, endpoint });
       this.#pushPull.exchange(lost.partner, false, nowMs, (failure) => {
-        // Stop retrying after a successful push/pull. If the response did not include the lost
-        // member, that member no longer exists.
+        // Stop retrying once the address responds. Either the response includes the lost member, or
+        // another member has taken over the address and the lost member no longer exists.
         if (failure === undefined) this.#lost.delete(name);
       });
       return;

@@ -2,9 +2,10 @@
  * Starts a push/pull with a dead member whose alive message has a stale incarnation, so that a
  * restarted member can refute its death even when UDP is blocked.
  *
- * Normally the member is notified over UDP and refutes over UDP. If that fails, the first push/pull
- * informs the member of its death, and the second fetches its refutation. If the alive message was
- * only outdated second-hand state, the connection simply fails.
+ * Normally the member is notified over UDP and refutes over UDP. If UDP fails, it takes two
+ * push/pulls: the first informs the member of its death, and the second fetches its refutation. If
+ * the member really is dead and a peer merely repeated an old alive message, the connection fails
+ * and nothing changes.
  *
  * Deviation: memberlist does not verify such an alive message. If it has already reaped the member,
  * it simply accepts the message.
@@ -45,13 +46,16 @@ export class RejoinVerifier {
     const { options, random, table, timers } = this.#context;
     if (this.#scheduled.has(member.name)) return;
     this.#scheduled.add(member.name);
-    // Add jitter for gossiped claims: many members receive them, but one verification is enough.
+    // A gossiped claim reaches many members, but only one of them needs to verify it. Add jitter,
+    // so that the first verification can revive the member before the other timers fire.
     const jitterFactor = channel === "state" ? 1 : 1 + (random() * table.liveCount) / 2;
     timers.set(nowMs + jitterFactor * DELAY_FRACTION * options.probeTimeoutMs, (dueMs) => {
       this.#scheduled.delete(member.name);
       const row = table.find(member.name);
       if (row === undefined || table.isLive(row) || !this.#tokens.take(dueMs)) return;
-      // If the response repeats the stale claim, merging it schedules another verification.
+      // The member responds before it merges our state, so the response can still have the stale
+      // incarnation. Merging that response schedules a second push/pull, which fetches the
+      // refutation.
       this.#pushPull.exchange(member, false, dueMs, () => {});
     });
   }

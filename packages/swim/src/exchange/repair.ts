@@ -2,9 +2,10 @@
  * Schedules a *repair*: an extra push/pull to recover events that are no longer being gossiped.
  *
  * There are two triggers: the delegate finds a gap in its events that it cannot fill, or the local
- * member refutes an accusation, which suggests that it was partitioned. The repair prefers the
- * target of the last failed probe, because that peer has the events from the other side of the
- * partition. See docs/evidence.md#other-optimisations for measurements.
+ * member refutes an accusation, which suggests that it was partitioned. The preferred partner for
+ * the push/pull is the target of our last failed probe. That peer was probably on the other side of
+ * the partition, so it has the events that we missed. See docs/evidence.md#other-optimisations for
+ * measurements.
  *
  * Deviation: memberlist waits for periodic push/pulls, half of which pick a peer from the same side
  * of the partition.
@@ -16,8 +17,8 @@ import type { MemberRecord } from "../members/member-record.ts";
 /** The maximum number of repairs per periodic push/pull interval. */
 const MAX_REPAIRS_PER_INTERVAL = 3;
 /**
- * The base delay of a repair, as a fraction of the push/pull interval. Jitter can double the delay,
- * so that members do not all sync at once.
+ * How long to wait before a repair push/pull, as a fraction of the periodic push/pull interval.
+ * Jitter makes the wait up to twice as long, so that members do not all sync at once.
  */
 const DELAY_FRACTION = 1 / 30;
 
@@ -50,8 +51,9 @@ export class Repair {
     this.#timer = timers.set(Math.max(earliestMs, wantedMs), (dueMs) => {
       const partner = this.#takePartner();
       this.#exchange(partner, dueMs);
-      // Events from our own side of the partition may be missing too. Follow up with a random peer,
-      // which will have completed its own repair by then.
+      // This partner was probably on the other side of a partition, so it may lack events that we
+      // missed from our own side. Schedule a second repair with a random peer, which will have
+      // completed its own repair by then.
       if (partner !== undefined) this.request(intervalMs, dueMs);
     });
   }

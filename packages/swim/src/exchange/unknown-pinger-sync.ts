@@ -13,7 +13,11 @@ import type { CoreContext } from "../core-context.ts";
 import type { Timer } from "../core/timer-table.ts";
 import type { Endpoint } from "../endpoint.ts";
 
-/** How long to wait for the sender's alive message, in case the sender has only just joined. */
+/**
+ * How long to wait after a ping from an unknown sender before starting a push/pull. If the sender
+ * has only just joined, its alive message can arrive in this time and make the push/pull
+ * unnecessary.
+ */
 const GRACE_PERIOD_MS = 500;
 /**
  * The minimum time between push/pulls with unknown senders. A limit is needed because any host can
@@ -39,7 +43,10 @@ export class UnknownPingerSync {
     this.#exchange = exchange;
   }
 
-  /** Schedules a push/pull, which runs if the sender is still unknown after the grace period. */
+  /**
+   * Schedules a push/pull with the unknown sender of a ping. The push/pull is skipped if the sender
+   * is in the member table after `GRACE_PERIOD_MS`.
+   */
   note(pinger: Pinger, nowMs: number): void {
     const { options, table, timers } = this.#context;
     if (!options.eagerGossip || options.pushPullIntervalMs === 0) return;

@@ -70,7 +70,8 @@ export class Dissemination {
   }
 
   /**
-   * Schedules gossip for `count` delegate broadcasts that did not arrive by gossip. Pass 0 if the
+   * Schedules gossip for `count` new delegate broadcasts, such as events that originate on this
+   * member. Broadcasts received by gossip go through `handlePacket` instead. Pass 0 if the
    * broadcasts can wait for a periodic round.
    */
   requestGossip(count: number, nowMs: number): void {
@@ -157,7 +158,7 @@ export class Dissemination {
     const { measure, options, timers } = this.#context;
     this.#roundTimer = timers.set(dueMs, (nowMs) => {
       if (this.strategy.roundBegins(nowMs)) measureGossip(measure, () => this.#gossip(nowMs));
-      // A delegate hook may already have scheduled the next round.
+      // Stop if nothing is queued, or if a delegate callback has already scheduled the next round.
       if (!this.#broadcasts.hasAny || this.#roundTimer?.isWaiting === true) return;
       this.#scheduleRound(Math.max(dueMs + options.gossipIntervalMs, nowMs));
     });
@@ -170,8 +171,8 @@ export class Dissemination {
       this.#isTarget(row, nowMs),
     );
     let packetParts: Uint8Array[] | undefined;
-    // Send to live members first. Dead members get a copy of the last packet, so that they do not
-    // use up retransmissions.
+    // Send to live members first. Dead members then get a copy of the previous packet, because
+    // taking a new packet would count towards the retransmit limit of its broadcasts.
     for (const row of rows.toSorted((a, b) => Number(table.isLive(b)) - Number(table.isLive(a)))) {
       if (packetParts === undefined || table.isLive(row)) {
         packetParts = this.#broadcasts.takePacket(this.#takeOptions);

@@ -5,9 +5,9 @@
  * Standard-gossip peers need special treatment:
  *
  * - Their parent in the broadcast tree forwards on their behalf (`strategies/broadcast-tree.ts`).
- * - A leaving member waits 450 ms, so that these peers receive its Serf leave intent before its
- *   SWIM leave message. A cluster of eager peers skips this wait (see docs/bench/cluster.md for
- *   measurements).
+ * - A leaving member waits 450 ms between its Serf leave intent and its SWIM leave message, so that
+ *   these peers receive the intent first. A cluster of eager peers skips this wait (see
+ *   docs/bench/cluster.md for measurements).
  * - The delegate does not send them protocol extensions.
  *
  * An eager peer sets the high bit of its ping sequence numbers. memberlist counts from 1 and would
@@ -42,7 +42,7 @@ export class EagerPeers {
     this.#localName = options.name;
   }
 
-  /** Whether the local member uses eager gossip. It does not if gossip rounds are disabled. */
+  /** Whether the local member uses eager gossip. Always false if gossip rounds are disabled. */
   get isLocalEager(): boolean {
     return this.capabilityBit !== 0;
   }

@@ -90,8 +90,8 @@ export class GossipQueue {
   }
 
   /**
-   * Whether any broadcast is queued. Assumed true if the delegate has `takeBroadcasts` but not
-   * `hasBroadcasts`.
+   * Whether any broadcast is queued. A delegate that supplies broadcasts but does not implement
+   * `hasBroadcasts` is assumed to have some at all times.
    */
   get hasAny(): boolean {
     const { delegate } = this.#context;
@@ -143,14 +143,16 @@ export class GossipQueue {
         leastTransmits,
         copies,
       );
-      // If no update fits, use the delegate's reserved space too, so large updates do not starve.
+      // If no update fits, try again including the space reserved for the delegate. Otherwise a
+      // large update might never be sent.
       if (updates.length === 0)
         updates = this.aboutOthers.take(overheadBytes, remaining, leastTransmits, copies);
       parts.push(...updates);
       remaining -= sizeOf(updates);
     }
-    // The delegate's `takeBroadcasts` cannot leave out broadcasts that have never been sent. If
-    // those must be excluded and the delegate has any, take nothing from the delegate.
+    // `excludesFresh` asks us to skip broadcasts that have never been sent, but the delegate's
+    // `takeBroadcasts` has no such filter. So if the delegate has any of these, take nothing from
+    // it.
     const skipsUserBroadcasts =
       excludesFresh && this.#context.delegate.hasFreshBroadcasts?.() === true;
     if (!skipsUserBroadcasts) this.userBroadcasts.fill(parts, remaining);

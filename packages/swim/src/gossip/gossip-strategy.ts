@@ -31,15 +31,18 @@ export interface ReceivedPacket {
 export interface GossipStrategy {
   /** Called after a membership update is queued. */
   updateQueued(update: Announcement, nowMs: number): void;
-  /** Called after the delegate queues `count` broadcasts that did not arrive by gossip. */
+  /**
+   * Called after the delegate queues `count` broadcasts that it did not receive by gossip, such as
+   * events that originate on this member.
+   */
   userBroadcastsQueued(count: number, nowMs: number): void;
   /** Called after the delegate has processed a packet's user messages and queued the new ones. */
   packetReceived(packet: ReceivedPacket, nowMs: number): void;
   /** Called before each periodic gossip round. Return false to skip the round. */
   roundBegins(nowMs: number): boolean;
   /**
-   * Whether the strategy is about to send the broadcasts that have not been sent yet. If so,
-   * periodic rounds and piggybacking omit those broadcasts.
+   * Whether the strategy is about to send all fresh broadcasts, meaning those that have never been
+   * sent. If so, periodic rounds and piggybacking leave the fresh broadcasts out.
    */
   readonly takesFreshBroadcasts: boolean;
   /** The time of the latest burst of joins or accusations, or `-Infinity` if there was none. */

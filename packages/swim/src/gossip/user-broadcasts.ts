@@ -13,8 +13,8 @@ import { compoundPartOverheadBytes } from "../wire/compound.ts";
  */
 const PART_OVERHEAD_BYTES = compoundPartOverheadBytes + 1;
 /**
- * After the delegate returns no broadcasts, no space is reserved for it in this many packets, so
- * that membership updates can use the whole packet.
+ * Part of each packet is normally reserved for the delegate's broadcasts. If the delegate has none,
+ * the reservation is suspended for this many packets, so that membership updates can use the space.
  */
 const PACKETS_WITHOUT_RESERVE = 3;
 export class UserBroadcasts {

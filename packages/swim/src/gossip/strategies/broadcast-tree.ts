@@ -28,8 +28,9 @@ import type { MemberTable } from "../../members/member-table.ts";
  */
 const SORTED_MEMBERS_PER_MS = 50;
 /**
- * A ring key is `hash * NAME_NUMBER_RANGE + number`, using the fields of the member's `NameKey`.
- * The keys therefore sort by hash and still identify their members.
+ * The multiplier that packs a member's name hash and its unique `NameKey.number` into one number,
+ * the *ring key*: `hash * NAME_NUMBER_RANGE + number`. Ring keys sort by hash, and the member can
+ * still be looked up from its key.
  */
 const NAME_NUMBER_RANGE = 2 ** 21;
 
@@ -73,14 +74,15 @@ export class BroadcastTree {
   }
 
   /**
-   * Returns the members to send a broadcast to.
+   * Returns the members to which the local member must send a broadcast. These are its own targets
+   * on the ring, nearest first, followed by the children of any standard-gossip peers among them.
+   * Such peers do not forward along the tree.
    *
    * @param transmissionCount - the maximum number of the local member's own targets.
-   * @param subtreeSize - only members at a smaller ring distance are included.
-   * @param limit - the maximum result length, including the children of standard-gossip peers. If
-   *   subtrees overlap (see `#hasDisjointSubtrees`), `transmissionCount` is used instead.
-   * @returns the rows of our live targets, nearest first, followed by the children of
-   *   standard-gossip peers.
+   * @param subtreeSize - includes only targets that are fewer than this many positions ahead.
+   * @param limit - the maximum length of the result. If `transmissionCount` is below log2 of the
+   *   ring size, this parameter is ignored and `transmissionCount` is the maximum.
+   * @returns the table rows of live members.
    */
   targets(
     transmissionCount: number,
@@ -93,8 +95,9 @@ export class BroadcastTree {
     const distances = this.#distances(transmissionCount);
     const maxRows = this.#hasDisjointSubtrees(transmissionCount) ? limit : transmissionCount;
     const rows: number[] = [];
-    // The members whose children we send to, starting with the local member. Standard-gossip peers
-    // do not forward along the tree, so the loop appends each one that it finds.
+    // A work list for a breadth-first search. We send to the children of every member in the list,
+    // starting with our own children. A child that uses standard gossip will not forward the
+    // broadcast, so it is added to the list.
     const senders = [{ ahead: 0, reach: subtreeSize }];
     for (const sender of senders) {
       for (const distance of distances) {
@@ -139,8 +142,9 @@ export class BroadcastTree {
   }
 
   /**
-   * Whether the ring can be split into disjoint subtrees. This requires that a member may send to
-   * at least log2(n) targets. Otherwise every member must forward to all its targets.
+   * Whether it is enough for each member to forward a broadcast to its own subtree. This is the
+   * case if `transmissionCount` allows at least log2(n) targets on a ring of n members. With fewer
+   * targets, the subtrees overlap, and every member must forward to all its targets.
    */
   #hasDisjointSubtrees(transmissionCount: number): boolean {
     return transmissionCount >= Math.log2(this.#ringKeys.length);
@@ -156,19 +160,25 @@ export class BroadcastTree {
     return this.#cachedDistances.distances;
   }
 
-  /** Returns the subtree size (including the root) of a member `distance` ahead of its parent. */
+  /**
+   * Returns the size of a member's subtree, including the member itself.
+   *
+   * @param distance - how many ring positions the member is ahead of its parent.
+   */
   #subtreeSizeAt(distance: number): number {
     return Math.min(distance, this.#ringKeys.length - distance);
   }
 
   /**
-   * Finds the tree edge by which a broadcast from `source` reached a member. `source` is either the
-   * member's parent, or an ancestor that sent on behalf of the standard-gossip peers in between.
+   * Returns the ring distance from a member back to its parent in the tree, for a broadcast that
+   * was sent by `source`. Returns `Infinity` if the tree has no path from `source` to the member.
    *
-   * @param behind - how far the starting member is behind the local member on the ring.
-   * @param minDistance - only longer hops are considered, because hops get longer towards the root.
-   * @returns the distance from the starting member to its parent, or `Infinity` if there is no path
-   *   from `source`.
+   * Usually `source` is the parent. If the parent uses standard gossip, `source` can be an ancestor
+   * that sent on the parent's behalf, so the search continues recursively from the parent.
+   *
+   * @param behind - the member to examine, as a number of positions behind the local member.
+   * @param minDistance - the length of the hop from the examined member to its child, or 0 for the
+   *   local member. Hops get longer towards the root, so only longer hops are considered.
    */
   #lastHopDistance(
     source: Endpoint,
@@ -178,7 +188,7 @@ export class BroadcastTree {
   ): number {
     const { length } = this.#ringKeys;
     for (const distance of distances) {
-      // A broadcast never travels a full circle.
+      // A broadcast never goes all the way round the ring, so no sender can be this far behind.
       if (behind + distance >= length) break;
       const row = distance > minDistance ? this.#rowAt(length - behind - distance) : undefined;
       if (row === undefined) continue;

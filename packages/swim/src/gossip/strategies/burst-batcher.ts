@@ -3,10 +3,10 @@
  *
  * Under steady load, one member (the collector, `event-collector.ts`) batches everyone's events,
  * but it only starts once members have observed a high event rate. That is too late if hundreds of
- * members send an event simultaneously: every member would receive one datagram per event. A member
- * that has just forwarded a few packets therefore buffers further events briefly, in one packet per
- * target. Events from different origins can share a packet, because where the receiver forwards
- * them depends only on which member sent it the packet.
+ * members send an event simultaneously: every member would receive one datagram per event. So after
+ * a member has forwarded a few packets in quick succession, it briefly buffers further events, in
+ * one packet per target. Events from different origins can share a packet, because the receiver
+ * chooses the next hops from the packet's sender, not from the origin of each event.
  *
  * Batching adds up to `BATCH_DELAY_MS` per hop, but never delays an event at its origin.
  *

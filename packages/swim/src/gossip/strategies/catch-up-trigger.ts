@@ -22,12 +22,17 @@ const BURST_THRESHOLD = 6;
 const HALF_LIFE_MS = 500;
 /** A burst of joins counts as a mass join if it exceeds this fraction of the cluster size. */
 const MASS_JOIN_SHARE = 1 / 10;
-/** Clusters up to this size need no catch-up, because gossip rarely misses a member. */
+/**
+ * Clusters up to this size need no extra push/pull, because gossip rarely misses a member there.
+ */
 const SMALL_CLUSTER = 32;
 
 /** Detects bursts of joins and accusations. */
 export class CatchUpTrigger {
-  /** The last time that a burst was in progress. Catch-ups wait for the burst to end. */
+  /**
+   * The last time at which a burst of joins or accusations was in progress. A catch-up push/pull is
+   * postponed until the burst has ended.
+   */
   lastBurstMs: number = -Infinity;
   readonly #joins = new RateMeter(HALF_LIFE_MS);
   readonly #accusations = new RateMeter(HALF_LIFE_MS);
@@ -39,7 +44,7 @@ export class CatchUpTrigger {
     this.#catchUp = catchUp;
   }
 
-  /** Records a membership update about a peer. */
+  /** Counts a membership update about a peer, and triggers a catch-up if it is part of a burst. */
   note(topic: UpdateTopic, memberCount: number, nowMs: number): void {
     if (topic === "update" || topic === "change") return;
     (topic === "join" ? this.#joins : this.#accusations).note(nowMs);

@@ -19,16 +19,19 @@ import type { PacketSender } from "../packet-sender.ts";
 /** The `RateMeter` value that marks high churn: about eight updates per second. */
 const HIGH_CHURN_THRESHOLD = 6;
 const HALF_LIFE_MS = 500;
-/** Each recent update adds this much to the batch delay. */
+/**
+ * Each recent membership update, as counted by the `RateMeter`, adds this much to the delay between
+ * eager rounds.
+ */
 const DELAY_PER_CHANGE_MS = 2;
 /**
- * The maximum batch delay in a cluster that is not growing. While the cluster is growing, this is
- * the minimum delay instead.
+ * The longest delay between eager rounds while the cluster is not growing. A growing cluster uses
+ * longer delays, which start at this value.
  */
 const MAX_STEADY_DELAY_MS = 80;
 /**
- * The batch delay per member while the cluster is growing. A longer delay means less gossip, which
- * leaves the seed time to serve joins.
+ * While the cluster is growing, the delay between eager rounds is this value times the member
+ * count. A longer delay means less gossip, which leaves the seed more time to serve joins.
  */
 const DELAY_PER_MEMBER_MS = 5;
 const MAX_GROWTH_DELAY_MS = 400;

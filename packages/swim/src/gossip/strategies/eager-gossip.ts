@@ -36,9 +36,10 @@ import { BroadcastTree } from "./broadcast-tree.ts";
 import { PacketLossThrottle } from "./packet-loss-throttle.ts";
 
 /**
- * The maximum number of peers to which one member sends an event. This includes the peers that it
- * sends to on behalf of standard-gossip peers, which do not forward along the tree. A single eager
- * member can therefore cover a cluster of this size.
+ * The maximum number of peers to which one member sends an event. A standard-gossip peer does not
+ * forward along the broadcast tree, so its parent also sends to that peer's children, and they
+ * count towards this limit. In a cluster of up to this size, one eager member can therefore reach
+ * all other members by itself.
  */
 const MAX_EVENT_TARGETS = 64;
 /** The minimum time between eager rounds. Broadcasts queued in the meantime are batched. */
@@ -51,9 +52,9 @@ const BURST_BATCHING_THRESHOLD_MEMBERS = 64;
 /** Limits the packets per target in one round, to avoid overflowing the target's socket buffer. */
 const PACKETS_PER_TARGET = 12;
 /**
- * The fraction of `eagerGossipPerSecond` available for packets that also go to standard-gossip
- * peers. Only eager peers get the full rate, because they can apply backpressure and fetch missed
- * events.
+ * The rate limit for packets whose recipients include a standard-gossip peer, as a fraction of
+ * `eagerGossipPerSecond`. These peers get a lower rate because, unlike eager peers, they cannot
+ * apply backpressure or fetch the events that they miss.
  */
 const STANDARD_PEER_RATE_FRACTION = 1 / 2;
 
@@ -82,7 +83,10 @@ export class EagerGossip implements GossipStrategy {
   #lastRoundMs = -Infinity;
   /** Whether the last eager round hit the rate limit. If so, periodic rounds take over. */
   #isRateLimited = false;
-  /** The next eager round sends only to targets whose ring distance is below this value. */
+  /**
+   * How much of the hash ring the next eager round covers. The round sends only to targets that are
+   * fewer than this many positions ahead of the local member. `Infinity` means all targets.
+   */
   #subtreeSize = 0;
   /**
    * Whether the next eager round also sends to the collector, which is the member that batches
@@ -126,8 +130,9 @@ export class EagerGossip implements GossipStrategy {
   }
 
   userBroadcastsQueued(count: number, nowMs: number): void {
-    // Decide whether to use the collector before adding these events to the measured rate. The
-    // collector has not seen them yet, so its own measurement may be too low for it to batch.
+    // Events are sent to the collector for batching only while the event rate is high. Check the
+    // rate before counting these events, because the collector has not counted them either.
+    // Otherwise we could send them to a collector that has not started batching yet.
     const usesCollector = this.#collector.isUsed(nowMs);
     this.#collector.note(count, nowMs);
     this.#scheduleEventRound({ count, usesCollector }, nowMs);
@@ -167,7 +172,11 @@ export class EagerGossip implements GossipStrategy {
     return this.#catchUpTrigger.lastBurstMs;
   }
 
-  /** Schedules an eager round that sends events to the whole tree, or to the collector. */
+  /**
+   * Schedules an eager round for new events. The round normally sends them along the broadcast
+   * tree. If `usesCollector` is set, it sends them to the collector, the member that batches
+   * everyone's events.
+   */
   #scheduleEventRound(
     { count, usesCollector }: { readonly count: number; readonly usesCollector: boolean },
     nowMs: number,
@@ -227,10 +236,11 @@ export class EagerGossip implements GossipStrategy {
   }
 
   /**
-   * Returns whether the rate limit allows a packet to go to standard-gossip peers. It charges one
-   * token for each of our targets in the full tree, even if we forward to fewer. Otherwise a member
-   * with a small subtree could send to a standard-gossip peer at a much higher rate than the
-   * originator is allowed to.
+   * Returns whether the rate limit allows a packet to go to standard-gossip peers.
+   *
+   * A packet always costs as many tokens as if we had originated it, which is one for each of our
+   * targets in the broadcast tree. If we paid only for the actual recipients, a member that
+   * forwards to few peers could send packets at a much higher rate than the originator may.
    */
   #takeStandardPeerTokens(nowMs: number): boolean {
     const rows = this.#tree.targets(this.#transmissionLimit, nowMs, Infinity, MAX_EVENT_TARGETS);
@@ -238,9 +248,11 @@ export class EagerGossip implements GossipStrategy {
   }
 
   /**
-   * Returns how far along the ring a membership update must be forwarded. Metadata updates normally
-   * go only to our subtree. Other updates go to all targets (`Infinity`), because they may have
-   * changed the ring.
+   * Returns how many positions of the hash ring we must cover when sending a membership update.
+   *
+   * A metadata update from a peer normally goes only to our subtree of the broadcast tree. Any
+   * other update may have changed the ring, and thus the subtrees, so it goes to all our targets
+   * (`Infinity`).
    */
   #subtreeSizeOf({ source, topic }: Announcement, nowMs: number): number {
     if (topic !== "update" || source === undefined || this.#churn.isChurnHigh(nowMs)) {
@@ -286,12 +298,13 @@ export class EagerGossip implements GossipStrategy {
   /** Runs an eager round, sending queued broadcasts to the tree targets or the collector. */
   #sendRound(nowMs: number): void {
     const isChurnHigh = this.#churn.isChurnHigh(nowMs);
-    // During high churn, members disagree about the ring, so the tree misses some of them. Save
-    // half of the transmissions for periodic rounds, which pick random peers.
+    // During high churn, members compute different broadcast trees, so the tree misses some
+    // members. Use only half of the retransmit limit here, and leave the rest for periodic rounds,
+    // which pick random peers.
     const limit = Math.ceil(this.#transmissionLimit / (isChurnHigh ? 2 : 1));
-    // If membership updates are queued, do not raise the fan-out to send on behalf of
-    // standard-gossip peers. Every member forwards these updates to all its targets, which gives
-    // enough redundancy.
+    // For events, we exceed `limit` in order to reach the children of standard-gossip peers, which
+    // do not forward along the tree. Membership updates do not need these extra recipients. Every
+    // member forwards an update to all its targets, which gives enough redundancy.
     const maxTargets = this.#broadcasts.depth > 0 ? limit : MAX_EVENT_TARGETS;
     const rows = this.#tree.targets(limit, nowMs, this.#subtreeSize, maxTargets);
     const subtreeSize = this.#subtreeSize;
@@ -310,15 +323,17 @@ export class EagerGossip implements GossipStrategy {
       this.#sender.sendToAll([...receivers, ...this.#chooseDeadTargets(rows.length, nowMs)], parts);
       if (!this.#broadcasts.hasFresh) return;
     }
-    // Send the remaining broadcasts by the same route in the next round, to preserve their order.
+    // The round has reached its packet limit. Send the remaining broadcasts to the same recipients
+    // in the next round, so that they arrive in order.
     this.#subtreeSize = Math.max(this.#subtreeSize, subtreeSize);
     this.#sendsToCollector ||= sendsToCollector;
     this.#requestRound(nowMs, this.#updateBatchDelayMs(nowMs));
   }
 
   /**
-   * Builds the next packet. Under light load it contains only new events. Otherwise,
-   * retransmissions fill the remaining space.
+   * Builds the next packet of an eager round. If no membership update is queued and the event rate
+   * is low, the packet contains only new events. Otherwise, retransmissions fill the remaining
+   * space.
    */
   #takePacket(copies: number, nowMs: number): Uint8Array[] {
     const { depth, userBroadcasts } = this.#broadcasts;
@@ -330,9 +345,9 @@ export class EagerGossip implements GossipStrategy {
   }
 
   /**
-   * Picks recently dead members as extra recipients, as often as the random choice of a periodic
-   * round would pick them. Dead members are not in the tree, but a member wrongly declared dead
-   * must find out in order to refute.
+   * Picks recently dead members as extra recipients of an eager round. The broadcast tree excludes
+   * dead members, but a member that was wrongly declared dead must hear of it in order to refute.
+   * Dead members are picked in the same proportion as in a periodic round, which chooses at random.
    */
   #chooseDeadTargets(liveTargetCount: number, nowMs: number): readonly MemberRecord[] {
     const { options, random, table } = this.#context;

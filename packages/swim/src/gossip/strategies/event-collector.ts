@@ -17,22 +17,32 @@ import { RateMeter } from "../../core/rate-meter.ts";
 
 /** The half-life of the event `RateMeter`. The thresholds below are values of that meter. */
 const HALF_LIFE_MS = 500;
-/** Members use the collector above this rate: about sixteen events per second. */
+/**
+ * Members send their events to the collector while the event `RateMeter` is above this value, which
+ * corresponds to about sixteen events per second.
+ */
 const USE_COLLECTOR_THRESHOLD = 12;
 /**
- * The collector batches above this rate: about twelve events per second. It is lower than
- * `USE_COLLECTOR_THRESHOLD` because members measure slightly different rates, and the collector
- * must already be batching when they start sending to it.
+ * The collector batches events while its `RateMeter` is above this value, which corresponds to
+ * about twelve events per second. The collector must already be batching when members start sending
+ * to it. Members measure slightly different rates, so this value is lower than
+ * `USE_COLLECTOR_THRESHOLD`.
  */
 const BATCHING_THRESHOLD = 9;
-/** The base batch delay. Each recent event adds one millisecond. */
+/**
+ * The minimum time that the collector waits before sending a batch. Each recent event, as counted
+ * by the `RateMeter`, adds one millisecond.
+ */
 const MIN_BATCH_DELAY_MS = 50;
 const MAX_BATCH_DELAY_MS = 200;
 /** A batch is flushed early at this size, because a larger batch would not save packets. */
 const MAX_BATCH_EVENTS = 64;
 /** An upper bound on the collector's batch delay plus the delivery time along the tree. */
 const BATCH_IN_FLIGHT_MS = 1_000;
-/** Above this rate (about three events per second), periodic rounds may be skipped. */
+/**
+ * Periodic gossip rounds may be skipped while the event `RateMeter` is above this value, which
+ * corresponds to about three events per second.
+ */
 const SKIP_ROUNDS_THRESHOLD = 2;
 
 /** Measures the rate of events, and decides how they are sent. */
@@ -65,8 +75,8 @@ export class EventCollector {
   }
 
   /**
-   * Whether a batch from the collector may still arrive. A batch must be forwarded to our subtree
-   * even if we have already seen all of its events.
+   * Whether a batch from the collector may still arrive. If so, we must forward even packets that
+   * contain only events we have already seen, because the members in our subtree may not have them.
    */
   mayHaveBatchInFlight(nowMs: number): boolean {
     return nowMs - this.#lastBatchingMs <= BATCH_IN_FLIGHT_MS;

@@ -27,15 +27,17 @@ import type { UpdateTopic } from "../gossip-queue.ts";
 const UPDATES_PER_INCIDENT = 4;
 const HALF_LIFE_MS = 10_000;
 /**
- * Throttling is disabled below this retransmit limit, because periodic rounds alone would miss too
- * many members. With t transmissions per member, random gossip misses a fraction e⁻ᵗ of them.
+ * Throttling is disabled if the retransmit limit is below this value, because periodic rounds alone
+ * would miss too many members. If every member sends an update to t random peers, a fraction e⁻ᵗ of
+ * the members never receives it.
  */
 const MIN_TRANSMISSIONS = 8;
 
 /**
- * Decides which updates wait for a periodic round, and which rounds are skipped. Suspicions,
- * failures and refuted failures are measured separately, so that false suspicions do not delay
- * updates about a real crash or restart.
+ * Decides which updates wait for a periodic round, and which rounds are skipped.
+ *
+ * There are separate rates for suspicions, for deaths and for refutations of a death. A high rate
+ * of false suspicions therefore does not delay an update about a real crash or restart.
  */
 export class PacketLossThrottle {
   readonly #rates = {
