@@ -31,7 +31,7 @@ const STATE_NUMBERS: Readonly<Record<MemberState, number>> = {
 
 /**
  * A flag stored together with a member's state number. It is set if the member's last state change
- * was from suspect or dead back to alive.
+ * made it alive again after it had been suspect, dead or reaped.
  */
 const RECOVERED_BIT = 4;
 /**
@@ -159,7 +159,10 @@ export class MemberTable {
     return this.state(row) === "dead" && !isRetired && this.changedMs(row) >= sinceMs;
   }
 
-  /** Whether the member's last state change was a recovery from suspect or dead. */
+  /**
+   * Whether the member's last state change made it alive again after it had been suspect, dead or
+   * reaped.
+   */
   hasRecovered(row: number): boolean {
     return ((this.#words[row * CELL_WORDS + 1] ?? 0) & RECOVERED_BIT) !== 0;
   }
@@ -218,7 +221,10 @@ export class MemberTable {
     else if (before === STATE_NUMBERS.alive) this.#countVersions(row, -1);
   }
 
-  /** Flags the member as recovered from suspect or dead, until its next state change. */
+  /**
+   * Flags the member as alive again after it was suspect, dead or reaped. The next state change
+   * clears the flag.
+   */
   markRecovered(row: number): void {
     this.#words[row * CELL_WORDS + 1] = this.#stateNumber(row) | RECOVERED_BIT;
   }

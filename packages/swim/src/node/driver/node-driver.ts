@@ -269,8 +269,8 @@ export class NodeDriver<Event, Report> implements AsyncDisposable {
    *
    * If the existing timer would fire only slightly before that deadline, it is kept. One spurious
    * wake-up is cheaper than rescheduling on every datagram. A timer that would fire much too early
-   * is rescheduled. This happens, for example, when an ack cancels a ping's timeout. Letting such
-   * timers fire would cost an idle process about 8% of its CPU time.
+   * is rescheduled. This happens, for example, when an ack cancels a ping's timeout. If such timers
+   * were left to fire, they would account for about 8% of the CPU time that an idle process uses.
    */
   #arm(): void {
     if (this.#isClosed) return;
