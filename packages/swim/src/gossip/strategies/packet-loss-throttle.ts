@@ -28,8 +28,8 @@ const UPDATES_PER_INCIDENT = 4;
 const HALF_LIFE_MS = 10_000;
 /**
  * Throttling is disabled if the retransmit limit is below this value, because periodic rounds alone
- * would miss too many members. If every member sends an update to t random peers, a fraction e⁻ᵗ of
- * the members never receives it.
+ * would miss too many members. If every member sends an update to t random peers, the fraction of
+ * members that never receive it is e⁻ᵗ.
  */
 const MIN_TRANSMISSIONS = 8;
 
