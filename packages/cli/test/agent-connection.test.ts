@@ -63,12 +63,12 @@ describe("the RPC connection (CLI specification §3)", () => {
 
   it.each(["HTTP/1.1 400 Bad Request\r\n\r\n", ""])(
     "reports that a server responding with %j is not an agent",
-    async (answer) => {
+    async (response) => {
       const server = createServer((socket) =>
         socket
           .on("error", () => {})
           .resume()
-          .end(answer),
+          .end(response),
       );
       await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
       const { port } = server.address() as AddressInfo;

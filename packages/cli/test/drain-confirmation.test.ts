@@ -20,20 +20,20 @@ interface Outcome extends Confirmation {
 }
 
 /** Runs `awaitConfirmations` in virtual time. Unless cancelled, a query takes its full timeout. */
-async function ask(
+async function confirmDrain(
   balancers: Readonly<Record<string, Balancer>>,
   groups: readonly ConfirmerGroup[] = [{ names: Object.keys(balancers) }],
 ): Promise<Outcome> {
   let nowMs = 0;
   const queries: RpcQuery[] = [];
-  async function* answers(query: RpcQuery, askedMs: number): AsyncGenerator<RpcAnswer> {
+  async function* answers(query: RpcQuery, sentMs: number): AsyncGenerator<RpcAnswer> {
     for (const from of query.filterNodes ?? Object.keys(balancers)) {
-      const reply = balancers[from]?.(askedMs) ?? "silent";
+      const reply = balancers[from]?.(sentMs) ?? "silent";
       if (reply !== "silent") yield { kind: "ack", from };
       if (typeof reply === "object")
         yield { kind: "response", from, payload: Buffer.from(JSON.stringify(reply)) };
     }
-    nowMs = Math.max(nowMs, askedMs + (query.timeoutMs ?? 0));
+    nowMs = Math.max(nowMs, sentMs + (query.timeoutMs ?? 0));
   }
   const confirmation = await awaitConfirmations({ member: hostName(0), id: "blue" }, groups, {
     ask: (query) => (queries.push(query), answers(query, nowMs)),
@@ -50,21 +50,23 @@ function hostName(number: number): string {
 
 describe("awaitConfirmations", () => {
   it("finishes after one query if every member has applied the drain", async () => {
-    const outcome = await ask({ a: () => APPLIED, b: () => APPLIED });
+    const outcome = await confirmDrain({ a: () => APPLIED, b: () => APPLIED });
 
     expect(outcome).toMatchObject({ confirmed: ["a", "b"], faults: [], tookMs: 0 });
     expect(outcome.queries).toHaveLength(1);
   });
 
   it("waits for a member that receives the drain only through push/pull", async () => {
-    const outcome = await ask({ a: (nowMs) => ({ ...APPLIED, showsDrain: nowMs > 31_000 }) });
+    const outcome = await confirmDrain({
+      a: (nowMs) => ({ ...APPLIED, showsDrain: nowMs > 31_000 }),
+    });
 
     expect(outcome).toMatchObject({ confirmed: ["a"], faults: [] });
     expect(outcome.queries.length).toBeLessThan(30);
   });
 
   it("waits for an agent that restarts", async () => {
-    const outcome = await ask({ a: (nowMs) => (nowMs < 6_000 ? "silent" : APPLIED) });
+    const outcome = await confirmDrain({ a: (nowMs) => (nowMs < 6_000 ? "silent" : APPLIED) });
 
     expect(outcome).toMatchObject({ confirmed: ["a"], faults: [] });
   });
@@ -73,15 +75,18 @@ describe("awaitConfirmations", () => {
     [{ showsDrain: false }, "the drain is not applied on b."],
     [{ hasList: false }, "files are not updated, because the service list is unknown on b."],
     [{ emptyServices: ["web"] }, "no usable instance of web is left on b."],
-  ])("fails for the response %j", async (change, fault) => {
-    const outcome = await ask({ a: () => APPLIED, b: () => ({ ...APPLIED, ...change }) });
+  ])("fails for the response %j", async (change, message) => {
+    const outcome = await confirmDrain({ a: () => APPLIED, b: () => ({ ...APPLIED, ...change }) });
 
-    expect(outcome).toMatchObject({ confirmed: ["a"], acknowledged: [], faults: [fault] });
+    expect(outcome).toMatchObject({ confirmed: ["a"], acknowledged: [], faults: [message] });
     expect(outcome.tookMs).toBeLessThan(60_000);
   });
 
   it("reports a silent member with its status, and queries confirmed members only once", async () => {
-    const { faults, tookMs, queries } = await ask({ a: () => APPLIED, dead: () => "silent" });
+    const { faults, tookMs, queries } = await confirmDrain({
+      a: () => APPLIED,
+      dead: () => "silent",
+    });
 
     expect(faults).toEqual([expect.stringMatching(/^no response from dead \(failed\)\. /)]);
     expect(tookMs).toBeLessThan(20_000);
@@ -89,7 +94,7 @@ describe("awaitConfirmations", () => {
   });
 
   it("counts a member as acknowledged if it only acks or sends unrelated handler output", async () => {
-    const outcome = await ask({ old: () => "ack", handler: () => ({ load: 3 }) });
+    const outcome = await confirmDrain({ old: () => "ack", handler: () => ({ load: 3 }) });
 
     expect(outcome).toMatchObject({ confirmed: [], acknowledged: ["old", "handler"], faults: [] });
     expect(outcome.tookMs).toBeLessThan(5_000);
@@ -98,7 +103,9 @@ describe("awaitConfirmations", () => {
   it.each([1, 2])("fails for a member that goes silent after %i acks", async (ackCount) => {
     let count = 0;
 
-    expect(await ask({ lb: () => (++count <= ackCount ? "ack" : "silent") })).toMatchObject({
+    expect(
+      await confirmDrain({ lb: () => (++count <= ackCount ? "ack" : "silent") }),
+    ).toMatchObject({
       acknowledged: [],
       faults: ["no confirmation and fewer than 3 acknowledgements from lb."],
     });
@@ -108,7 +115,7 @@ describe("awaitConfirmations", () => {
     let count = 0;
     const lossy: Balancer = () => (++count === 3 ? { ...APPLIED, showsDrain: false } : "ack");
 
-    expect(await ask({ lossy })).toMatchObject({
+    expect(await confirmDrain({ lossy })).toMatchObject({
       acknowledged: [],
       faults: ["the drain is not applied on lossy."],
     });
@@ -119,7 +126,9 @@ describe("awaitConfirmations", () => {
     const late: Balancer = (nowMs) => (nowMs === 0 ? "silent" : APPLIED);
     const balancers = names.map((name, number) => [name, number % 50 === 0 ? late : () => APPLIED]);
 
-    const outcome = await ask(Object.fromEntries(balancers), [{ names, tag: ["role", "lb"] }]);
+    const outcome = await confirmDrain(Object.fromEntries(balancers), [
+      { names, tag: ["role", "lb"] },
+    ]);
 
     expect([outcome.confirmed.length, outcome.faults]).toEqual([1_000, []]);
     expect(outcome.queries.map((query) => query.filterTags ?? query.filterNodes?.length)).toEqual([
@@ -133,7 +142,9 @@ describe("awaitConfirmations", () => {
   it("splits a query with long names to fit HashiCorp Serf's size limit", async () => {
     const names = Array.from({ length: 8 }, (_, number) => String(number).repeat(128));
 
-    const { queries } = await ask(Object.fromEntries(names.map((name) => [name, () => APPLIED])));
+    const { queries } = await confirmDrain(
+      Object.fromEntries(names.map((name) => [name, () => APPLIED])),
+    );
 
     expect(queries.map(({ filterNodes = [] }) => filterNodes.length)).toEqual([5, 3]);
   });

@@ -16,8 +16,8 @@ const node = await startNode({
 });
 await node.ready;
 
-const answer = await fetch(`${node.httpUrl}v1/members`);
-console.log(await answer.text());
+const response = await fetch(`${node.httpUrl}v1/members`);
+console.log(await response.text());
 
 await node.leave();
 await node.close();

@@ -10,8 +10,8 @@ const server = await startHttpServer({
   onFault: (text) => console.error(text),
 });
 
-const answer = await fetch(`${server.url}v1/members`);
-console.log(answer.status, await answer.text());
+const response = await fetch(`${server.url}v1/members`);
+console.log(response.status, await response.text());
 
 await server.close();
 await agent.close();

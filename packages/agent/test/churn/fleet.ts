@@ -29,7 +29,7 @@ export class Fleet {
   readonly cost = { sentBytes: 0, snapshotBytes: 0, catalogueBytes: 0 };
   /** The seed hosts, which every machine uses as its `retryJoin` list. */
   seeds: readonly string[] = [];
-  readonly #folder = mkdtempSync(join(tmpdir(), "fleet-"));
+  readonly #directory = mkdtempSync(join(tmpdir(), "fleet-"));
   readonly #snapshots = new Map<string, { ino: number; size: number }>();
 
   constructor(seed: number) {
@@ -57,7 +57,7 @@ export class Fleet {
       swim: SLOW_PROBES,
       broadcastTimeoutMs: 60_000,
       tags: { "service.web": "8080:passing" },
-      snapshotPath: join(this.#folder, name),
+      snapshotPath: join(this.#directory, name),
       retryJoin: () => this.seeds,
       retryJoinIntervalMs: 30_000,
       onRetryJoin() {},
@@ -102,7 +102,7 @@ export class Fleet {
    */
   countSnapshotWrites(): void {
     for (const { name } of this.machines) {
-      const [before, now] = [this.#snapshots.get(name), statSync(join(this.#folder, name))];
+      const [before, now] = [this.#snapshots.get(name), statSync(join(this.#directory, name))];
       this.cost.snapshotBytes += now.size - (before?.ino === now.ino ? before.size : 0);
       this.#snapshots.set(name, now);
     }
@@ -110,7 +110,7 @@ export class Fleet {
 
   async [Symbol.asyncDispose](): Promise<void> {
     for (const machine of this.machines) await this.stop(machine, "crash");
-    rmSync(this.#folder, { recursive: true, force: true });
+    rmSync(this.#directory, { recursive: true, force: true });
   }
 
   /**

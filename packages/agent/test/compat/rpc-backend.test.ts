@@ -9,7 +9,7 @@ import { member, ScriptedBackend } from "../support/scripted-backend.ts";
 /**
  * The `RpcBackend` properties and methods that a backend written for the first release may lack.
  */
-const LATER = [
+const ADDED_AFTER_FIRST_RELEASE = [
   "runningAgent",
   "operator",
   "services",
@@ -25,7 +25,7 @@ async function serve(more: Partial<RpcBackend> = {}): Promise<[RpcClient, Script
   const old = new ScriptedBackend();
   const backend = Object.assign(
     old,
-    Object.fromEntries(LATER.map((key) => [key, undefined])),
+    Object.fromEntries(ADDED_AFTER_FIRST_RELEASE.map((key) => [key, undefined])),
     more,
   );
   const server = await startRpcServer({ host: "127.0.0.1", port: 0, backend });
@@ -49,7 +49,7 @@ describe("a backend of the first release", () => {
   it("reports our extension commands as unsupported", async () => {
     const [client] = await serve();
 
-    const answers = [
+    const results = [
       await client.readiness(),
       await client.config(),
       await client.reload(),
@@ -57,7 +57,7 @@ describe("a backend of the first release", () => {
       await client.call("catalogue", { Cursor: "", Wait: false }),
     ];
 
-    expect(answers).toEqual(Array(5).fill(undefined));
+    expect(results).toEqual(Array(5).fill(undefined));
     await expect(client.services.register([])).rejects.toMatchObject({ code: "unsupported" });
   });
 });

@@ -115,15 +115,15 @@ describe("HCL", () => {
 
 function examine(
   files: Record<string, string>,
-  flags: (folder: string) => string[] = (folder) => [`-config-dir=${folder}`],
+  flags: (folder: string) => string[] = (directory) => [`-config-dir=${directory}`],
 ) {
-  const folder = mkdtempSync(join(tmpdir(), "hcl-"));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const directory = mkdtempSync(join(tmpdir(), "hcl-"));
+  onTestFinished(() => rmSync(directory, { recursive: true }));
   for (const [name, text] of Object.entries(files)) {
-    if (text === "/") mkdirSync(join(folder, name));
-    else writeFileSync(join(folder, name), text);
+    if (text === "/") mkdirSync(join(directory, name));
+    else writeFileSync(join(directory, name), text);
   }
-  const { config, faults, notices, brokenFiles } = examineConfig(flags(folder), () => "host");
+  const { config, faults, notices, brokenFiles } = examineConfig(flags(directory), () => "host");
   return { services: config.services, faults, notices: notices.join("\n"), brokenFiles };
 }
 
@@ -165,12 +165,14 @@ describe("an .hcl file", () => {
       "c.json": '{"services": ["json:80"]}',
     };
 
-    expect(examine(files, (folder) => [`-config-dir=${folder}`, "-service=flag:80"])).toEqual({
-      services: [{ service: { name: "hcl" } }, "json:80", "flag:80"],
-      faults: [],
-      brokenFiles: [],
-      notices: expect.stringMatching(warning) as string,
-    });
+    expect(examine(files, (directory) => [`-config-dir=${directory}`, "-service=flag:80"])).toEqual(
+      {
+        services: [{ service: { name: "hcl" } }, "json:80", "flag:80"],
+        faults: [],
+        brokenFiles: [],
+        notices: expect.stringMatching(warning) as string,
+      },
+    );
   });
 
   it.each([
@@ -193,8 +195,8 @@ describe("an .hcl file", () => {
   );
 
   it("must be valid if it is passed with -config-file", () => {
-    const { faults } = examine({ "a.hcl": "service {" }, (folder) => [
-      `-config-file=${folder}/a.hcl`,
+    const { faults } = examine({ "a.hcl": "service {" }, (directory) => [
+      `-config-file=${directory}/a.hcl`,
     ]);
 
     expect(faults).toEqual([expect.stringMatching(/a\.hcl': line 1: expected a key/)]);

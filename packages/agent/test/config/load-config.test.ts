@@ -6,16 +6,16 @@ import type { AgentConfig } from "../../src/config/agent-config.ts";
 import { fieldKeys } from "../../src/config/config-keys.ts";
 import { ConfigError, loadConfig } from "../../src/config/load-config.ts";
 
-let folder = "";
+let tempRoot = "";
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), "agent-config-"));
+  tempRoot = mkdtempSync(join(tmpdir(), "agent-config-"));
 });
 afterEach(() => {
-  rmSync(folder, { recursive: true, force: true });
+  rmSync(tempRoot, { recursive: true, force: true });
 });
 
 function file(name: string, content: unknown): string {
-  const path = join(folder, name);
+  const path = join(tempRoot, name);
   writeFileSync(path, typeof content === "string" ? content : JSON.stringify(content));
   return path;
 }
@@ -186,7 +186,7 @@ describe("loadConfig (agent specification §1, §2)", () => {
   });
 
   it("reads a directory one level deep, only *.json, in byte order", () => {
-    const directory = join(folder, "conf");
+    const directory = join(tempRoot, "conf");
     mkdirSync(directory);
     mkdirSync(join(directory, "sub.json"));
     writeFileSync(join(directory, "b.json"), '{"node_name": "b"}');
@@ -203,13 +203,13 @@ describe("loadConfig (agent specification §1, §2)", () => {
   });
 
   it("looks up the host name only if no node name is given", () => {
-    let askedCount = 0;
-    const hostName = (): string => `asked ${(askedCount += 1)}`;
+    let lookupCount = 0;
+    const hostName = (): string => `asked ${(lookupCount += 1)}`;
 
     const named = loadConfig(["-node=given"], hostName).config.nodeName;
     const unnamed = loadConfig([], hostName).config.nodeName;
 
-    expect([named, unnamed, askedCount]).toEqual(["given", "asked 1", 1]);
+    expect([named, unnamed, lookupCount]).toEqual(["given", "asked 1", 1]);
   });
 
   it("converts the deprecated role to a tag, with a warning", () => {
@@ -223,7 +223,7 @@ describe("loadConfig (agent specification §1, §2)", () => {
   });
 
   it("warns if treating a zero value as unset changes the result", () => {
-    const [site, host] = [join(folder, "site.json"), join(folder, "host.json")];
+    const [site, host] = [join(tempRoot, "site.json"), join(tempRoot, "host.json")];
     writeFileSync(site, '{"http_addr": ":8373", "enable_syslog": true, "dns_prefer": "zone"}');
     writeFileSync(
       host,
@@ -264,12 +264,12 @@ describe("loadConfig (agent specification §1, §2)", () => {
     [["-bind=::1"], "Invalid bind address: address ::1: too many colons in address: use [::1]"],
     [["-encrypt=*"], "Invalid encryption key: illegal base64 data at input byte 0"],
     [["-profile=bogus"], "Unknown profile: bogus"],
-  ])("rejects %j with HashiCorp Serf's message and the flag name", (words, fault) => {
-    const faults = errorsOf(...words);
+  ])("rejects %j with HashiCorp Serf's message and the flag name", (words, message) => {
+    const errors = errorsOf(...words);
 
-    expect(faults).toHaveLength(1);
-    expect(faults[0]?.slice(0, fault.length)).toBe(fault);
-    expect(faults[0]).toContain(`(flag ${words[0]?.split("=")[0]}`);
+    expect(errors).toHaveLength(1);
+    expect(errors[0]?.slice(0, message.length)).toBe(message);
+    expect(errors[0]).toContain(`(flag ${words[0]?.split("=")[0]}`);
   });
 
   it.each([
@@ -283,27 +283,27 @@ describe("loadConfig (agent specification §1, §2)", () => {
     ],
     ["user_event_size_limit", -1, "Invalid size limit: -1"],
     ["dns_ttl", "1500ms", "Invalid TTL: 1.5s. It must be whole seconds, 0 to 2147483647"],
-  ])("rejects %s = %j, reporting the setting and its file", (key, value, fault) => {
+  ])("rejects %s = %j, reporting the setting and its file", (key, value, message) => {
     const path = file("a.json", { [key]: value });
 
-    expect(errorsOf(`-config-file=${path}`)).toEqual([`${fault} (key '${key}' in '${path}')`]);
+    expect(errorsOf(`-config-file=${path}`)).toEqual([`${message} (key '${key}' in '${path}')`]);
   });
 
   it("explains that an unrelated JSON file in the directory is loaded as configuration", () => {
     for (const content of [["a key"], { role2: "web", rack: "7" }]) {
       const path = file("other.json", content);
 
-      expect(errorsOf(`-config-dir=${folder}`).at(-1)).toContain(
-        `This file is not an agent configuration, but every *.json file in '${folder}' is loaded as configuration.`,
+      expect(errorsOf(`-config-dir=${tempRoot}`).at(-1)).toContain(
+        `This file is not an agent configuration, but every *.json file in '${tempRoot}' is loaded as configuration.`,
       );
       expect(errorsOf(`-config-file=${path}`).join()).not.toContain("loaded as configuration");
     }
     file("other.json", { bind: "127.0.0.1", bogus: 1 });
-    expect(errorsOf(`-config-dir=${folder}`).join()).not.toContain("loaded as configuration");
+    expect(errorsOf(`-config-dir=${tempRoot}`).join()).not.toContain("loaded as configuration");
   });
 
   it("reads UTF-16, and reports the line number of invalid UTF-8", () => {
-    const path = join(folder, "a.json");
+    const path = join(tempRoot, "a.json");
     writeFileSync(path, Buffer.from('\ufeff{"node_name": "café"}\r\n', "utf16le"));
     expect(load(`-config-file=${path}`).nodeName).toBe("café");
 
@@ -360,9 +360,9 @@ describe("loadConfig (agent specification §1, §2)", () => {
       "good.json",
       '{"log_level": "LOUD", "bind": "::1", "event_handlers": ["a=b"]}',
     );
-    const missing = join(folder, "missing.json");
+    const missing = join(tempRoot, "missing.json");
 
-    const faults = errorsOf(
+    const errors = errorsOf(
       `-config-file=${bad}`,
       `-config-file=${missing}`,
       `-config-file=${good}`,
@@ -372,7 +372,7 @@ describe("loadConfig (agent specification §1, §2)", () => {
       "-retry-interval=w",
     );
 
-    expect(faults).toEqual([
+    expect(errors).toEqual([
       "Error: Invalid tag: 'y' (flag -tag: expected key=value)",
       "Error: Invalid tag: 'z' (flag -tag: expected key=value)",
       'Error: time: invalid duration "w" (flag -retry-interval)',

@@ -18,11 +18,11 @@ describe("exactWords", () => {
 
   it("reads the original command line only if Node has replaced a byte", () => {
     const words = ["event", "x", "café"];
-    const refuse = (): never => {
+    const failIfCalled = (): never => {
       throw new Error("asked");
     };
 
-    expect(exactWords(words, refuse)).toBe(words);
+    expect(exactWords(words, failIfCalled)).toBe(words);
   });
 
   it("keeps Node's arguments if the raw command line is unavailable or does not match", () => {

@@ -7,10 +7,10 @@ import { afterAll, describe, expect, it } from "vitest";
 import { readSecret } from "../../src/formats/input-file.ts";
 import { maskSecrets, readEncryptWord } from "../../src/config/secret-args.ts";
 
-const folder = mkdtempSync(join(tmpdir(), "secret-words-"));
-const keyFile = join(folder, "key");
+const directory = mkdtempSync(join(tmpdir(), "secret-words-"));
+const keyFile = join(directory, "key");
 writeFileSync(keyFile, "c2VjcmV0\r\n");
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
 describe("maskSecrets", () => {
   it("hides keys and tokens, and nothing else", () => {
@@ -60,7 +60,7 @@ describe.skipIf(process.platform !== "linux")("hideSecrets", () => {
   it("masks a key in the process list, keeping the other arguments and the short process name", async () => {
     const source = new URL("../../src/config/secret-args.ts", import.meta.url).href;
     const code = `import(${JSON.stringify(source)}).then((m) => { m.hideSecrets(); console.log("hidden"); setInterval(() => {}, 1000); });`;
-    const script = join(folder, "program.mjs");
+    const script = join(directory, "program.mjs");
     writeFileSync(script, code);
     const words = ["--import=tsx", script, "agent", "-encrypt=c2VjcmV0", "-node=a"];
     const child = spawn(process.execPath, words, { stdio: ["ignore", "pipe", "inherit"] });

@@ -71,14 +71,14 @@ describe("announcedHost", () => {
 });
 
 /** Sends one DNS query and waits for the response. */
-async function ask(port: number, questions: readonly Question[]): Promise<Packet> {
+async function sendQuery(port: number, questions: readonly Question[]): Promise<Packet> {
   const socket = createSocket("udp4");
   try {
     await new Promise<void>((resolve) => socket.bind(0, "127.0.0.1", resolve));
-    const answered = once(socket, "message") as Promise<[Buffer]>;
+    const received = once(socket, "message") as Promise<[Buffer]>;
     const packet = encode({ type: "query", id: 0, questions: [...questions] });
     socket.send(packet, port, "127.0.0.1");
-    const [bytes] = await answered;
+    const [bytes] = await received;
     return decode(bytes);
   } finally {
     socket.close();
@@ -171,8 +171,8 @@ describe("MdnsDiscovery", () => {
       });
 
       await until("as many hosts as it remembers", () => joined.size >= DISCOVERED_HOST_LIMIT - 1);
-      const asked = responder.queryCount();
-      await until("all hosts once more", () => responder.queryCount() >= asked + 23);
+      const queriesBefore = responder.queryCount();
+      await until("all hosts once more", () => responder.queryCount() >= queriesBefore + 23);
 
       expect(joined.size).toBe(DISCOVERED_HOST_LIMIT - 1);
     } finally {
@@ -212,9 +212,9 @@ describe("MdnsDiscovery", () => {
     // The DNS library can encode ANY, but its types omit it, hence the cast below.
     const questions = Array.from({ length: 200 }, (_, index) => ({ name, type: types[index % 4] }));
 
-    const answer = await ask(port, questions as Question[]);
+    const response = await sendQuery(port, questions as Question[]);
 
-    expect(answer.answers?.map(({ type }) => type)).toEqual(["PTR", "SRV", "A", "TXT"]);
+    expect(response.answers?.map(({ type }) => type)).toEqual(["PTR", "SRV", "A", "TXT"]);
   });
 
   it("responds over IPv4 even if IPv4 queries are disabled", async () => {

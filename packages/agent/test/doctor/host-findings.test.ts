@@ -12,14 +12,14 @@ import { type AgentProcess, watchHost } from "../../src/doctor/collect/host-reso
 import type { ObservedMember } from "../../src/doctor/facts/examination.ts";
 import { hostFindings } from "../../src/doctor/rules/host-findings.ts";
 
-let folder = "";
+let directory = "";
 const children: ChildProcess[] = [];
 beforeEach(() => {
-  folder = realpathSync(mkdtempSync(join(tmpdir(), "doctor-")));
+  directory = realpathSync(mkdtempSync(join(tmpdir(), "doctor-")));
 });
 afterEach(() => {
   for (const child of children.splice(0)) child.kill("SIGKILL");
-  rmSync(folder, { recursive: true });
+  rmSync(directory, { recursive: true });
 });
 
 /** A script that listens on a TCP and a UDP port, but never reads a datagram. */
@@ -34,7 +34,7 @@ const LISTENER = `
 /** Starts the listener script with these command-line arguments. */
 async function start(...words: readonly string[]) {
   const child = spawn(process.execPath, ["-e", LISTENER, ...words], {
-    cwd: folder,
+    cwd: directory,
     stdio: ["ignore", "pipe", "inherit"],
   });
   children.push(child);
@@ -74,7 +74,7 @@ describe.skipIf(process.platform !== "linux")("inspecting an agent's process", (
   });
 
   it("checks the paths from flags and configuration files, relative to the working directory", async () => {
-    writeFileSync(join(folder, "agent.json"), '\ufeff{"tags_file": "my state/tags"}');
+    writeFileSync(join(directory, "agent.json"), '\ufeff{"tags_file": "my state/tags"}');
     const { pid, rpcPort, cluster } = await start(
       "agent",
       "-config-file=agent.json",
@@ -87,8 +87,8 @@ describe.skipIf(process.platform !== "linux")("inspecting an agent's process", (
     expect(unchecked).toEqual([]);
     expect(findings).toMatchObject([
       {
-        problem: `The agent cannot write "${folder}/my state/tags".`,
-        fix: `install -d -o ${agent.userId} '/proc/${pid}/root${folder}/my state'    # here`,
+        problem: `The agent cannot write "${directory}/my state/tags".`,
+        fix: `install -d -o ${agent.userId} '/proc/${pid}/root${directory}/my state'    # here`,
       },
     ]);
   });
@@ -143,7 +143,7 @@ describe("host diagnosis", () => {
     [84, ["The HTTPS certificate expires soon."]],
     [91, ["The HTTPS certificate has expired."]],
   ])("checks a 90-day certificate on day %i", async (day, problems) => {
-    const httpCertFile = join(folder, "fullchain.pem");
+    const httpCertFile = join(directory, "fullchain.pem");
     writeFileSync(httpCertFile, CERTIFICATE);
     const config = { ...defaultAgentConfig, httpAddress: ":8373", httpCertFile };
     const nowMs = certificateDates(CERTIFICATE).startMs + day * 86_400_000;
@@ -153,7 +153,7 @@ describe("host diagnosis", () => {
   });
 
   it("checks files on Windows and macOS without mentioning /proc", async () => {
-    const config = { ...defaultAgentConfig, tagsFile: join(folder, "gone", "tags") };
+    const config = { ...defaultAgentConfig, tagsFile: join(directory, "gone", "tags") };
     // No process has PID 0, so an unwanted read of /proc would fail even if this test runs on
     // Linux.
     const check = await watch({ isLinux: false, pid: 0, userId: 501, config });

@@ -18,9 +18,9 @@ async function clientOf({ agent }: RunningAgent) {
 }
 
 function temporaryFile(): string {
-  const folder = mkdtempSync(join(tmpdir(), "doctor-"));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
-  return join(folder, "snapshot");
+  const directory = mkdtempSync(join(tmpdir(), "doctor-"));
+  onTestFinished(() => rmSync(directory, { recursive: true }));
+  return join(directory, "snapshot");
 }
 
 /** Defines an instance with a TTL check that passes until the test sends a different status. */
@@ -206,19 +206,19 @@ describe("the doctor over RPC", () => {
 
 describe("fetchPrograms", () => {
   it("parses the output of 'serf version', and ignores other responses", async () => {
-    const answers = {
+    const responses = {
       new: "Serf v0.10.2\nAgent Protocol: 5",
       debian: "0.8.2-dev\nAgent Protocol: 5",
       load: "0.15",
       odd: "null",
     };
     async function* ask() {
-      for (const [from, text] of Object.entries(answers))
+      for (const [from, text] of Object.entries(responses))
         yield { kind: "response", from, payload: Buffer.from(text) } as const;
     }
 
     expect(
-      Object.fromEntries(await fetchPrograms(ask, [...Object.keys(answers), "silent"])),
+      Object.fromEntries(await fetchPrograms(ask, [...Object.keys(responses), "silent"])),
     ).toEqual({
       new: { version: "0.10.2" },
       debian: { version: "0.8.2-dev" },

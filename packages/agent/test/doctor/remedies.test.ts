@@ -14,12 +14,12 @@ describe("the doctor's remedy", () => {
     "matches the write error '%s', and also covers the files next to the snapshot",
     (kind, command) => {
       const unwritable = [{ kind, path: "/data/snapshot", place: "/data", text: "error" }];
-      const fileFaults = {
+      const fileErrors = {
         unwritten: [{ path: "/data/snapshot.drain", fault: "error" }],
         setAside: [],
       };
 
-      expect(brief({ host: { ...host, unwritable }, fileFaults })).toEqual([
+      expect(brief({ host: { ...host, unwritable }, fileFaults: fileErrors })).toEqual([
         `file-not-writable a: ${command}`,
       ]);
     },

@@ -9,12 +9,12 @@ import { parseHandlerSpec } from "../../src/handler/handler-spec.ts";
 import { SCRIPT_OUTPUT_LIMIT } from "../../src/handler/script-runner.ts";
 import { joinOf, member, query, userEvent } from "../support/members.ts";
 
-let folder = "";
+let directory = "";
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), "handler-"));
+  directory = mkdtempSync(join(tmpdir(), "handler-"));
 });
 afterEach(() => {
-  rmSync(folder, { recursive: true, force: true });
+  rmSync(directory, { recursive: true, force: true });
 });
 
 interface Setup {
@@ -40,18 +40,18 @@ async function captured(
   event: SerfEvent,
   self: Member,
 ): Promise<{ input: string; environment: Map<string, string> }> {
-  const script = `env -0 > ${folder}/env; cat > ${folder}/in; mv ${folder}/in ${folder}/done`;
+  const script = `env -0 > ${directory}/env; cat > ${directory}/in; mv ${directory}/in ${directory}/done`;
   const { runner } = handlers([`*=${script}`], self);
   runner.handle(event);
-  await until("the script ran", () => existsSync(join(folder, "done")));
-  const entries = readFileSync(join(folder, "env"), "utf8")
+  await until("the script ran", () => existsSync(join(directory, "done")));
+  const entries = readFileSync(join(directory, "env"), "utf8")
     .split("\0")
     .filter((line) => line.startsWith("SERF_"))
     .map((line): [string, string] => {
       const equals = line.indexOf("=");
       return [line.slice(0, equals), line.slice(equals + 1)];
     });
-  return { input: readFileSync(join(folder, "done"), "utf8"), environment: new Map(entries) };
+  return { input: readFileSync(join(directory, "done"), "utf8"), environment: new Map(entries) };
 }
 
 describe("HandlerRunner (agent specification §6)", () => {
@@ -104,28 +104,28 @@ describe("HandlerRunner (agent specification §6)", () => {
   });
 
   it("responds to a query with the script's stdout and stderr, in order", async () => {
-    const answers: string[] = [];
+    const responses: string[] = [];
     const { runner } = handlers(
       ["query:load=cat; echo two >&2; echo three"],
       member({ name: "s" }),
     );
 
-    runner.handle(query("load", "one", answers));
+    runner.handle(query("load", "one", responses));
 
-    await until("an answer", () => answers.length > 0);
-    expect(answers).toEqual(["one\ntwo\nthree\n"]);
+    await until("an answer", () => responses.length > 0);
+    expect(responses).toEqual(["one\ntwo\nthree\n"]);
   });
 
   it("sends no response if the script fails or prints nothing, and logs the failure", async () => {
-    const answers: string[] = [];
+    const responses: string[] = [];
     const self = member({ name: "s" });
     const { runner, lines } = handlers(["query=echo out of order; exit 3", "query=true"], self);
 
-    runner.handle(query("load", "", answers));
+    runner.handle(query("load", "", responses));
 
     await until("both ended", () => lines.filter((line) => line.includes("output")).length >= 2);
     await until("the failure is told", () => lines.some((line) => line.includes("exit status 3")));
-    expect(answers).toEqual([]);
+    expect(responses).toEqual([]);
     expect(lines).toContain(
       "[ERR] Error invoking script 'echo out of order; exit 3': exit status 3",
     );
@@ -135,29 +135,29 @@ describe("HandlerRunner (agent specification §6)", () => {
   });
 
   it("responds with the first handler's output, even if a later handler finishes first", async () => {
-    const answers: string[] = [];
+    const responses: string[] = [];
     const { runner, lines } = handlers(
       [
-        `query:load=while [ ! -f ${folder}/second ]; do :; done; echo one`,
-        `query:load=echo two; touch ${folder}/second`,
+        `query:load=while [ ! -f ${directory}/second ]; do :; done; echo one`,
+        `query:load=echo two; touch ${directory}/second`,
       ],
       member({ name: "s" }),
     );
 
-    runner.handle(query("load", "", answers));
+    runner.handle(query("load", "", responses));
     await until("both have ended", () => lines.some((line) => line.includes("already sent")));
 
-    expect(answers).toEqual(["one\n"]);
+    expect(responses).toEqual(["one\n"]);
   });
 
   it("warns if a second script also responds", async () => {
-    const answers: string[] = [];
+    const responses: string[] = [];
     const { runner, lines } = handlers(["query=echo a", "query=echo b"], member({ name: "s" }));
 
-    runner.handle(query("load", "", answers));
+    runner.handle(query("load", "", responses));
 
     await until("a warning", () => lines.some((line) => line.startsWith("[WARN]")));
-    expect(answers).toHaveLength(1);
+    expect(responses).toHaveLength(1);
     expect(lines).toContain(
       "[WARN] Failed to respond to query 'query: load': failed to respond to key query: response already sent",
     );
@@ -173,15 +173,15 @@ describe("HandlerRunner (agent specification §6)", () => {
   });
 
   it("keeps the last 8192 bytes of long output, with a warning", async () => {
-    const answers: string[] = [];
+    const responses: string[] = [];
     const script = "head -c 20000 /dev/zero | tr '\\0' a; echo end";
     const { runner, lines } = handlers([`query=${script}`], member({ name: "s" }));
 
-    runner.handle(query("load", "", answers));
+    runner.handle(query("load", "", responses));
 
-    await until("an answer", () => answers.length > 0);
-    expect(answers[0]).toHaveLength(SCRIPT_OUTPUT_LIMIT);
-    expect(answers[0]).toMatch(/aend\n$/);
+    await until("an answer", () => responses.length > 0);
+    expect(responses[0]).toHaveLength(SCRIPT_OUTPUT_LIMIT);
+    expect(responses[0]).toMatch(/aend\n$/);
     expect(lines).toContain(
       `[WARN] Script '${script}' generated 20004 bytes of output, truncated to 8192`,
     );
@@ -190,14 +190,14 @@ describe("HandlerRunner (agent specification §6)", () => {
   it("continues after a script exits, even if a background process holds its output open", async () => {
     const first: string[] = [];
     const second: string[] = [];
-    const script = "sleep 30 & echo $! >> PIDS; echo started".replace("PIDS", `${folder}/pids`);
+    const script = "sleep 30 & echo $! >> PIDS; echo started".replace("PIDS", `${directory}/pids`);
     const { runner, lines } = handlers([`query=${script}`], member({ name: "s" }));
 
     runner.handle(query("start", "", first));
     runner.handle(query("start", "", second));
 
     await until("both answers", () => first.length + second.length === 2, 15_000);
-    for (const pid of readFileSync(`${folder}/pids`, "utf8").trim().split("\n")) {
+    for (const pid of readFileSync(`${directory}/pids`, "utf8").trim().split("\n")) {
       process.kill(Number(pid));
     }
     expect([...first, ...second]).toEqual(["started\n", "started\n"]);
@@ -207,23 +207,23 @@ describe("HandlerRunner (agent specification §6)", () => {
   });
 
   it("does not block a background process that writes output", async () => {
-    const script = `(sleep 0.5; head -c 200000 /dev/zero; touch ${folder}/written) & true`;
+    const script = `(sleep 0.5; head -c 200000 /dev/zero; touch ${directory}/written) & true`;
     const { runner } = handlers([`user=${script}`], member({ name: "s" }));
 
     runner.handle(userEvent("n"));
 
-    await until("it has written all", () => existsSync(join(folder, "written")));
-    expect(existsSync(join(folder, "written"))).toBe(true);
+    await until("it has written all", () => existsSync(join(directory, "written")));
+    expect(existsSync(join(directory, "written"))).toBe(true);
   });
 
   it("does not delay other scripts or the agent when a script hangs, and kills it after its timeout", async () => {
-    const answers: string[] = [];
+    const responses: string[] = [];
     const self = member({ name: "s" });
     const { runner, lines } = handlers(["*=sleep 600", "query=echo quick"], self, 1_500);
 
-    runner.handle(query("load", "", answers));
+    runner.handle(query("load", "", responses));
 
-    await until("the quick one answers", () => answers.length > 0);
+    await until("the quick one answers", () => responses.length > 0);
     await until("the slow one is killed", () =>
       lines.some((line) => line.includes("killed after")),
     );
@@ -234,25 +234,25 @@ describe("HandlerRunner (agent specification §6)", () => {
   });
 
   it("supports a timeout of a month", async () => {
-    const answers: string[] = [];
+    const responses: string[] = [];
     const self = member({ name: "s" });
     const { runner, lines } = handlers(["query=sleep 0.2; echo done"], self, 30 * 86_400_000);
 
-    runner.handle(query("load", "", answers));
+    runner.handle(query("load", "", responses));
 
     await until(
       "the answer or the end",
-      () => answers.length > 0 || lines.join().includes("killed"),
+      () => responses.length > 0 || lines.join().includes("killed"),
     );
-    expect(answers).toEqual(["done\n"]);
+    expect(responses).toEqual(["done\n"]);
   });
 
   it("keeps the order of a script's events", async () => {
-    const { runner } = handlers([`user=cat >> ${folder}/all`], member({ name: "s" }));
+    const { runner } = handlers([`user=cat >> ${directory}/all`], member({ name: "s" }));
 
     for (let index = 0; index < 20; index += 1) runner.handle(userEvent("n", String(index)));
 
-    const all = join(folder, "all");
+    const all = join(directory, "all");
     const expected = Array.from({ length: 20 }, (_, index) => `${index}\n`).join("");
     await until("all ran", () => existsSync(all) && readFileSync(all, "utf8") === expected);
     expect(readFileSync(all, "utf8")).toBe(expected);

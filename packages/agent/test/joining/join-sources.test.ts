@@ -6,8 +6,8 @@ import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
 import { ADDRESS_LIMIT, readJoinList, SOURCE_LIMIT_BYTES } from "../../src/joining/join-sources.ts";
 
-const folder = mkdtempSync(join(tmpdir(), "join-sources-"));
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+const directory = mkdtempSync(join(tmpdir(), "join-sources-"));
+afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
 const find = async (entries: readonly string[]) => (await read(entries)).addresses;
 const read = (entries: readonly string[]) =>
@@ -43,7 +43,7 @@ describe("readJoinList", () => {
   });
 
   it("rereads a file each time, accepting comments, commas, CRLF and a BOM", async () => {
-    const path = join(folder, "seeds");
+    const path = join(directory, "seeds");
     writeFileSync(
       path,
       "\ufeff10.0.0.1:7946  # the first\r\n\r\n# none\r\n10.0.0.2, 10.0.0.1:7946\r\n",
@@ -55,7 +55,7 @@ describe("readJoinList", () => {
   });
 
   it("rejects an overlong entry without quoting it, and keeps the other entries", async () => {
-    const path = join(folder, "long");
+    const path = join(directory, "long");
     writeFileSync(path, `${"x".repeat(1_000_000)} 10.0.0.1`);
 
     expect(await read([`file:${path}`])).toMatchObject({
@@ -73,7 +73,7 @@ describe("readJoinList", () => {
 
   it("reports the sources that fail, and continues", async () => {
     const broken = [
-      `file:${folder}/none`,
+      `file:${directory}/none`,
       "exec:echo no >&2; exit 3",
       "exec:true",
       "_x._tcp.example",
@@ -91,15 +91,15 @@ describe("readJoinList", () => {
   });
 
   it("rejects a device, and an oversized file or command output", async () => {
-    writeFileSync(join(folder, "large"), Buffer.alloc(SOURCE_LIMIT_BYTES + 1, " "));
+    writeFileSync(join(directory, "large"), Buffer.alloc(SOURCE_LIMIT_BYTES + 1, " "));
 
     const lists = await Promise.all(
-      ["file:/dev/zero", `file:${folder}/large`, "exec:yes"].map((entry) => read([entry])),
+      ["file:/dev/zero", `file:${directory}/large`, "exec:yes"].map((entry) => read([entry])),
     );
 
     expect(lists.map(({ unresolved }) => unresolved[0]?.message)).toEqual([
       "is a device, not a regular file",
-      `${folder}/large exceeds the limit of 1048576 bytes`,
+      `${directory}/large exceeds the limit of 1048576 bytes`,
       "printed more than 1048576 bytes",
     ]);
   });
@@ -112,7 +112,7 @@ describe("readJoinList", () => {
 
   it("kills a command and its children when aborted", async () => {
     const stop = new AbortController();
-    const pipe = join(folder, "pipe");
+    const pipe = join(directory, "pipe");
     execFileSync("mkfifo", [pipe]);
     const list = readJoinList([`exec:sleep 600 >${pipe} & wait`], { signal: stop.signal });
     await using held = await open(pipe);

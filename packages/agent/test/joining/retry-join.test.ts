@@ -8,7 +8,7 @@ import { retryJoin, type RetryJoinOptions } from "../../src/joining/retry-join.t
 function start(failures: number, options: Partial<RetryJoinOptions> = {}) {
   const lines: string[] = [];
   const waits: number[] = [];
-  let tries = 0;
+  let attemptCount = 0;
   const abort = new AbortController();
   const joined = retryJoin({
     addresses: ["10.0.0.1", "10.0.0.2"],
@@ -16,8 +16,9 @@ function start(failures: number, options: Partial<RetryJoinOptions> = {}) {
     maxAttempts: 0,
     isReplaying: false,
     join: (addresses) => {
-      tries += 1;
-      if (tries <= failures) return Promise.reject(new Error("1 error occurred:\n\t* no\n\n"));
+      attemptCount += 1;
+      if (attemptCount <= failures)
+        return Promise.reject(new Error("1 error occurred:\n\t* no\n\n"));
       return Promise.resolve(addresses.length);
     },
     log: (level, text) => lines.push(`[${level}] ${text}`),
@@ -29,7 +30,7 @@ function start(failures: number, options: Partial<RetryJoinOptions> = {}) {
     random: () => 0.5,
     ...options,
   });
-  return { joined, lines, waits, abort, tries: () => tries };
+  return { joined, lines, waits, abort, tries: () => attemptCount };
 }
 
 describe("retryJoin (agent specification §9)", () => {

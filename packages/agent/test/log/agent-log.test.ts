@@ -19,29 +19,29 @@ function terminalLog(format: "text" | "json" = "text"): { log: AgentLog; shown: 
 describe("AgentLog (agent specification §3, §4)", () => {
   it("formats a line only if it is read", () => {
     const { log } = terminalLog();
-    let askedCount = 0;
-    const text = (): string => `asked ${(askedCount += 1)}`;
+    let formatCount = 0;
+    const text = (): string => `asked ${(formatCount += 1)}`;
 
     log.log("DEBUG", "agent", text);
-    const askedBefore = askedCount;
+    const countBeforeRead = formatCount;
     const [entry] = log.ring.entries();
     const lines = [entry?.line, entry?.line];
 
-    expect(askedBefore).toBe(0);
+    expect(countBeforeRead).toBe(0);
     expect(lines[0]).toMatch(/\[DEBUG\] agent: asked 1$/);
     expect(lines[1]).toBe(lines[0]);
   });
 
   it("formats buffered lines when output is enabled, and prints them only once", () => {
     const { log, shown } = terminalLog();
-    let askedCount = 0;
-    log.log("INFO", "agent", () => `asked ${(askedCount += 1)}`);
+    let formatCount = 0;
+    log.log("INFO", "agent", () => `asked ${(formatCount += 1)}`);
 
-    const askedBefore = askedCount;
+    const countBeforeRead = formatCount;
     log.openGate();
     log.openGate();
 
-    expect(askedBefore).toBe(0);
+    expect(countBeforeRead).toBe(0);
     expect(shown).toEqual(["    2026/11/23 21:02:54 [INFO] agent: asked 1\n"]);
   });
 

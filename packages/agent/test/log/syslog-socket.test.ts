@@ -10,9 +10,9 @@ import { PENDING_BYTES_LIMIT } from "../../src/log/reconnecting-writer.ts";
 import type { LogLevel } from "../../src/log/log-level.ts";
 import { openSyslog } from "../../src/log/syslog.ts";
 
-let folder = "";
+let directory = "";
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), "syslog-"));
+  directory = mkdtempSync(join(tmpdir(), "syslog-"));
 });
 let daemon: StreamDaemon | undefined;
 let sink: LogSink | undefined;
@@ -22,7 +22,7 @@ afterEach(async () => {
   await daemon?.stop();
   daemon = undefined;
   vi.unstubAllEnvs();
-  rmSync(folder, { recursive: true, force: true });
+  rmSync(directory, { recursive: true, force: true });
 });
 
 /** A fake syslog daemon that listens on a Unix stream socket and records what it receives. */
@@ -51,16 +51,16 @@ class StreamDaemon {
   }
 }
 
-function say(to: LogSink, text: string, level: LogLevel = "INFO"): void {
+function writeLine(to: LogSink, text: string, level: LogLevel = "INFO"): void {
   to.write({ time: new Date(), level, component: "agent", text });
 }
 
 /** Creates a socket file that refuses stream connections, like that of a datagram-only daemon. */
 async function refusingSocket(): Promise<string> {
-  const path = join(folder, "datagrams");
+  const path = join(directory, "datagrams");
   const server = createServer();
-  await new Promise<void>((resolve) => server.listen(join(folder, "closing"), resolve));
-  linkSync(join(folder, "closing"), path);
+  await new Promise<void>((resolve) => server.listen(join(directory, "closing"), resolve));
+  linkSync(join(directory, "closing"), path);
   await new Promise<void>((resolve) => server.close(() => resolve()));
   return path;
 }
@@ -69,63 +69,63 @@ async function refusingSocket(): Promise<string> {
 function installLogger(version: string): void {
   const script = `#!/bin/sh
 [ "$1" = --version ] && ${version}
-echo "$@" >> ${folder}/arguments
-echo $$ >> ${folder}/pids
-exec cat >> ${folder}/lines
+echo "$@" >> ${directory}/arguments
+echo $$ >> ${directory}/pids
+exec cat >> ${directory}/lines
 `;
-  writeFileSync(join(folder, "logger"), script);
-  chmodSync(join(folder, "logger"), 0o755);
-  vi.stubEnv("PATH", `${folder}:${process.env["PATH"] ?? ""}`);
+  writeFileSync(join(directory, "logger"), script);
+  chmodSync(join(directory, "logger"), 0o755);
+  vi.stubEnv("PATH", `${directory}:${process.env["PATH"] ?? ""}`);
 }
 
 function textOf(name: string): string {
-  const path = join(folder, name);
+  const path = join(directory, name);
   return existsSync(path) ? readFileSync(path, "utf8") : "";
 }
 
 describe("openSyslog", () => {
   it("writes to a stream socket, and fails if there is no syslog socket", async () => {
-    const path = join(folder, "log");
+    const path = join(directory, "log");
     daemon = await StreamDaemon.listen(path);
 
-    sink = await openSyslog("LOCAL0", [join(folder, "missing"), path]);
-    say(sink, "hello");
+    sink = await openSyslog("LOCAL0", [join(directory, "missing"), path]);
+    writeLine(sink, "hello");
 
     await until("the line arrives", () => daemon?.received.includes("agent: hello\n") === true);
-    await expect(openSyslog("LOCAL0", [join(folder, "missing")])).rejects.toThrow(
+    await expect(openSyslog("LOCAL0", [join(directory, "missing")])).rejects.toThrow(
       "Unix syslog delivery error",
     );
     await expect(openSyslog("FOO", [path])).rejects.toThrow("invalid syslog facility: FOO");
   });
 
   it("keeps lines while the daemon restarts", async () => {
-    const path = join(folder, "log");
+    const path = join(directory, "log");
     daemon = await StreamDaemon.listen(path);
     sink = await openSyslog("LOCAL0", [path]);
-    say(sink, "before");
+    writeLine(sink, "before");
     await until("the first line", () => daemon?.received.includes("before") === true);
 
     await daemon.stop();
-    say(sink, "meanwhile");
+    writeLine(sink, "meanwhile");
     daemon = await StreamDaemon.listen(path);
 
     await until("the line said meanwhile", () => daemon?.received.includes("meanwhile") === true);
-    say(sink, "after");
+    writeLine(sink, "after");
     await until("the last line", () => daemon?.received.includes("after") === true);
     expect(daemon.received.match(/agent: \w+/g)).toEqual(["agent: meanwhile", "agent: after"]);
   });
 
   it("logs how many lines were dropped", async () => {
-    const path = join(folder, "log");
+    const path = join(directory, "log");
     daemon = await StreamDaemon.listen(path);
     sink = await openSyslog("LOCAL0", [path]);
     await daemon.stop();
     const text = "x".repeat(PENDING_BYTES_LIMIT / 16);
 
-    for (let count = 0; count < 20; count += 1) say(sink, text);
+    for (let count = 0; count < 20; count += 1) writeLine(sink, text);
     daemon = await StreamDaemon.listen(path);
     await until("what was kept", () => (daemon?.received.match(/xx\n/g) ?? []).length === 15);
-    say(sink, "after");
+    writeLine(sink, "after");
 
     await until("the last line", () => daemon?.received.includes("after") === true);
     expect(daemon.received).toContain(
@@ -140,7 +140,7 @@ describe("openSyslog", () => {
     const pid = Number(textOf("pids"));
 
     for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"] as const) process.kill(pid, signal);
-    say(sink, "Shutdown without a Leave", "WARN");
+    writeLine(sink, "Shutdown without a Leave", "WARN");
 
     await until("the line arrives", () => textOf("lines") !== "");
     expect(textOf("lines")).toBe("<132>agent: Shutdown without a Leave\n");
@@ -154,7 +154,7 @@ describe("openSyslog", () => {
 
     process.kill(Number(textOf("pids")), "SIGKILL");
     await until("another one runs", () => textOf("pids").trim().split("\n").length === 2);
-    say(sink, "hello");
+    writeLine(sink, "hello");
 
     await until("the line arrives", () => textOf("lines").includes("agent: hello"));
   });
@@ -163,8 +163,8 @@ describe("openSyslog", () => {
     installLogger("exit 1");
     sink = await openSyslog("local3", [await refusingSocket()]);
 
-    say(sink, "hello");
-    say(sink, "bad", "ERR");
+    writeLine(sink, "hello");
+    writeLine(sink, "bad", "ERR");
 
     await until("both lines", () => textOf("lines").trim().split("\n").length === 2);
     expect(textOf("lines").trim().split("\n").sort()).toEqual(["agent: bad", "agent: hello"]);

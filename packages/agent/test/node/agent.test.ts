@@ -11,14 +11,14 @@ import { AgentLog } from "../../src/log/agent-log.ts";
 import { connectRpc } from "../../src/rpc/client/index.ts";
 import { Metrics } from "../../src/telemetry/metrics.ts";
 
-let folder = "";
+let directory = "";
 const agents: Agent[] = [];
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), "agent-node-"));
+  directory = mkdtempSync(join(tmpdir(), "agent-node-"));
 });
 afterEach(async () => {
   await Promise.all(agents.splice(0).map((agent) => agent.close()));
-  rmSync(folder, { recursive: true, force: true });
+  rmSync(directory, { recursive: true, force: true });
 });
 
 interface Started {
@@ -61,7 +61,7 @@ async function start(change: Partial<AgentConfig> = {}): Promise<Started> {
 
 function output(name: string): string {
   try {
-    return readFileSync(join(folder, name), "utf8");
+    return readFileSync(join(directory, name), "utf8");
   } catch {
     return "";
   }
@@ -72,8 +72,8 @@ describe("Agent", () => {
     const { agent } = await start({
       tags: { role: "web" },
       eventHandlers: [
-        `member-join=cat >${join(folder, "join")}`,
-        `user:deploy=cat >${join(folder, "deploy")}; echo "$SERF_USER_EVENT $SERF_SELF_IP $SERF_SELF_PORT" >>${join(folder, "deploy")}`,
+        `member-join=cat >${join(directory, "join")}`,
+        `user:deploy=cat >${join(directory, "deploy")}; echo "$SERF_USER_EVENT $SERF_SELF_IP $SERF_SELF_PORT" >>${join(directory, "deploy")}`,
         "query:load=echo busy",
       ],
     });
@@ -145,7 +145,7 @@ describe("Agent", () => {
 
   it("does not override SERF_RPC_ADDR, like HashiCorp Serf", async () => {
     const { agent } = await start({
-      eventHandlers: [`user:deploy=echo "$SERF_RPC_ADDR" >${join(folder, "address")}`],
+      eventHandlers: [`user:deploy=echo "$SERF_RPC_ADDR" >${join(directory, "address")}`],
     });
     await agent.startRpc("");
 
@@ -190,7 +190,7 @@ describe("Agent", () => {
   });
 
   it("restores its tags from the tags file, and writes every change to that file", async () => {
-    const tagsFile = join(folder, "tags.json");
+    const tagsFile = join(directory, "tags.json");
     const first = await start({ tagsFile });
     await first.agent.backend.updateTags({ set: { x: "1" }, deleted: [] });
     await first.agent.close();
@@ -203,7 +203,7 @@ describe("Agent", () => {
   });
 
   it("uses the first key of the keyring file as the primary key", async () => {
-    const path = join(folder, "ring.json");
+    const path = join(directory, "ring.json");
     const keys = ["YWFhYWFhYWFhYWFhYWFhYQ==", "YmJiYmJiYmJiYmJiYmJiYg=="];
     writeFileSync(path, JSON.stringify(keys));
     const { agent, lines } = await start({ keyringFile: path });
@@ -222,7 +222,7 @@ describe("Agent", () => {
     const config = {
       ...agent.config,
       tags: { b: "2" },
-      eventHandlers: [`user=cat >${join(folder, "user")}`],
+      eventHandlers: [`user=cat >${join(directory, "user")}`],
       leaveOnTerminate: true,
       broadcastTimeoutMs: 77_000,
     };
@@ -234,12 +234,12 @@ describe("Agent", () => {
     expect(agent.serf.localMember.tags).toEqual({ b: "2" });
     expect(agent.config).toMatchObject({ leaveOnTerminate: true, broadcastTimeoutMs: 5_000 });
     expect(agent.backend.stats()["event_handlers"]).toEqual({
-      "user:": `cat >${join(folder, "user")}`,
+      "user:": `cat >${join(directory, "user")}`,
     });
   });
 
   it("keeps the tags from the tags file across a reload", async () => {
-    const tagsFile = join(folder, "tags.json");
+    const tagsFile = join(directory, "tags.json");
     writeFileSync(tagsFile, '{"kept": "yes"}');
     const { agent } = await start({ tagsFile });
 

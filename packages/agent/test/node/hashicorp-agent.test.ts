@@ -40,7 +40,7 @@ async function startAgent(): Promise<void> {
   await writeFile(config, JSON.stringify({ rpc_auth: AUTH_KEY, encrypt_key: ENCRYPTION_KEY }));
   const more = [`-config-file=${config}`, "-tag=role=web", "-log-level=debug"];
   agent = spawn("serf", ["agent", ...flags, ...more], { stdio: "ignore" });
-  for (let tries = 0; tries < 200; tries += 1) {
+  for (let attempt = 0; attempt < 200; attempt += 1) {
     try {
       client = await connectRpc({ address, authKey: AUTH_KEY });
       return;
@@ -137,11 +137,11 @@ describe.skipIf(!hasSerf)("RpcClient against HashiCorp Serf's agent", () => {
   });
 
   it("sends a query, responds to it, and receives the response", async () => {
-    const asked = client.events("query");
-    await asked.ready;
+    const queryEvents = client.events("query");
+    await queryEvents.ready;
     const query = client.query({ name: "load", ack: true, timeoutMs: 1000 });
     const responding = (async () => {
-      for await (const event of asked) {
+      for await (const event of queryEvents) {
         if (event.kind === "query") await client.respond(event.id, Uint8Array.of(42));
         return event;
       }

@@ -8,9 +8,9 @@ import { type RunningAgent, RunningAgents } from "../support/running-agents.ts";
 const HOUR_MS = 3_600_000;
 
 const agents = new RunningAgents();
-const folder = mkdtempSync(join(tmpdir(), "join-retries-"));
+const directory = mkdtempSync(join(tmpdir(), "join-retries-"));
 afterEach(() => agents.close());
-afterAll(() => rmSync(folder, { recursive: true }));
+afterAll(() => rmSync(directory, { recursive: true }));
 
 /**
  * Atomically writes the seeds' addresses to a file.
@@ -18,9 +18,9 @@ afterAll(() => rmSync(folder, { recursive: true }));
  * @returns the `retry_join` entry that refers to the file.
  */
 function seedFile(name: string, ...seeds: readonly RunningAgent[]): string {
-  writeFileSync(join(folder, "next"), seeds.map(({ address }) => address).join("\n"));
-  renameSync(join(folder, "next"), join(folder, name));
-  return `file:${join(folder, name)}`;
+  writeFileSync(join(directory, "next"), seeds.map(({ address }) => address).join("\n"));
+  renameSync(join(directory, "next"), join(directory, name));
+  return `file:${join(directory, name)}`;
 }
 
 function count({ log }: RunningAgent, text: string): number {

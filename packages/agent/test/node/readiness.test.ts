@@ -13,14 +13,14 @@ const OTHER_KEY = "T9jncgl9mbLus+baTTa7q7nPSUrXwbDi2dhbtqir37s=";
 const WEB = "ip-10-0-1-185.eu-west-1.compute.internal";
 
 const agents = new RunningAgents();
-const folder = mkdtempSync(join(tmpdir(), "readiness-"));
+const directory = mkdtempSync(join(tmpdir(), "readiness-"));
 afterEach(() => agents.close());
-afterAll(() => rmSync(folder, { recursive: true }));
+afterAll(() => rmSync(directory, { recursive: true }));
 
 function snapshotWith(file: string, members: Readonly<Record<string, string>>): string {
   const lines = Object.entries(members).map(([name, address]) => `alive: ${name} ${address}\n`);
-  writeFileSync(join(folder, file), lines.join(""));
-  return join(folder, file);
+  writeFileSync(join(directory, file), lines.join(""));
+  return join(directory, file);
 }
 
 describe("agent readiness", () => {

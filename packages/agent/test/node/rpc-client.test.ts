@@ -148,8 +148,8 @@ describe("RpcClient commands", () => {
 
 describe("RpcClient streams", () => {
   it("iterates over events of every kind and responds to a query", async () => {
-    const answered: number[][] = [];
-    backend.script.respond = (_, payload) => answered.push([...payload]);
+    const responsePayloads: number[][] = [];
+    backend.script.respond = (_, payload) => responsePayloads.push([...payload]);
     const events = client.events();
     await events.ready;
     backend.emit({ kind: "member-join", members: [member("a")] });
@@ -169,7 +169,7 @@ describe("RpcClient streams", () => {
       { kind: "user", name: "deploy", lamportTime: 2n ** 63n, payload: Uint8Array.of(7) },
       { kind: "query", id: 1n, lamportTime: 3n, name: "load", payload: new Uint8Array() },
     ]);
-    expect(answered).toEqual([[42]]);
+    expect(responsePayloads).toEqual([[42]]);
   });
 
   it("stops the stream at the agent when the consumer exits the loop", async () => {
@@ -372,10 +372,10 @@ describe("connectRpc", () => {
     const guarded = await startRpcServer({ host: "127.0.0.1", port: 0, backend, authKey: "key" });
     const address = `127.0.0.1:${guarded.address.port}`;
     try {
-      await using right = await connectRpc({ address, authKey: "key" });
+      await using authenticated = await connectRpc({ address, authKey: "key" });
       await using none = await connectRpc({ address });
 
-      expect(await right.members()).toEqual([]);
+      expect(await authenticated.members()).toEqual([]);
       await expect(none.members()).rejects.toThrow(
         new RpcError("remote", "Authentication required"),
       );

@@ -36,10 +36,10 @@ interface ClientReport {
   readonly readBytes: number;
 }
 
-async function ask(child: ChildProcess, message: string): Promise<ClientReport> {
-  const answer = new Promise<ClientReport>((resolve) => child.once("message", resolve));
+async function requestReport(child: ChildProcess, message: string): Promise<ClientReport> {
+  const report = new Promise<ClientReport>((resolve) => child.once("message", resolve));
   child.send(message);
-  return answer;
+  return report;
 }
 
 /** Polls the child process until the clients' progress report satisfies `isReached`. */
@@ -49,7 +49,7 @@ async function clientsReach(
 ): Promise<void> {
   const deadlineMs = performance.now() + 50_000;
   for (;;) {
-    const report = await ask(child, "report");
+    const report = await requestReport(child, "report");
     if (isReached(report)) return;
     if (performance.now() > deadlineMs) throw new Error(`stuck at ${JSON.stringify(report)}`);
     await setImmediate();
@@ -76,38 +76,38 @@ it("bounds its memory and stays responsive while half of its clients never read"
   backend.memberList = [member("a")];
   await using server = await startRpcServer({ host: "127.0.0.1", port: 0, backend });
   const child = fork(clientProgram, [String(server.address.port), String(CLIENT_COUNT)]);
-  const asker = await RawRpcClient.open(server.address.port);
+  const requester = await RawRpcClient.open(server.address.port);
   const event = userEvent("load", { payload: new Uint8Array(512) });
   const body = new PublishedEvent(event, 0).encode(new PendingQueries(1), 0);
   try {
     await clientsReach(child, ({ granted }) => granted === CLIENT_COUNT);
-    const restBytes = await retainedBytes();
+    const idleBytes = await retainedBytes();
     let peakBytes = 0;
     let peakResidentBytes = 0;
-    let longestAnswerMs = 0;
+    let maxLatencyMs = 0;
     for (let sentCount = 0; sentCount < EVENT_COUNT;) {
       for (let index = 0; index < 100; index += 1) backend.emit(event);
       sentCount += 100;
-      const askedAtMs = performance.now();
-      asker.send({ Command: "members", Seq: 1 });
-      await asker.receive(1 + 2 * (sentCount / 100));
-      longestAnswerMs = Math.max(longestAnswerMs, performance.now() - askedAtMs);
+      const sentAtMs = performance.now();
+      requester.send({ Command: "members", Seq: 1 });
+      await requester.receive(1 + 2 * (sentCount / 100));
+      maxLatencyMs = Math.max(maxLatencyMs, performance.now() - sentAtMs);
       if (sentCount % 1000 === 0) {
-        peakBytes = Math.max(peakBytes, (await retainedBytes()) - restBytes);
+        peakBytes = Math.max(peakBytes, (await retainedBytes()) - idleBytes);
         peakResidentBytes = Math.max(peakResidentBytes, process.memoryUsage.rss());
       }
       // Publish at the pace of the active readers, so that only stalled clients lose events.
       const readerBytes = 2 * HEADER_BYTES + sentCount * (HEADER_BYTES + body.length);
       await clientsReach(child, ({ readBytes }) => readBytes === READER_COUNT * readerBytes);
     }
-    await ask(child, "stop");
+    await requestReport(child, "stop");
     const allBytes = 3 * HEADER_BYTES + EVENT_COUNT * (HEADER_BYTES + body.length);
     await clientsReach(child, ({ readBytes }) => readBytes === READER_COUNT * allBytes);
 
     console.info(
       `retains ${(peakBytes / 2 ** 20).toFixed(1)} MiB over rest, ` +
         `resident ${(peakResidentBytes / 2 ** 20).toFixed(0)} MiB, ` +
-        `longest answer ${longestAnswerMs.toFixed(1)} ms, ` +
+        `longest answer ${maxLatencyMs.toFixed(1)} ms, ` +
         `${server.counters.droppedRecordCount} records dropped`,
     );
     expect(peakBytes).toBeLessThan(MEMORY_BOUND_BYTES);
@@ -115,7 +115,7 @@ it("bounds its memory and stays responsive while half of its clients never read"
     const warnings = backend.logged.filter((line) => line.includes("Dropping event"));
     expect(warnings).toHaveLength(READER_COUNT);
   } finally {
-    asker.end();
+    requester.end();
     child.kill("SIGKILL");
   }
 });

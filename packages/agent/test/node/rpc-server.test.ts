@@ -142,7 +142,7 @@ describe("RpcServer", () => {
     await start({ connectionLimit: 2 });
     const [first] = [await open(), await open()];
 
-    for (let tries = 0; tries < 3; tries += 1) await (await connect()).closed();
+    for (let attempt = 0; attempt < 3; attempt += 1) await (await connect()).closed();
     expect(server.counters).toMatchObject({ acceptedCount: 2, refusedCount: 3 });
     expect(backend.logged.filter((line) => line.includes("Rejecting"))).toEqual([
       "[WARN] agent.ipc: Rejecting new clients: the limit of 2 connections is reached",
@@ -155,14 +155,14 @@ describe("RpcServer", () => {
 
   it("accepts an operator if unauthenticated clients use all connections", async () => {
     await start({ connectionLimit: 3, authKey: "s3cret" });
-    const strangers = [await connect(), await connect(), await connect()];
+    const unauthenticated = [await connect(), await connect(), await connect()];
     await until("all are connected", () => server.connectionCount === 3);
 
     const operator = await open();
     operator.send({ Command: "auth", Seq: 1 }, { AuthKey: "s3cret" });
     await operator.receive(2);
 
-    await strangers[0]?.closed();
+    await unauthenticated[0]?.closed();
     expect(operator.values.at(-1)).toEqual({ Error: "", Seq: 1 });
     expect(server.counters).toMatchObject({ acceptedCount: 4, refusedCount: 0 });
     expect(server.connectionCount).toBe(3);
@@ -187,10 +187,10 @@ describe("RpcServer", () => {
   it("disconnects a client that does not read, without affecting others", async () => {
     await start({ writeTimeoutMs: 300 });
     backend.memberList = Array.from({ length: 5000 }, (_, index) => member(`member-${index}`));
-    const [deaf, good] = [await open(), await open()];
-    deaf.socket.pause();
+    const [stalled, good] = [await open(), await open()];
+    stalled.socket.pause();
 
-    for (let Seq = 1; Seq < 40; Seq += 1) deaf.send({ Command: "members", Seq });
+    for (let Seq = 1; Seq < 40; Seq += 1) stalled.send({ Command: "members", Seq });
     await until("it was cut off", () => server.connectionCount === 1);
     good.send({ Command: "members", Seq: 1 });
 
@@ -222,11 +222,11 @@ describe("RpcServer", () => {
 
   it("applies backpressure to query responses instead of dropping them", async () => {
     await start();
-    const answerCount = 20_000;
+    const responseCount = 20_000;
     backend.script.query = () =>
       runningQuery(
         (function* () {
-          for (let index = 0; index < answerCount; index += 1) {
+          for (let index = 0; index < responseCount; index += 1) {
             yield { kind: "ack", from: `member-${index}` } as const;
           }
         })(),
@@ -236,7 +236,7 @@ describe("RpcServer", () => {
     client.send({ Command: "query", Seq: 1 }, { Name: "load", RequestAck: true });
 
     await until("it is done", () => client.values.at(-1)?.["Type"] === "done");
-    expect(client.records).toHaveLength(1 + 1 + answerCount + 1);
+    expect(client.records).toHaveLength(1 + 1 + responseCount + 1);
   });
 
   it("pauses between the last response and the done record, for clients that exit on done", async () => {
@@ -246,10 +246,10 @@ describe("RpcServer", () => {
 
     client.send({ Command: "query", Seq: 1 }, { Name: "load", RequestAck: true });
     await client.receive(4);
-    const answeredAtMs = performance.now();
+    const respondedAtMs = performance.now();
     await until("it is done", () => client.values.at(-1)?.["Type"] === "done");
 
-    expect(performance.now() - answeredAtMs).toBeGreaterThan(100);
+    expect(performance.now() - respondedAtMs).toBeGreaterThan(100);
   });
 
   it("closes the queries of a client that has disconnected", async () => {
@@ -309,8 +309,8 @@ describe("RpcServer", () => {
   it("closes all connections and the listener, and ends its subscriptions", async () => {
     await start();
     const client = await open();
-    const deaf = await open();
-    deaf.socket.pause();
+    const stalled = await open();
+    stalled.socket.pause();
 
     await server.close();
 

@@ -77,8 +77,8 @@ describe("RPC server", () => {
       const authKey = authKeyOf(conversation);
       server = await startRpcServer({ host: "127.0.0.1", port: 0, backend, authKey });
       const client = await RawRpcClient.connect(server.address.port);
-      const recordedByReference = toRecords(serverValues(conversation));
-      const recorded = recordedByReference.filter(isNamed);
+      const allRecorded = toRecords(serverValues(conversation));
+      const recorded = allRecorded.filter(isNamed);
       const expected = (improvements[name] ?? ((records) => records))(recorded);
 
       const requests = requestsOf(conversation);
@@ -105,7 +105,7 @@ describe("RPC server", () => {
       expect(bySeq(client.records)).toEqual(bySeq(expected));
       expect(backend.calls).toEqual(expectedCalls(conversation));
       const isToTheByte =
-        improvements[name] === undefined && recorded.length === recordedByReference.length;
+        improvements[name] === undefined && recorded.length === allRecorded.length;
       if (isToTheByte) {
         expect(client.receivedBytes).toBe(conversation.bytes.server.length / 2);
       }

@@ -9,15 +9,15 @@ import { listenError } from "../../src/rpc/server/session/rpc-listener.ts";
 import { parseUnixAddress } from "../../src/rpc/unix-address.ts";
 import { member, ScriptedBackend } from "../support/scripted-backend.ts";
 
-let folder = "";
+let directory = "";
 let server: RpcServer | undefined;
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), "rpc-unix-"));
+  directory = mkdtempSync(join(tmpdir(), "rpc-unix-"));
 });
 afterEach(async () => {
   await server?.close();
   server = undefined;
-  rmSync(folder, { recursive: true, force: true });
+  rmSync(directory, { recursive: true, force: true });
 });
 
 async function start(address: string): Promise<RpcServer> {
@@ -32,7 +32,7 @@ describe("RPC on a socket file", () => {
     ["", 0o600],
     [",mode=0660", 0o660],
   ])("serves clients and sets the file mode for %j", async (suffix, mode) => {
-    const address = `unix:${folder}/serf.sock${suffix}`;
+    const address = `unix:${directory}/serf.sock${suffix}`;
 
     server = await start(address);
     const client = await connectRpc({ address });
@@ -40,32 +40,34 @@ describe("RPC on a socket file", () => {
     await client.close();
 
     expect(members.map(({ name }) => name)).toEqual(["foo"]);
-    expect(statSync(`${folder}/serf.sock`).mode & 0o777).toBe(mode);
+    expect(statSync(`${directory}/serf.sock`).mode & 0o777).toBe(mode);
   });
 
   it("removes its file when it closes", async () => {
-    server = await start(`unix:${folder}/serf.sock`);
+    server = await start(`unix:${directory}/serf.sock`);
 
     await server.close();
 
-    expect(statSync(`${folder}/serf.sock`, { throwIfNoEntry: false })).toBeUndefined();
+    expect(statSync(`${directory}/serf.sock`, { throwIfNoEntry: false })).toBeUndefined();
   });
 
   it("replaces a stale socket file, but not a socket in use", async () => {
     const dead = createServer();
-    await new Promise<void>((resolve) => dead.listen(`${folder}/dead`, resolve));
-    linkSync(`${folder}/dead`, `${folder}/serf.sock`);
+    await new Promise<void>((resolve) => dead.listen(`${directory}/dead`, resolve));
+    linkSync(`${directory}/dead`, `${directory}/serf.sock`);
     await new Promise<void>((resolve) => dead.close(() => resolve()));
 
-    server = await start(`unix:${folder}/serf.sock`);
+    server = await start(`unix:${directory}/serf.sock`);
 
-    await expect(start(`unix:${folder}/serf.sock`)).rejects.toMatchObject({ code: "EADDRINUSE" });
+    await expect(start(`unix:${directory}/serf.sock`)).rejects.toMatchObject({
+      code: "EADDRINUSE",
+    });
   });
 
   it("does not replace a file that is not a socket", async () => {
-    writeFileSync(`${folder}/notes`, "keep me");
+    writeFileSync(`${directory}/notes`, "keep me");
 
-    await expect(start(`unix:${folder}/notes`)).rejects.toMatchObject({ code: "EADDRINUSE" });
+    await expect(start(`unix:${directory}/notes`)).rejects.toMatchObject({ code: "EADDRINUSE" });
   });
 
   it.each([
@@ -74,25 +76,25 @@ describe("RPC on a socket file", () => {
     ["notes/serf.sock", "bind: not a directory"],
     ["x".repeat(110), "path too long"],
   ])("reports why it cannot listen at %s", async (path, cause) => {
-    writeFileSync(`${folder}/notes`, "keep me");
-    const address = `unix:${folder}/${path}`;
+    writeFileSync(`${directory}/notes`, "keep me");
+    const address = `unix:${directory}/${path}`;
 
-    const fault = await start(address).catch((error: unknown) => listenError(address, error));
+    const failure = await start(address).catch((error: unknown) => listenError(address, error));
 
-    expect(fault).toMatch(/^listen unix/);
-    expect(fault).toContain(cause);
-    expect(readdirSync(folder)).toEqual(["notes"]);
+    expect(failure).toMatch(/^listen unix/);
+    expect(failure).toContain(cause);
+    expect(readdirSync(directory)).toEqual(["notes"]);
   });
 
   it("rejects a socket path that the system would truncate", async () => {
-    await expect(connectRpc({ address: `unix:${folder}/${"x".repeat(110)}` })).rejects.toThrow(
+    await expect(connectRpc({ address: `unix:${directory}/${"x".repeat(110)}` })).rejects.toThrow(
       /^dial unix: .*path too long/,
     );
   });
 
   it("reports a failed connection with HashiCorp Serf's message", async () => {
-    await expect(connectRpc({ address: `unix:${folder}/none` })).rejects.toThrow(
-      `dial unix ${folder}/none: connect: no such file or directory`,
+    await expect(connectRpc({ address: `unix:${directory}/none` })).rejects.toThrow(
+      `dial unix ${directory}/none: connect: no such file or directory`,
     );
   });
 

@@ -18,15 +18,15 @@ let lines: string[];
 const log = (level: string, text: string): void => void lines.push(`${level} ${text}`);
 const own = { nodeName: "lb-1", log };
 beforeEach(async () => {
-  const folder = await mkdtemp(join(tmpdir(), "catalogue-"));
-  [path, lines] = [join(folder, "snapshot.catalogue"), []];
+  const directory = await mkdtemp(join(tmpdir(), "catalogue-"));
+  [path, lines] = [join(directory, "snapshot.catalogue"), []];
   const members = [{ member }, { member: { ...member, name: "gone", status: "left" } }];
   await new CatalogueFile(path, {
     parts: () => [{ members, documents: [] }],
     hasFullList: () => true,
     ...own,
   }).close();
-  return () => rm(folder, { recursive: true });
+  return () => rm(directory, { recursive: true });
 });
 
 it("restores members as failed, except members that had left", async () => {

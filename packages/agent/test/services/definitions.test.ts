@@ -18,24 +18,24 @@ function web(check: object): object {
   return { name: "web", port: 80, check };
 }
 
-function folderWith(files: Record<string, unknown>): string {
-  const folder = mkdtempSync(join(tmpdir(), "definitions-"));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
+function directoryWith(files: Record<string, unknown>): string {
+  const directory = mkdtempSync(join(tmpdir(), "definitions-"));
+  onTestFinished(() => rmSync(directory, { recursive: true }));
   for (const [name, value] of Object.entries(files)) {
-    writeFileSync(join(folder, name), JSON.stringify(value));
+    writeFileSync(join(directory, name), JSON.stringify(value));
   }
-  return folder;
+  return directory;
 }
 
 describe("a directory of Consul service files", () => {
   it("loads unmodified", () => {
-    const folder = folderWith({
+    const directory = directoryWith({
       "a.json": { service: web({ http: "/" }), services: [{ name: "db", check: { ttl: "9s" } }] },
       "b.json": { service: [{ name: "job" }] },
       "c.hcl": { services: { name: "cache" } },
     });
 
-    const { definitions, notices } = readDefinitionFiles([folder], []);
+    const { definitions, notices } = readDefinitionFiles([directory], []);
 
     expect(definitions).toMatchObject(
       ["db", "web", "job", "cache"].map((id) => ({ fields: { id } })),
@@ -45,42 +45,42 @@ describe("a directory of Consul service files", () => {
   });
 
   it("may have a check beside its service", () => {
-    const folder = folderWith({
+    const directory = directoryWith({
       "a.json": { service: { name: "a" }, check: { name: "beat", service_id: "a", ttl: "5s" } },
     });
 
-    expect(readDefinitionFiles([folder], []).definitions[1]).toMatchObject({
+    expect(readDefinitionFiles([directory], []).definitions[1]).toMatchObject({
       owner: "a",
       check: { id: "beat" },
     });
   });
 
   it("does not fail on an HCL file that the caller cannot use", () => {
-    const folder = folderWith({
+    const directory = directoryWith({
       "a.json": { services: ["db:5432"] },
       "b.hcl": { service: web({ ttl: "5s" }) },
     });
 
-    expect(readServiceFiles([folder])).toEqual(["db:5432"]);
-    expect(readDefinitionFiles([folder], [], { refusesTtl: true })).toMatchObject({
+    expect(readServiceFiles([directory])).toEqual(["db:5432"]);
+    expect(readDefinitionFiles([directory], [], { refusesTtl: true })).toMatchObject({
       definitions: [{ fields: { id: "db" } }],
       notices: [expect.stringMatching(/b\.hcl.*TTL check/)],
     });
   });
 
   it("fails with a hint if a definition lacks the enclosing 'service' key", () => {
-    const folder = folderWith({ "a.json": { Name: "api", Port: 9000 } });
+    const directory = directoryWith({ "a.json": { Name: "api", Port: 9000 } });
 
-    expect(() => readDefinitionFiles([folder], [])).toThrow('Use {"service": {"name"');
+    expect(() => readDefinitionFiles([directory], [])).toThrow('Use {"service": {"name"');
   });
 
   it("reports each error with its file name", () => {
-    const folder = folderWith({
+    const directory = directoryWith({
       "a.json": { service: web({ udp: "localhost:1" }) },
       "b.json": { service: { name: "job" } },
     });
 
-    expect(() => readDefinitionFiles([folder], [])).toThrow(/^[^\n]*"udp"[^\n]*a\.json'\)$/);
+    expect(() => readDefinitionFiles([directory], [])).toThrow(/^[^\n]*"udp"[^\n]*a\.json'\)$/);
   });
 });
 

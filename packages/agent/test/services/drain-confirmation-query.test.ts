@@ -17,7 +17,7 @@ const WEB = { "service.web": "80:passing" };
  * consumer's catalogue, `web-1` has the tags `tags` (or is absent if they are undefined), and
  * `web-2` has the tags `others`.
  */
-function answerOf(
+function responseOf(
   tags: Tags | undefined,
   target: Omit<ConfirmRequest, "member">,
   { others = WEB as Tags, state = "complete" as ListState } = {},
@@ -31,8 +31,8 @@ function answerOf(
     name: CONFIRM_QUERY,
     payload: encodeConfirmRequest({ member: "web-1", ...target }),
   };
-  const answer = confirmResponse(query, () => ({ catalogue, state }));
-  return answer && parseConfirmResponse(answer);
+  const response = confirmResponse(query, () => ({ catalogue, state }));
+  return response && parseConfirmResponse(response);
 }
 
 describe("the response to a drain confirmation query", () => {
@@ -47,17 +47,19 @@ describe("the response to a drain confirmation query", () => {
     [WEB, { id: "blue" }, false],
     [undefined, {}, false],
   ])("with tags %j and target %j has showsDrain: %s", (tags, target, showsDrain) => {
-    expect(answerOf(tags, target)).toEqual({ hasList: true, showsDrain, emptyServices: [] });
+    expect(responseOf(tags, target)).toEqual({ hasList: true, showsDrain, emptyServices: [] });
   });
 
   it("lists services that have no usable instance left", () => {
     const others = { "service.web": "80:critical" };
 
-    expect(answerOf({ ...WEB, "serf.drain": "" }, {}, { others })?.emptyServices).toEqual(["web"]);
+    expect(responseOf({ ...WEB, "serf.drain": "" }, {}, { others })?.emptyServices).toEqual([
+      "web",
+    ]);
   });
 
   it("reports that the consumer's list is unknown", () => {
-    expect(answerOf({ "serf.drain": "" }, {}, { state: "unknown" })?.hasList).toBe(false);
+    expect(responseOf({ "serf.drain": "" }, {}, { state: "unknown" })?.hasList).toBe(false);
   });
 
   it.each([

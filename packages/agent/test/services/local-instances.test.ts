@@ -33,13 +33,13 @@ import { type RunningAgent, RunningAgents } from "../support/running-agents.ts";
 
 const NODE = "ip-10-0-1-185.eu-west-1.compute.internal";
 const agents = new RunningAgents();
-let folder = "";
+let directory = "";
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), "own-instances-"));
+  directory = mkdtempSync(join(tmpdir(), "own-instances-"));
 });
 afterEach(async () => {
   await agents.close();
-  rmSync(folder, { recursive: true, force: true });
+  rmSync(directory, { recursive: true, force: true });
 });
 
 interface Started extends RunningAgent {
@@ -91,10 +91,10 @@ describe("registered instances", () => {
 
     const payload = Buffer.from(`${owner.tags()["serf.services"]?.split(":")[0]} 0`);
     const query = { name: DOCUMENT_QUERY, payload, timeoutMs: 9_000 };
-    const answer = (await askMember(NODE, query, (each) => client.query(each))) ?? Buffer.of();
+    const response = (await askMember(NODE, query, (each) => client.query(each))) ?? Buffer.of();
 
-    expect(decodeDocument(answer.subarray(answer.indexOf("\n") + 1))).toHaveLength(256);
-    expect(answer.includes("secret")).toBe(false);
+    expect(decodeDocument(response.subarray(response.indexOf("\n") + 1))).toHaveLength(256);
+    expect(response.includes("secret")).toBe(false);
     await expect(owner.services.register([job])).rejects.toThrow("the limit is 256 per member");
   });
 
@@ -198,7 +198,10 @@ describe("a restart", () => {
   it.each(["snapshotPath", "tagsFile"])(
     "keeps instances, drains and heartbeats with a %s",
     async (key) => {
-      const [config, file] = [{ [key]: join(folder, "file") }, join(folder, "file.instances")];
+      const [config, file] = [
+        { [key]: join(directory, "file") },
+        join(directory, "file.instances"),
+      ];
       const first = await start(config);
       const short = { name: "short", check: { ttl: "10ms" } };
       expect((await first.services.register([blue, job, short])).warnings).toEqual([]);
@@ -224,9 +227,9 @@ describe("a restart", () => {
   );
 
   it("uses a symlinked instances file, whose target is deleted and recreated as needed", async () => {
-    const target = join(folder, "elsewhere");
-    symlinkSync(target, join(folder, "s.instances"));
-    const { services } = await start({ snapshotPath: join(folder, "s") });
+    const target = join(directory, "elsewhere");
+    symlinkSync(target, join(directory, "s.instances"));
+    const { services } = await start({ snapshotPath: join(directory, "s") });
 
     await services.register([blue]);
     await services.deregister("blue");
@@ -237,14 +240,14 @@ describe("a restart", () => {
   });
 
   it("ends a drain that expired while the agent was down", async () => {
-    const [config, file] = [{ snapshotPath: join(folder, "s") }, join(folder, "s.instances")];
+    const [config, file] = [{ snapshotPath: join(directory, "s") }, join(directory, "s.instances")];
     await (await start(config)).services.drain({ forMs: 3_600_000 });
     await agents.close();
     writeFileSync(file, readFileSync(file, "utf8").replace(/"untilMs": \d+/, '"untilMs": 1'));
 
     const { tags } = await start(config);
 
-    await until("it has ended", () => !existsSync(join(folder, "s.drain")) && !existsSync(file));
+    await until("it has ended", () => !existsSync(join(directory, "s.drain")) && !existsSync(file));
     expect(tags()).toEqual({});
   });
 
@@ -263,18 +266,18 @@ describe("a restart", () => {
     ],
   ])(
     "moves the damaged file %j aside, and both validation and the doctor report it",
-    async (text, fault) => {
+    async (text, message) => {
       const config = {
-        snapshotPath: join(folder, "s"),
+        snapshotPath: join(directory, "s"),
         tagsFile: "",
         tags: {},
         services: [blue],
         protocol: 5,
       };
-      const aside = join(folder, "s.instances.damaged");
-      writeFileSync(join(folder, "s.instances"), text);
+      const aside = join(directory, "s.instances.damaged");
+      writeFileSync(join(directory, "s.instances"), text);
       await checkServices(config);
-      expect(await savedFileWarnings(config)).toEqual([expect.stringContaining(fault)]);
+      expect(await savedFileWarnings(config)).toEqual([expect.stringContaining(message)]);
 
       const { agent, letters, log } = await start(config);
 
@@ -285,28 +288,28 @@ describe("a restart", () => {
         text,
         ["damaged-file"],
       ]);
-      expect(log()).toMatch(new RegExp(`\\[ERR\\] .*${fault}`));
+      expect(log()).toMatch(new RegExp(`\\[ERR\\] .*${message}`));
       rmSync(aside);
       expect(await kinds()).toEqual([]);
     },
   );
 
   it("stays drained if its drain file is damaged", async () => {
-    const config = { snapshotPath: join(folder, "s") };
+    const config = { snapshotPath: join(directory, "s") };
     await (await start(config)).services.drain({ reason: "disk" });
     await agents.close();
-    writeFileSync(join(folder, "s.drain"), "");
+    writeFileSync(join(directory, "s.drain"), "");
 
     const { tags } = await start(config);
 
-    expect([tags(), existsSync(join(folder, "s.drain.damaged"))]).toEqual([
+    expect([tags(), existsSync(join(directory, "s.drain.damaged"))]).toEqual([
       { "serf.drain": "disk" },
       true,
     ]);
   });
 
   it("is protected by retrying a failed write, which the doctor reports until it succeeds", async () => {
-    const [config, file] = [{ snapshotPath: join(folder, "s") }, join(folder, "s.instances")];
+    const [config, file] = [{ snapshotPath: join(directory, "s") }, join(directory, "s.instances")];
     const { agent, services } = await start(config);
     const problems = async () =>
       (await agent.backend.operator?.diagnose(undefined))?.findings.map(({ problem }) => problem);
@@ -323,12 +326,12 @@ describe("a restart", () => {
   });
 
   it("would undo unsaved changes, so each call warns with the write error", async () => {
-    const { services } = await start({ snapshotPath: join(folder, "s") });
+    const { services } = await start({ snapshotPath: join(directory, "s") });
     await services.register([blue, green, job]);
     for (const target of [{ id: "blue" }, {}]) await services.drain(target);
     for (const name of ["s.instances", "s.drain"]) {
-      rmSync(join(folder, name));
-      mkdirSync(join(folder, name));
+      rmSync(join(directory, name));
+      mkdirSync(join(directory, name));
     }
     const warnings: string[] = [];
     const options = { onWarning: (text: string) => warnings.push(text) };
@@ -350,8 +353,8 @@ describe("a restart", () => {
   });
 
   it("keeps active drains and revives no ended drain when the tags file is added or removed", async () => {
-    const snapshot = { snapshotPath: join(folder, "s") };
-    const both = { ...snapshot, tagsFile: join(folder, "tags") };
+    const snapshot = { snapshotPath: join(directory, "s") };
+    const both = { ...snapshot, tagsFile: join(directory, "tags") };
     const seen: (string | undefined)[] = [];
     const restart = async (config: Partial<AgentConfig>): Promise<ServiceCalls> => {
       await agents.close();
@@ -374,15 +377,15 @@ describe("a restart", () => {
     await agents.close();
 
     expect(seen).toEqual(["", "a,z", "a", "z", "b,z", "", "c,z", ""]);
-    expect(existsSync(join(folder, "s.drain"))).toBe(false);
+    expect(existsSync(join(directory, "s.drain"))).toBe(false);
   });
 
   it("warns that the old instances file is ignored after a snapshot path is added", async () => {
-    const tagsFile = join(folder, "tags");
+    const tagsFile = join(directory, "tags");
     await (await start({ tagsFile })).services.register([blue]);
     await agents.close();
 
-    const { log } = await start({ tagsFile, snapshotPath: join(folder, "s") });
+    const { log } = await start({ tagsFile, snapshotPath: join(directory, "s") });
 
     expect(log()).toMatch(/\[WARN\] .*tags\.instances is ignored.* rename it to .*s\.instances/);
   });
@@ -602,7 +605,7 @@ describe("the log of another agent", () => {
 describe("a script", () => {
   it("gets the RPC address and token, and a check that needs them passes when the port is open", async () => {
     const script = '[ "$SERF_SELF_RPC_AUTH" = token ] && echo $SERF_SELF_RPC_ADDR || exit 2';
-    const file = join(folder, "handled");
+    const file = join(directory, "handled");
     const { agent, services, client } = await start({
       services: [{ name: "web", port: 80, check: { script, interval: "1h", timeout: "30s" } }],
       eventHandlers: [`user=(${script}) > ${file}`],

@@ -11,23 +11,23 @@ import { until } from "@x/test-support";
 import { RunningAgents } from "../support/running-agents.ts";
 
 const agents = new RunningAgents();
-let folder = "";
+let directory = "";
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), "own-tags-"));
+  directory = mkdtempSync(join(tmpdir(), "own-tags-"));
 });
 afterEach(async () => {
   await agents.close();
-  rmSync(folder, { recursive: true, force: true });
+  rmSync(directory, { recursive: true, force: true });
 });
 
 /** Defines a service whose health check passes until `breakService` is called. */
 function web(check: object = {}): ServiceEntry {
-  const script = `[ ! -e ${folder}/broken ] || { cat ${folder}/broken; exit 2; }`;
+  const script = `[ ! -e ${directory}/broken ] || { cat ${directory}/broken; exit 2; }`;
   return { name: "web", port: 80, check: { script, interval: "20ms", timeout: "30s", ...check } };
 }
 
 function breakService(output = "disk full"): void {
-  writeFileSync(join(folder, "broken"), output);
+  writeFileSync(join(directory, "broken"), output);
 }
 
 function tagsOf(agent: Agent): Record<string, string> {
@@ -48,7 +48,7 @@ describe("services of an agent", () => {
   });
 
   it("override a client's tag changes, and are not saved in the tags file", async () => {
-    const tagsFile = join(folder, "tags");
+    const tagsFile = join(directory, "tags");
     const { agent } = await agents.start("a", { tagsFile, services: [web()] });
 
     await agent.backend.updateTags({ set: { "service.web": "80:critical", a: "b" }, deleted: [] });
@@ -107,7 +107,7 @@ describe("services of an agent", () => {
 
 describe("a reload", () => {
   it.each(["without", "with"])("applies services, %s a tags file", async (which) => {
-    const tagsFile = which === "with" ? join(folder, "tags") : "";
+    const tagsFile = which === "with" ? join(directory, "tags") : "";
     const slow = web({ interval: "24h" });
     const { agent } = await agents.start("a", { tagsFile });
     const reload = async (...services: ServiceEntry[]): Promise<Record<string, string>> => {
@@ -134,7 +134,7 @@ describe("a reload", () => {
       "used by both a and job",
     ],
     [{ tags: { long: "x".repeat(500) } }, "limit of 512 bytes"],
-  ])("changes nothing, including handlers, if it is rejected (%#)", async (changed, fault) => {
+  ])("changes nothing, including handlers, if it is rejected (%#)", async (changed, message) => {
     const { agent } = await agents.start("a", { tags: { az: "a" } });
     await agent.services.register([{ name: "job", port: 9, check: { id: "beat", ttl: "1h" } }]);
     const [config, tags] = [agent.config, tagsOf(agent)];
@@ -146,7 +146,7 @@ describe("a reload", () => {
       ...changed,
     });
 
-    await expect(reloading).rejects.toThrow(fault);
+    await expect(reloading).rejects.toThrow(message);
     expect([agent.config, tagsOf(agent), agent.backend.stats()["event_handlers"]]).toEqual([
       config,
       tags,
@@ -189,7 +189,7 @@ describe("a drain", () => {
   it.each(["snapshotPath", "tagsFile"])("lasts across restarts with a %s", async (field) => {
     const restart = async (): Promise<Agent> => {
       await agents.close();
-      return (await agents.start("a", { [field]: join(folder, "file") })).agent;
+      return (await agents.start("a", { [field]: join(directory, "file") })).agent;
     };
     const first = await restart();
     await first.backend.updateTags(startDrain({ reason: "disk" }));
@@ -200,13 +200,13 @@ describe("a drain", () => {
     await second.backend.updateTags(endDrain());
 
     expect(tagsOf(await restart())).toEqual({});
-    expect(existsSync(join(folder, "file.drain"))).toBe(false);
+    expect(existsSync(join(directory, "file.drain"))).toBe(false);
   });
 
   it("works without a writable file, but is reported as not surviving a restart", async () => {
     const plain = await agents.start("a");
-    const broken = await agents.start("b", { snapshotPath: join(folder, "file") });
-    mkdirSync(join(folder, "file.drain"));
+    const broken = await agents.start("b", { snapshotPath: join(directory, "file") });
+    mkdirSync(join(directory, "file.drain"));
 
     for (const { agent } of [plain, broken]) {
       await agent.backend.updateTags(startDrain());

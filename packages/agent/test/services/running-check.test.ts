@@ -11,14 +11,14 @@ import { RunningCheck } from "../../src/services/checks/running-check.ts";
 import { readDefinitions } from "@x/services/internal";
 import { freePort, until } from "@x/test-support";
 
-const folder = mkdtempSync(join(tmpdir(), "checks-"));
+const directory = mkdtempSync(join(tmpdir(), "checks-"));
 const checks: RunningCheck[] = [];
 const servers: Server[] = [];
 afterEach(() => {
   for (const check of checks.splice(0)) check.close();
   for (const server of servers.splice(0)) server.close().closeAllConnections();
 });
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
 function start(entry: object): RunningCheck {
   const [definition] = readDefinitions([{ name: "web", check: { timeout: "30s", ...entry } }]);
@@ -198,9 +198,9 @@ describe("an HTTP check", () => {
 });
 
 describe("a gRPC check", () => {
-  async function serveStreams(answer: (stream: ServerHttp2Stream) => void): Promise<string> {
+  async function serveStreams(respond: (stream: ServerHttp2Stream) => void): Promise<string> {
     const server = createHttp2Server().on("stream", (stream) =>
-      answer(stream.on("error", () => {}).resume()),
+      respond(stream.on("error", () => {}).resume()),
     );
     onTestFinished(() => void server.close());
     await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
@@ -224,8 +224,8 @@ describe("a gRPC check", () => {
       (stream) => void stream.write(Buffer.alloc(100_000)),
       "exceeds 60 KiB",
     ],
-  ])("is critical if the server %s", async (_, answer, output) => {
-    expect(await firstResult({ grpc: await serveStreams(answer) })).toMatch(
+  ])("is critical if the server %s", async (_, respond, output) => {
+    expect(await firstResult({ grpc: await serveStreams(respond) })).toMatch(
       new RegExp(`^critical: gRPC .*${output}`),
     );
   });
@@ -321,7 +321,7 @@ describe.runIf(process.platform === "linux")("a script check", () => {
     ["hangs in setsid", "setsid -w", "wait", "300ms", /^critical: script: timed out/],
     ["leaves timeout behind", "timeout 600", "true", "30s", /^passing/],
   ])("is killed with its descendants when it %s", async (title, wrapper, last, timeout, result) => {
-    const file = join(folder, title.replaceAll(" ", "-"));
+    const file = join(directory, title.replaceAll(" ", "-"));
 
     const child = `${wrapper} sh -c 'echo $$ > ${file}; exec sleep 600' >/dev/null 2>&1`;
     const script = `${child} & until [ -s ${file} ]; do sleep 0.01; done; ${last}`;

@@ -16,14 +16,14 @@ import { runProbe } from "../../src/services/checks/probes.ts";
 import { explainTlsError } from "../../src/services/checks/tls-errors.ts";
 import { loadTrustStore } from "../../src/services/checks/trust-store.ts";
 
-const folder = mkdtempSync(join(tmpdir(), "tls-checks-"));
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+const directory = mkdtempSync(join(tmpdir(), "tls-checks-"));
+afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
 const [system, file, extra, unknown] = [
-  writeCa(folder, "system"),
-  writeCa(folder, "file"),
-  writeCa(folder, "extra"),
-  writeCa(folder, "unknown"),
+  writeCa(directory, "system"),
+  writeCa(directory, "file"),
+  writeCa(directory, "extra"),
+  writeCa(directory, "unknown"),
 ];
 
 async function listen(server: Server): Promise<number> {
@@ -41,12 +41,12 @@ function tlsServer(
 }
 
 describe("the trust store of health checks", () => {
-  const bundle = join(folder, "bundle.crt");
+  const bundle = join(directory, "bundle.crt");
   const malformed = "-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n";
   writeFileSync(bundle, `${malformed}# A comment\n${readFileSync(system.httpCertFile, "utf8")}`);
   const secureContext = loadTrustStore(
     { SSL_CERT_FILE: file.httpCertFile, NODE_EXTRA_CA_CERTS: extra.httpCertFile },
-    [join(folder, "missing.crt"), bundle],
+    [join(directory, "missing.crt"), bundle],
   );
 
   it.each([
@@ -62,7 +62,7 @@ describe("the trust store of health checks", () => {
       /not valid for 127\.0\.0\.1\. Set 'tls_server_name' .*: a\.test, b\.test$/,
     ],
   ])("%s", async (_, days, options, expected) => {
-    const port = await listen(tlsServer(writeCertificate(folder, "web", days, options)));
+    const port = await listen(tlsServer(writeCertificate(directory, "web", days, options)));
 
     const socket = connect({ host: "127.0.0.1", port, secureContext });
     const result = await once(socket, "secureConnect").then(
@@ -76,7 +76,7 @@ describe("the trust store of health checks", () => {
 });
 
 describe.each(["http", "grpc"])("the output of a TLS check (%s)", (kind) => {
-  const selfSigned = writeCertificate(folder, `self-${kind}`);
+  const selfSigned = writeCertificate(directory, `self-${kind}`);
   const mutual = { requestCert: true, rejectUnauthorized: true };
 
   it.each([

@@ -13,13 +13,17 @@ function outputOf({ stdout }: ChildProcess): Promise<string> {
 
 /** Fakes Windows by providing `cmd` and `taskkill` as shell scripts. */
 function windows(shellScript: string): ShellSystem & { readonly killedPath: string } {
-  const folder = mkdtempSync(join(tmpdir(), "serf-shell-"));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
-  const killedPath = join(folder, "killed");
+  const directory = mkdtempSync(join(tmpdir(), "serf-shell-"));
+  onTestFinished(() => rmSync(directory, { recursive: true }));
+  const killedPath = join(directory, "killed");
   const taskkill = `#!/bin/sh\necho "$@" > ${shellWord(killedPath)}; kill -9 "$2"\n`;
-  writeFileSync(join(folder, "cmd"), `#!/bin/sh\n${shellScript}\n`, { mode: 0o755 });
-  writeFileSync(join(folder, "taskkill"), taskkill, { mode: 0o755 });
-  return { platform: "win32", env: { ComSpec: join(folder, "cmd"), PATH: folder }, killedPath };
+  writeFileSync(join(directory, "cmd"), `#!/bin/sh\n${shellScript}\n`, { mode: 0o755 });
+  writeFileSync(join(directory, "taskkill"), taskkill, { mode: 0o755 });
+  return {
+    platform: "win32",
+    env: { ComSpec: join(directory, "cmd"), PATH: directory },
+    killedPath,
+  };
 }
 
 describe("startShell", () => {

@@ -6,13 +6,13 @@ import { StateFileWriter } from "../../src/state/state-file-writer.ts";
 import { readTagsFile, formatTagsFile } from "../../src/state/tags-file.ts";
 
 let path = "";
-let folder = "";
+let directory = "";
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), "tags-"));
-  path = join(folder, "tags.json");
+  directory = mkdtempSync(join(tmpdir(), "tags-"));
+  path = join(directory, "tags.json");
 });
 afterEach(() => {
-  rmSync(folder, { recursive: true, force: true });
+  rmSync(directory, { recursive: true, force: true });
 });
 
 async function writeTagsFile(to: string, tags: Record<string, string>): Promise<void> {

@@ -22,30 +22,30 @@ export class FakeSerf implements RunningSerf {
   };
 
   async join(addresses: readonly string[], options: unknown): Promise<number> {
-    this.#ask("join", addresses, options);
+    this.#recordCall("join", addresses, options);
     return addresses.length;
   }
 
   async leave(): Promise<void> {
-    this.#ask("leave");
+    this.#recordCall("leave");
   }
 
   async forceLeave(name: string, options: unknown): Promise<void> {
-    this.#ask("forceLeave", name, options);
+    this.#recordCall("forceLeave", name, options);
   }
 
   async setTags(tags: Readonly<Record<string, string>>): Promise<void> {
-    this.#ask("setTags", tags);
+    this.#recordCall("setTags", tags);
     this.localMember = { ...this.localMember, tags };
     this.memberRevision += 1;
   }
 
   userEvent(name: string): void {
-    this.#ask("userEvent", name);
+    this.#recordCall("userEvent", name);
   }
 
   query(name: string): RunningQuery {
-    this.#ask("query", name);
+    this.#recordCall("query", name);
     return runningQuery([]);
   }
 
@@ -60,7 +60,7 @@ export class FakeSerf implements RunningSerf {
   }
 
   async close(): Promise<void> {
-    this.#ask("close");
+    this.#recordCall("close");
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -68,12 +68,12 @@ export class FakeSerf implements RunningSerf {
   }
 
   async #key(command: string, key: string): Promise<KeyOutcome> {
-    this.#ask(`keys.${command}`, key);
+    this.#recordCall(`keys.${command}`, key);
     return keyOutcome();
   }
 
-  #ask(...asked: readonly unknown[]): void {
-    this.asked.push(asked);
+  #recordCall(...call: readonly unknown[]): void {
+    this.asked.push(call);
     if (this.failure !== undefined) throw this.failure;
   }
 }

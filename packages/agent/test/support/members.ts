@@ -37,7 +37,7 @@ export function userEvent(name: string, payload = ""): UserEvent {
  * Builds a query event whose `respond` method appends the response to `responses`. A second
  * response throws.
  */
-export function query(name: string, payload: string, answers: string[]): QueryEvent {
+export function query(name: string, payload: string, responses: string[]): QueryEvent {
   return {
     kind: "query",
     lamportTime: 9n,
@@ -47,9 +47,9 @@ export function query(name: string, payload: string, answers: string[]): QueryEv
     sourceNode: "asker",
     timeoutMs: 1000,
     respond: (bytes) => {
-      if (answers.length > 0)
+      if (responses.length > 0)
         throw new Error("failed to respond to key query: response already sent");
-      answers.push(typeof bytes === "string" ? bytes : new TextDecoder().decode(bytes));
+      responses.push(typeof bytes === "string" ? bytes : new TextDecoder().decode(bytes));
     },
   };
 }

@@ -68,8 +68,8 @@ export function publishRecorded(backend: ScriptedBackend, request: RecordedReque
 export function expectedCalls(conversation: Conversation): BackendCall[] {
   return requestsOf(conversation).flatMap((request) => {
     const error = (request.records[0]?.header["Error"] ?? "") as string;
-    const isRefused = /required|No pending/.test(error);
-    return isRefused ? [] : toCalls(request.command, request.body ?? {});
+    const isRejected = /required|No pending/.test(error);
+    return isRejected ? [] : toCalls(request.command, request.body ?? {});
   });
 }
 

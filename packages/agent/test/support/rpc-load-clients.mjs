@@ -21,10 +21,10 @@ function send(socket, ...values) {
 }
 
 for (const [index, socket] of sockets.entries()) {
-  const isDeaf = index % 2 === 1;
+  const stopsReading = index % 2 === 1;
   socket.on("error", () => {});
   socket.on("data", () => {
-    if (isDeaf && socket.bytesRead >= GREETING_BYTES) socket.pause();
+    if (stopsReading && socket.bytesRead >= GREETING_BYTES) socket.pause();
   });
   send(socket, { Command: "handshake", Seq: 1 }, { Version: 1 });
   send(socket, { Command: "stream", Seq: 2 }, { Type: "*" });

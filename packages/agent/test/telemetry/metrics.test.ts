@@ -213,9 +213,9 @@ describe("Metrics (agent specification §12)", () => {
       const packets: string[] = [];
       socket.on("message", (bytes) => packets.push(String(bytes)));
       await new Promise<void>((resolve) => socket.bind(0, "::1", resolve));
-      const asked: string[] = [];
+      const lookups: string[] = [];
       const lookup = (host: string): Promise<{ address: string; family: number }[]> => {
-        asked.push(host);
+        lookups.push(host);
         return Promise.resolve([{ address: "::1", family: 6 }]);
       };
       const sink = openStatsd(`statsd.example.com:${socket.address().port}`, { lookup });
@@ -229,7 +229,7 @@ describe("Metrics (agent specification §12)", () => {
       expect(packets).toHaveLength(STATSD_WAITING_LIMIT + 1);
       sink.close();
       socket.close();
-      expect(asked).toEqual(["statsd.example.com"]);
+      expect(lookups).toEqual(["statsd.example.com"]);
     },
   );
 
@@ -238,18 +238,18 @@ describe("Metrics (agent specification §12)", () => {
     await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
     const address = `127.0.0.1:${(server.address() as AddressInfo).port}`;
     await new Promise((resolve) => server.close(resolve));
-    const faults: string[] = [];
+    const errors: string[] = [];
     const options = {
-      onFault: (text: string) => void faults.push(text),
+      onFault: (text: string) => void errors.push(text),
       lookup: () => Promise.reject(new Error("no such host")),
     };
     const sinks = [openStatsd("statsd.example.com:8125", options), openStatsite(address, options)];
 
     for (let count = 0; count < 9; count += 1) sinks[0]?.write("counter", "x".repeat(1_000), 1);
 
-    await until("both faults", () => faults.length >= 2);
+    await until("both faults", () => errors.length >= 2);
     for (const sink of sinks) sink.close();
-    expect(faults.toSorted()).toEqual([
+    expect(errors.toSorted()).toEqual([
       "Failed to send metrics to statsd at statsd.example.com:8125: no such host",
       `Failed to send metrics to statsite at ${address}: connect ECONNREFUSED ${address}`,
     ]);

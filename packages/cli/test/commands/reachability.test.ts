@@ -92,7 +92,7 @@ describe("serf reachability (CLI specification §5.7)", () => {
 
   it("reports a failed or interrupted query", async () => {
     agent.failure = new Error("no");
-    const refused = await agent.serf(["reachability"]);
+    const rejected = await agent.serf(["reachability"]);
     agent.failure = undefined;
     agent.queryEnds = new Promise(() => {});
     const terminal = agent.terminal();
@@ -103,7 +103,7 @@ describe("serf reachability (CLI specification §5.7)", () => {
 
     expect(await running).toBe(1);
     expect(terminal.stdout).toMatch(/Test interrupted\n$/);
-    expect(refused).toMatchObject({ exitCode: 1 });
-    expect(refused.stdout).toMatch(/Error sending query: no\n$/);
+    expect(rejected).toMatchObject({ exitCode: 1 });
+    expect(rejected.stdout).toMatch(/Error sending query: no\n$/);
   });
 });

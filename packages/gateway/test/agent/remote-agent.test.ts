@@ -21,8 +21,8 @@ afterEach(async () => {
   await agents.close();
 });
 
-async function open(port: number | undefined, told: string[] = []): Promise<RemoteAgent> {
-  const onChange = (text: string): void => void told.push(text);
+async function open(port: number | undefined, messages: string[] = []): Promise<RemoteAgent> {
+  const onChange = (text: string): void => void messages.push(text);
   const remote = await RemoteAgent.open({ address: `127.0.0.1:${port}`, authKey: "", onChange });
   closers.push(() => remote.close());
   return remote;
@@ -69,8 +69,8 @@ describe("RemoteAgent", () => {
   it("serves stale data while the agent hangs, and detects its recovery", async () => {
     const { backend, port } = await scripted();
     const relay = await pausable(port);
-    const told: string[] = [];
-    const remote = await open(relay.port, told);
+    const messages: string[] = [];
+    const remote = await open(relay.port, messages);
     const list = await remote.trusted();
 
     relay.pause();
@@ -96,7 +96,7 @@ describe("RemoteAgent", () => {
     });
     backend.memberList = [agentMember("a"), agentMember("c")];
     relay.resume();
-    await expect.poll(() => told.at(-1), patience).toMatch(/^Connected/);
+    await expect.poll(() => messages.at(-1), patience).toMatch(/^Connected/);
     expect((await remote.trusted()).members.map(({ name }) => name)).toEqual(["a", "c"]);
   });
 

@@ -8,7 +8,12 @@ import { parseListenAddress } from "../../src/listen-address.ts";
 import { enter, member } from "../support/members.ts";
 import { ScriptedAgent } from "../support/scripted-agent.ts";
 
-const LATER = new Set<string | symbol>(["services", "serviceList", "missingMembers", "call"]);
+const ADDED_AFTER_FIRST_RELEASE = new Set<string | symbol>([
+  "services",
+  "serviceList",
+  "missingMembers",
+  "call",
+]);
 const NOT_READY = { isReady: false, isAnswering: true, fault: "it has met nobody" };
 
 /**
@@ -25,7 +30,8 @@ function oldAgent(more: Partial<GatewayAgent> = {}): {
     get(_, key) {
       // The first release had no `isAnswering`.
       if (key === "link") return { ...script.link, isAnswering: undefined };
-      if (key in more || LATER.has(key)) return Reflect.get(more, key) as unknown;
+      if (key in more || ADDED_AFTER_FIRST_RELEASE.has(key))
+        return Reflect.get(more, key) as unknown;
       const value: unknown = Reflect.get(script, key);
       return typeof value === "function" ? (value.bind(script) as unknown) : value;
     },

@@ -11,7 +11,7 @@ describe("QueryIndexes", () => {
     const first = indexes.of("web", "a");
     indexes.of("db", "x");
 
-    const [same, second, third] = ["a", "b", "a"].map((answer) => indexes.of("web", answer));
+    const [same, second, third] = ["a", "b", "a"].map((body) => indexes.of("web", body));
 
     expect(same).toBe(first);
     expect(second).toBeGreaterThan(first);
@@ -58,36 +58,36 @@ class Store {
       if (value === "broken") throw new Error("no list");
       return value;
     };
-    const question = { key, answer, dependsOn: (name: string) => name === key };
-    return this.reads.read(question, { index, waitMs, gone: this.ending.signal });
+    const query = { key, answer, dependsOn: (name: string) => name === key };
+    return this.reads.read(query, { index, waitMs, gone: this.ending.signal });
   }
 }
 
 describe("BlockingQueries", () => {
   it("responds immediately to an unknown index, whether lower or higher", async () => {
     const store = new Store();
-    const answer = await store.read("web");
+    const response = await store.read("web");
 
-    expect(await store.read("web", 7)).toEqual(answer);
-    expect(await store.read("web", answer.index + 1)).toEqual(answer);
+    expect(await store.read("web", 7)).toEqual(response);
+    expect(await store.read("web", response.index + 1)).toEqual(response);
   });
 
   it("limits concurrent computations, and eventually completes them all", async () => {
     const store = new Store();
     const next = nextTurn();
-    const answers = Array.from({ length: 100 }, (_, index) => store.read(`web-${index}`));
+    const responses = Array.from({ length: 100 }, (_, index) => store.read(`web-${index}`));
 
     await next;
     expect(store.answerCount).toBe(4);
 
-    expect(await Promise.all(answers)).toHaveLength(100);
+    expect(await Promise.all(responses)).toHaveLength(100);
   });
 
   it("returns the same response and index on timeout", async () => {
     const store = new Store();
-    const answer = await store.read("web");
+    const response = await store.read("web");
 
-    expect(await store.read("web", answer.index, 5)).toEqual(answer);
+    expect(await store.read("web", response.index, 5)).toEqual(response);
   });
 
   it("computes one response for all readers of a query", async () => {

@@ -16,14 +16,14 @@ interface Reply {
 /** Starts a server over a mutable catalogue. Any internal server error fails the test. */
 async function serve(more: Partial<ConsulApiOptions> = {}) {
   const agent = new ScriptedAgent();
-  const [faults, warnings]: [string[], string[]] = [[], []];
+  const [errors, warnings]: [string[], string[]] = [[], []];
   const server = await startConsulApi({
     agent,
     listen: parseListenAddress("127.0.0.1:0", 1),
     datacenter: "dc1",
     token: "",
     names: [],
-    onFault: (text) => void faults.push(text),
+    onFault: (text) => void errors.push(text),
     onWarning: (text) => void warnings.push(text),
     ...more,
   });
@@ -31,7 +31,7 @@ async function serve(more: Partial<ConsulApiOptions> = {}) {
   onTestFinished(async () => {
     ending.abort();
     await server.close();
-    expect(faults).toEqual([]);
+    expect(errors).toEqual([]);
   });
   const ask = (path: string, options: Parameters<typeof request>[1] = {}): Promise<Reply> =>
     new Promise((resolve, reject) => {
@@ -171,9 +171,9 @@ describe("a blocking query", () => {
     const { ask } = await serve({ token: "all", readToken: "read", limits: { streams: 8 } });
     const path = `kv/key?index=${(await ask("kv/key?token=read")).index}`;
 
-    const refused = await Promise.any(Array.from({ length: 9 }, () => ask(`${path}&token=read`)));
+    const rejected = await Promise.any(Array.from({ length: 9 }, () => ask(`${path}&token=read`)));
 
-    expect(refused.status).toBe(503);
+    expect(rejected.status).toBe(503);
     expect((await ask(`${path}&token=all&wait=1ms`)).status).toBe(404);
   });
 });
@@ -291,8 +291,8 @@ describe("Consul's API", () => {
     ];
 
     for (const token of ["", "wrong"]) {
-      const answers = paths.map((path) => ask(`${path}?index=${index}&token=${token}`));
-      expect((await Promise.all(answers)).map(({ status }) => status)).toEqual([
+      const responses = paths.map((path) => ask(`${path}?index=${index}&token=${token}`));
+      expect((await Promise.all(responses)).map(({ status }) => status)).toEqual([
         200, 200, 200, 401, 401,
       ]);
     }

@@ -106,8 +106,10 @@ describe("the checks of an instance", () => {
 
         if (lastResort === undefined) expect(outputs.flat()).toEqual([]);
         else {
-          const saysWhy = expect.stringContaining("Last resort") as string;
-          expect(outputs).toEqual(serving.map(() => expect.arrayContaining([saysWhy]) as unknown));
+          const mentionsLastResort = expect.stringContaining("Last resort") as string;
+          expect(outputs).toEqual(
+            serving.map(() => expect.arrayContaining([mentionsLastResort]) as unknown),
+          );
         }
       }
     });

@@ -233,12 +233,12 @@ describe("the DNS server", () => {
     update.writeUInt16BE(5 << 11, 2);
     expect(await code(update)).toBe("NOTIMP");
 
-    const answer = Buffer.from(good);
-    answer.writeUInt16BE(0x8000, 2);
-    answer.writeUInt16BE(1, 0);
+    const responsePacket = Buffer.from(good);
+    responsePacket.writeUInt16BE(0x8000, 2);
+    responsePacket.writeUInt16BE(1, 0);
     // Send a packet that is marked as a response, then check that the server still answers a valid
     // query.
-    const [, reply] = [await sendOnly(answer), await client.send(good)];
+    const [, reply] = [await sendOnly(responsePacket), await client.send(good)];
     expect(decode(reply).id).toBe(7);
   });
 

@@ -75,9 +75,9 @@ async function answerTo(
  * Queries a service and returns the sorted data of the answer records. A record whose name differs
  * from the queried name keeps that name as a prefix, so it does not match the expected data.
  */
-async function ask(...asked: Parameters<typeof answerTo>): Promise<readonly string[]> {
-  const found = lines(await answerTo(...asked));
-  return found.map((line) => line.replace(`${asked[0]}.service.serf `, "")).toSorted();
+async function ask(...args: Parameters<typeof answerTo>): Promise<readonly string[]> {
+  const found = lines(await answerTo(...args));
+  return found.map((line) => line.replace(`${args[0]}.service.serf `, "")).toSorted();
 }
 
 describe("an instance whose address is a host name", () => {

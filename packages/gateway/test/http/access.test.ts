@@ -87,10 +87,10 @@ describe("a browser request", () => {
     { [site]: "cross-site", "sec-fetch-dest": "document" },
     { referer: "https://other.example/" },
   ])("is rejected from a foreign origin: %j", async (headers) => {
-    const answer = await createApi().ask("GET", "/v1/doctor", undefined, headers);
+    const response = await createApi().ask("GET", "/v1/doctor", undefined, headers);
 
-    expect([answer.status, agent.calls]).toEqual([403, []]);
-    expect([...answer.headers.keys()].join()).not.toContain("access-control");
+    expect([response.status, agent.calls]).toEqual([403, []]);
+    expect([...response.headers.keys()].join()).not.toContain("access-control");
   });
 
   it("may navigate to the dashboard from any site, but may not embed it", async () => {
@@ -133,13 +133,16 @@ describe("tokens", () => {
     const found: string[] = [];
     for (const route of apiRoutes) {
       const [method, path] = [route.method.toUpperCase(), route.path.replace("{name}", "a")];
-      const answer = await api.ask(method, path, undefined, headers);
-      if (answer.status === status) found.push(`${method} ${path}`);
+      const response = await api.ask(method, path, undefined, headers);
+      if (response.status === status) found.push(`${method} ${path}`);
     }
     return found;
   }
 
-  async function rightsOf(api: OpenApiCheckedClient, headers: RequestHeaders): Promise<unknown> {
+  async function permissionsOf(
+    api: OpenApiCheckedClient,
+    headers: RequestHeaders,
+  ): Promise<unknown> {
     const { text } = await api.ask("GET", "/v1/status", undefined, headers);
     return (JSON.parse(text) as { may: unknown }).may;
   }
@@ -150,7 +153,7 @@ describe("tokens", () => {
     expect(await routesWith(200, api, {})).toEqual(["GET /healthz", "GET /readyz"]);
     expect(await routesWith(401, api, {})).toHaveLength(apiRoutes.length - 2);
     expect((await api.ask("GET", "/ui/")).status).toBe(401);
-    expect(await rightsOf(api, bearer("päss word voilà"))).toEqual({
+    expect(await permissionsOf(api, bearer("päss word voilà"))).toEqual({
       change: true,
       keys: true,
       logs: true,
@@ -162,12 +165,12 @@ describe("tokens", () => {
     const api = createApi({ token: "right", limits: { wrongTokenMs: 40 } });
     const startMs = performance.now();
 
-    const answers = await Promise.all(
+    const responses = await Promise.all(
       Array.from({ length: 30 }, () => api.ask("GET", "/metrics", undefined, bearer("guess"))),
     );
 
     expect(performance.now() - startMs).toBeGreaterThan(30);
-    expect(new Set(answers.map(({ status }) => status))).toEqual(new Set([401]));
+    expect(new Set(responses.map(({ status }) => status))).toEqual(new Set([401]));
     expect(warnings).toEqual(Array(10).fill("HTTP: Rejected an invalid token from 192.0.2.7"));
   });
 
@@ -191,7 +194,7 @@ describe("tokens", () => {
     ]);
     expect(agent.calls).toEqual([["diagnose"]]);
     expect(await routesWith(401, api, bearer("read"))).toEqual([]);
-    expect(await rightsOf(api, bearer("read"))).toEqual({
+    expect(await permissionsOf(api, bearer("read"))).toEqual({
       change: false,
       keys: false,
       logs: false,
@@ -228,7 +231,7 @@ describe("tokens", () => {
       "POST /v1/keys/remove",
     ]);
     expect((await api.ask("GET", "/v1/keys")).text).toContain("Set rpc_auth_file");
-    expect(await rightsOf(api, {})).toEqual({ change: true, keys: false, logs: true });
+    expect(await permissionsOf(api, {})).toEqual({ change: true, keys: false, logs: true });
     const withToken = createApi({ isRpcPrivate: true, token: "all" });
     expect(await routesWith(403, withToken, bearer("all"))).toEqual([]);
   });

@@ -9,11 +9,11 @@ import { hostileTexts, member } from "../support/members.ts";
 import { ScriptedAgent } from "../support/scripted-agent.ts";
 
 let agent: ScriptedAgent;
-let faults: string[];
+let internalErrors: string[];
 let api: OpenApiCheckedClient;
 
 function createApi(more: Partial<HttpGateOptions> = {}): OpenApiCheckedClient {
-  const onFault = (text: string): void => void faults.push(text);
+  const onFault = (text: string): void => void internalErrors.push(text);
   return new OpenApiCheckedClient(new HttpApp({ agent, token: "", names: [], onFault, ...more }));
 }
 
@@ -23,7 +23,7 @@ beforeEach(() => {
     member("a", { role: "web", port: "80" }),
     member("b", { role: "db" }, { status: "failed", address: [10, 0, 0, 2] }),
   ];
-  faults = [];
+  internalErrors = [];
   api = createApi();
 });
 
@@ -72,7 +72,7 @@ describe("the OpenAPI document", () => {
   });
 });
 
-describe("reading", () => {
+describe("read requests", () => {
   it.each([
     ["", ["a", "b"]],
     ["?status=alive", ["a"]],
@@ -253,8 +253,8 @@ describe("write requests", () => {
 
   it("reports rejections by the agent and connection errors", async () => {
     agent.failure = new RpcError("remote", "user event exceeds 512 bytes");
-    const refused = await api.ask("POST", "/v1/events", { name: "e" });
-    expect([refused.status, refused.text.includes("exceeds 512 bytes")]).toEqual([400, true]);
+    const rejected = await api.ask("POST", "/v1/events", { name: "e" });
+    expect([rejected.status, rejected.text.includes("exceeds 512 bytes")]).toEqual([400, true]);
 
     agent.failure = new RpcError("dial-failed", "connection refused");
     expect((await api.ask("POST", "/v1/leave")).status).toBe(503);
@@ -272,9 +272,9 @@ describe("the doctor route", () => {
     } as const;
     agent.diagnosis = { memberCount: 2, findings: [finding] };
 
-    const answers = await Promise.all([json("/v1/doctor"), json("/v1/doctor")]);
+    const responses = await Promise.all([json("/v1/doctor"), json("/v1/doctor")]);
 
-    expect(answers).toEqual([
+    expect(responses).toEqual([
       { members: 2, services: [], findings: [finding], unchecked: [] },
       { members: 2, services: [], findings: [finding], unchecked: [] },
     ]);
@@ -342,11 +342,11 @@ describe("failed requests", () => {
     ["GET", "/v1/nothing", undefined, 404, "/openapi.json"],
     ["DELETE", "/v1/members", undefined, 405, "supports GET"],
   ])("%s %s returns an actionable error", async (method, path, body, status, words) => {
-    const answer = await api.ask(method, path, body);
+    const response = await api.ask(method, path, body);
 
-    expect([answer.status, answer.text]).toEqual([status, expect.stringContaining(words)]);
-    expect(answer.headers.get("content-type")).toBe("application/problem+json");
-    expect(faults).toEqual([]);
+    expect([response.status, response.text]).toEqual([status, expect.stringContaining(words)]);
+    expect(response.headers.get("content-type")).toBe("application/problem+json");
+    expect(internalErrors).toEqual([]);
   });
 
   it("cannot flood the log with internal errors", async () => {
@@ -354,7 +354,7 @@ describe("failed requests", () => {
 
     for (let count = 0; count < 30; count += 1) await api.ask("GET", "/v1/agent");
 
-    expect(faults).toHaveLength(10);
+    expect(internalErrors).toHaveLength(10);
   });
 
   it("log an internal error without revealing it to the client", async () => {
@@ -362,7 +362,7 @@ describe("failed requests", () => {
 
     const { status, text } = await api.ask("GET", "/v1/agent");
 
-    expect([status, text.includes("secret"), faults.join().includes("secret")]).toEqual([
+    expect([status, text.includes("secret"), internalErrors.join().includes("secret")]).toEqual([
       500,
       false,
       true,

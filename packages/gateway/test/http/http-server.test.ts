@@ -151,14 +151,14 @@ describe("connections", () => {
 
   it("are closed if the client does not read the response", async () => {
     const { agent, talk } = await serve({ limits: { idleMs: 50, connections: 1 } });
-    const wasAsked = new Promise<void>((resolve) => {
+    const statsRequested = new Promise<void>((resolve) => {
       agent.stats = () => {
         resolve();
         return Promise.resolve({ big: { text: "x".repeat(16 * 2 ** 20) } });
       };
     });
     talk("GET /v1/agent HTTP/1.1\r\n\r\n").socket.pause();
-    await wasAsked;
+    await statsRequested;
 
     await expect.poll(() => talk(HEALTH).firstText, soon).toContain("200 OK");
   });

@@ -18,11 +18,11 @@ import { type HttpSecretSources, readHttpSecrets } from "../../src/http/http-sec
 import { writeCertificate } from "../support/certificates.ts";
 import { type RawClient, rawClient, serve, soon } from "../support/http-harness.ts";
 
-const folder = mkdtempSync(join(tmpdir(), "serf-secrets-"));
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+const directory = mkdtempSync(join(tmpdir(), "serf-secrets-"));
+afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
-const [old, renewed] = [writeCertificate(folder, "old"), writeCertificate(folder, "renewed")];
-const expired = writeCertificate(folder, "expired", -1);
+const [old, renewed] = [writeCertificate(directory, "old"), writeCertificate(directory, "renewed")];
+const expired = writeCertificate(directory, "expired", -1);
 const NOTHING = { httpReadToken: "", httpReadTokenFile: "", httpCertFile: "", httpKeyFile: "" };
 
 function read(sources: Partial<HttpSecretSources>): ReturnType<typeof readHttpSecrets> {
@@ -30,12 +30,12 @@ function read(sources: Partial<HttpSecretSources>): ReturnType<typeof readHttpSe
 }
 
 function file(name: string, content: string | Buffer): string {
-  writeFileSync(join(folder, name), content);
-  return join(folder, name);
+  writeFileSync(join(directory, name), content);
+  return join(directory, name);
 }
 
 /** Sends an HTTPS request from a client that trusts only the certificate `trusted`. */
-function ask(port: number, trusted: typeof old, path: string, token = ""): RawClient {
+function sendRequest(port: number, trusted: typeof old, path: string, token = ""): RawClient {
   const socket = connect({ port, host: "127.0.0.1", ca: readFileSync(trusted.httpCertFile) });
   return rawClient(socket, `GET ${path} HTTP/1.1\r\nAuthorization: Bearer ${token}\r\n\r\n`);
 }
@@ -44,8 +44,8 @@ function ask(port: number, trusted: typeof old, path: string, token = ""): RawCl
  * Whether the server presents the certificate `trusted`, tested with a client that trusts no other
  * certificate.
  */
-async function shows(port: number, trusted: typeof old): Promise<boolean> {
-  const client = ask(port, trusted, "/healthz");
+async function presentsCertificate(port: number, trusted: typeof old): Promise<boolean> {
+  const client = sendRequest(port, trusted, "/healthz");
   const text = await client.firstText;
   client.socket.destroy();
   return text.includes("200 OK");
@@ -85,7 +85,7 @@ describe("the HTTP secret files", () => {
     ["contains no PEM private key", { ...old, httpKeyFile: old.httpCertFile }],
     ["does not match", { ...old, httpKeyFile: renewed.httpKeyFile }],
     ["has a passphrase", { ...old, httpKeyFile: file("locked", locked) }],
-    ["http_cert_file: ENOENT", { ...old, httpCertFile: join(folder, "none") }],
+    ["http_cert_file: ENOENT", { ...old, httpCertFile: join(directory, "none") }],
     ["contains no token", { httpReadTokenFile: file("empty", " \n") }],
     ["must be one line", { httpReadTokenFile: file("two", "# for Prometheus\nsecret\n") }],
   ])("are rejected with a message that contains %j", async (words, sources) => {
@@ -97,7 +97,7 @@ describe("HTTPS", () => {
   it("responds to a half-closed client", async () => {
     const { agent, port } = await serve(await read(old));
     agent.stats = () => delay(20, { agent: { name: "late" } });
-    const client = ask(port, old, "/v1/agent");
+    const client = sendRequest(port, old, "/v1/agent");
 
     client.socket.end();
 
@@ -123,7 +123,7 @@ describe("a certificate", () => {
    * mounts a secret.
    */
   function mount(first: typeof old): typeof old & { renew: (next: typeof old) => void } {
-    const link = join(mkdtempSync(join(folder, "mount-")), "..data");
+    const link = join(mkdtempSync(join(directory, "mount-")), "..data");
     let count = 0;
     const renew = ({ httpCertFile, httpKeyFile }: typeof old): void => {
       const version = `${link}-${(count += 1)}`;
@@ -144,28 +144,28 @@ describe("a certificate", () => {
 
     files.renew(renewed);
 
-    await expect.poll(() => shows(port, renewed), soon).toBe(true);
+    await expect.poll(() => presentsCertificate(port, renewed), soon).toBe(true);
     expect(warnings).toHaveLength(1);
   });
 
   it.each([
     ["expired on", expired],
     ["does not match", { ...renewed, httpKeyFile: old.httpKeyFile }],
-  ])("stays in use if its replacement %s", async (fault, next) => {
+  ])("stays in use if its replacement %s", async (problem, next) => {
     const files = mount(old);
     const { port, warnings } = await serve({ ...(await read(files)), limits });
 
     files.renew(next);
 
-    await expect.poll(() => warnings, soon).toEqual([expect.stringContaining(fault)]);
-    expect(await shows(port, old)).toBe(true);
+    await expect.poll(() => warnings, soon).toEqual([expect.stringContaining(problem)]);
+    expect(await presentsCertificate(port, old)).toBe(true);
     files.renew(renewed);
-    await expect.poll(() => shows(port, renewed), soon).toBe(true);
+    await expect.poll(() => presentsCertificate(port, renewed), soon).toBe(true);
     expect(warnings).toHaveLength(1);
   });
 
   it("exposes its remaining lifetime as a metric", async () => {
-    const client = ask((await serve(await read(old))).port, old, "/metrics");
+    const client = sendRequest((await serve(await read(old))).port, old, "/metrics");
     const seconds = (): number =>
       Number(/^serf_http_certificate_remaining_seconds (.*)$/m.exec(client.text())?.[1]);
 
@@ -181,17 +181,17 @@ describe("a reload", () => {
 
     expect(() => server.reload({ names: [], ...secrets })).toThrow(/expired\.crt expired on/);
 
-    expect(await shows(port, old)).toBe(true);
+    expect(await presentsCertificate(port, old)).toBe(true);
   });
 
   it("replaces the certificate without interrupting streams", async () => {
     const { agent, server, port, talk } = await serve(await read(old));
-    const stream = ask(port, old, "/v1/events");
+    const stream = sendRequest(port, old, "/v1/events");
     expect(await stream.firstText).toContain("200 OK");
 
     server.reload({ names: [], ...(await read(renewed)) });
 
-    const clients = [ask(port, renewed, "/healthz"), ask(port, old, "/healthz")];
+    const clients = [sendRequest(port, renewed, "/healthz"), sendRequest(port, old, "/healthz")];
     const texts = await Promise.all(clients.map(({ firstText }) => firstText));
     expect(texts).toEqual([expect.stringContaining("200 OK"), ""]);
     expect(await talk("GET /healthz HTTP/1.1\r\n\r\n").firstText).toBe("");

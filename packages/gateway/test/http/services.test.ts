@@ -64,10 +64,10 @@ describe("services", () => {
       return instances.map(({ output }) => output);
     };
 
-    const answers = await Promise.all([outputs("web"), outputs("WEB")]);
+    const responses = await Promise.all([outputs("web"), outputs("WEB")]);
 
     const expected = [undefined, undefined, "HTTP 500 <b>", undefined];
-    expect(answers).toEqual([expected, expected]);
+    expect(responses).toEqual([expected, expected]);
     expect(agent.calls).toMatchObject([
       ["query", { name: "serf.check" }],
       ["query", { name: "serf.instance", nodes: ["Drained"] }],

@@ -7,7 +7,7 @@ function get(path: string, ...headers: readonly string[]): string {
   return `${[`GET ${path} HTTP/1.0`, ...headers].join("\r\n")}\r\n\r\n`;
 }
 
-function askQuery(accept: string): string {
+function queryRequest(accept: string): string {
   const body = '{"name":"load","timeout":"1h"}';
   return `POST /v1/queries HTTP/1.1\r\nAccept: ${accept}\r\nContent-Length: ${body.length}\r\n\r\n${body}`;
 }
@@ -83,7 +83,7 @@ describe("a stream", () => {
     const { agent, talk } = await serve({ limits: { keepAliveMs: 10 } });
     endlessQueries(agent);
 
-    await expect.poll(talk(askQuery("text/event-stream")).text, soon).toContain(":\n\n");
+    await expect.poll(talk(queryRequest("text/event-stream")).text, soon).toContain(":\n\n");
   });
 });
 
@@ -121,9 +121,9 @@ describe("a stream slot", () => {
     async (accept) => {
       const { agent, talk } = await serve({ limits: { streams: 1 } });
       const openCount = endlessQueries(agent);
-      const client = talk(askQuery(accept));
+      const client = talk(queryRequest(accept));
       await expect.poll(openCount, soon).toBe(1);
-      expect(await talk(askQuery(accept)).firstText).toContain("HTTP/1.1 503");
+      expect(await talk(queryRequest(accept)).firstText).toContain("HTTP/1.1 503");
 
       client.socket.destroy();
 

@@ -30,8 +30,8 @@ function served({ httpUrl }: RunningNode) {
   const read = async () => {
     const services = await Promise.all(
       ["cache", "db", "web"].map(async (name) => {
-        const answer = await fetch(`${httpUrl}v1/services/${name}?usable=true`);
-        return (await answer.json()) as { instances?: { id: string; service_tags: string[] }[] };
+        const response = await fetch(`${httpUrl}v1/services/${name}?usable=true`);
+        return (await response.json()) as { instances?: { id: string; service_tags: string[] }[] };
       }),
     );
     const instances = services.flatMap((service) => service.instances ?? []);
@@ -46,7 +46,7 @@ function warnings() {
   return () => warn.mock.calls.map(([text]) => text);
 }
 
-async function folder() {
+async function temporaryDirectory() {
   const path = await mkdtemp(join(tmpdir(), "program-services-"));
   onTestFinished(() => rm(path, { recursive: true, force: true }));
   return path;
@@ -80,21 +80,23 @@ it.each(["127.0.0.1", loopback.host])(
 );
 
 it("a client can list and drain an application's instance, but cannot otherwise modify it", async () => {
-  await using node = await start(SHOP, { snapshotPath: join(await folder(), "snapshot") });
+  await using node = await start(SHOP, {
+    snapshotPath: join(await temporaryDirectory(), "snapshot"),
+  });
   await announceService(node.serf, WEB);
   await using client = await connectRpc({ address: node.rpcAddress ?? "" });
   const { services } = node.agent;
-  const refusal = /web belongs to the application/i;
+  const rejection = /web belongs to the application/i;
 
-  await expect(services.register([{ name: "WEB", port: 1 }])).rejects.toThrow(refusal);
+  await expect(services.register([{ name: "WEB", port: 1 }])).rejects.toThrow(rejection);
   await expect(
     services.register([{ check: { name: "c", service_id: "web", ttl: "1s" } }]),
-  ).rejects.toThrow(refusal);
-  await expect(services.deregister("web")).rejects.toThrow(refusal);
-  await expect(services.heartbeat({ id: "web" })).rejects.toThrow(refusal);
-  const { warnings: said } = await client.services.drain({ id: "web" });
+  ).rejects.toThrow(rejection);
+  await expect(services.deregister("web")).rejects.toThrow(rejection);
+  await expect(services.heartbeat({ id: "web" })).rejects.toThrow(rejection);
+  const { warnings: drainWarnings } = await client.services.drain({ id: "web" });
 
-  expect(said.join()).toMatch(/a restart ends its drain/);
+  expect(drainWarnings.join()).toMatch(/a restart ends its drain/);
   await served(node).toBe("");
   await client.services.endDrain({ id: "web" });
   await served(node).toBe("web:v1");
@@ -103,7 +105,7 @@ it("a client can list and drain an application's instance, but cannot otherwise 
 });
 
 it("an application's instance and its shutdown drain are not persisted", async () => {
-  const path = await folder();
+  const path = await temporaryDirectory();
   const config = { snapshotPath: join(path, "snapshot"), tagsFile: join(path, "tags.json") };
   await using first = await start(SHOP, config);
   const stop = await announceService(first, { ...WEB, check: () => true });
@@ -124,7 +126,7 @@ it("an application's instance and its shutdown drain are not persisted", async (
 });
 
 it("an application's shutdown preserves an operator's drain", async () => {
-  const config = { snapshotPath: join(await folder(), "snapshot") };
+  const config = { snapshotPath: join(await temporaryDirectory(), "snapshot") };
   await using first = await start(SHOP, config);
   const stop = await announceService(first, WEB);
   await first.agent.services.drain({ reason: "disk" });
@@ -137,7 +139,7 @@ it("an application's shutdown preserves an operator's drain", async () => {
 });
 
 it("an application's instance replaces an agent instance with the same ID, with a warning", async () => {
-  const said = warnings();
+  const emitted = warnings();
   await using node = await start(SHOP, { services: [{ name: "web", port: 80, tags: ["old"] }] });
   await node.agent.services.register([DATABASE]);
 
@@ -145,7 +147,7 @@ it("an application's instance replaces an agent instance with the same ID, with 
   await announceService(node, { name: "db", id: "db-1", port: 5433 });
 
   await served(node).toBe("db-1 web:v1");
-  expect(said()).toEqual(Array(2).fill(expect.stringMatching(/overrides the agent's/)));
+  expect(emitted()).toEqual(Array(2).fill(expect.stringMatching(/overrides the agent's/)));
   expect(() => setServiceState(node, "cache", "critical")).toThrow(/has not announced an instance/);
 });
 

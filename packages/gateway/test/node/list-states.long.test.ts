@@ -43,7 +43,7 @@ function start(nodeName: string, config: Partial<AgentConfig>): Promise<Node> {
  * Starts a node whose catalogue contains the service `web`. Its list state is the one described by
  * `column`, a column heading in the manual's table.
  */
-async function balancerIn(column: string, folder: string): Promise<Node> {
+async function balancerIn(column: string, directory: string): Promise<Node> {
   const tags = { "service.web": "8080:passing" };
   if (column.startsWith("unknown")) {
     const retryJoin = [`127.0.0.1:${await freePort()}`];
@@ -55,7 +55,7 @@ async function balancerIn(column: string, folder: string): Promise<Node> {
   await using web = await start(WEB, { tags });
   const config = {
     retryJoin: [`127.0.0.1:${web.serf.localMember.endpoint.port}`],
-    snapshotPath: join(folder, "snapshot"),
+    snapshotPath: join(directory, "snapshot"),
     readyTimeoutMs: DAY_MS,
   };
   const first = await start("lb", config);
@@ -81,7 +81,7 @@ async function statusOf({ httpUrl }: Node): Promise<string> {
  * Fetches the URLs and returns their distinct outcomes, in the wording of the manual's table:
  * "answers" for status 200 or 404, and otherwise the status code.
  */
-async function ask(...urls: string[]): Promise<string> {
+async function httpOutcomes(...urls: string[]): Promise<string> {
   const codes = await Promise.all(urls.map(async (url) => (await fetch(url)).status));
   const results = codes.map((code) => (code === 200 || code === 404 ? "answers" : `${code}`));
   return [...new Set(results)].join();
@@ -104,8 +104,12 @@ function resolve({ dnsAddress = "" }: Node, name: string): Promise<string> {
  * Renders a template once, as `serf render -once` does, to an existing file and to a new file.
  * Returns the outcome for each file, in the wording of the manual's table.
  */
-async function render({ rpcAddress = "" }: Node, folder: string): Promise<readonly string[]> {
-  const [source, old, fresh] = [join(folder, "in"), join(folder, "old"), join(folder, "fresh")];
+async function render({ rpcAddress = "" }: Node, directory: string): Promise<readonly string[]> {
+  const [source, old, fresh] = [
+    join(directory, "in"),
+    join(directory, "old"),
+    join(directory, "fresh"),
+  ];
   await writeFile(source, "{% for s in services.web %}{{ s.address }}{% endfor %}");
   await writeFile(old, "stays");
   const startMs = performance.now();
@@ -129,9 +133,9 @@ it.each(columns)(
   "every API behaves as the manual's table specifies for: %s",
   { timeout: 120_000 },
   async (column) => {
-    const folder = await mkdtemp(join(tmpdir(), "list-states-"));
-    onTestFinished(() => rm(folder, { recursive: true }));
-    await using node = await balancerIn(column, folder);
+    const directory = await mkdtemp(join(tmpdir(), "list-states-"));
+    onTestFinished(() => rm(directory, { recursive: true }));
+    await using node = await balancerIn(column, directory);
     await using client = await connectRpc({ address: node.rpcAddress ?? "" });
     await using followed = await followServices(client);
     const [http, consul] = [`${node.httpUrl}v1`, `${node.consulUrl}v1`];
@@ -146,16 +150,16 @@ it.each(columns)(
     const seen = [
       await resolve(node, "web.service.serf"),
       await resolve(node, "other.service.serf"),
-      await ask(...ofService("web")),
-      await ask(...ofService("other"), `${http}/services/other`),
-      await ask(`${consul}/catalog/services`, `${consul}/catalog/nodes`),
-      await ask(
+      await httpOutcomes(...ofService("web")),
+      await httpOutcomes(...ofService("other"), `${http}/services/other`),
+      await httpOutcomes(`${consul}/catalog/services`, `${consul}/catalog/nodes`),
+      await httpOutcomes(
         `${http}/members`,
         `${http}/services`,
         `${http}/services/web`,
         `${consul}/agent/self`,
       ),
-      ...(await render(node, folder)),
+      ...(await render(node, directory)),
       `${(await fetch(`${node.httpUrl}readyz`)).status}`,
       /^serf_catalogue_complete (.*)/m.exec(metrics)?.[1],
       [...new Set([await statusOf(node), followed.state])].join(),

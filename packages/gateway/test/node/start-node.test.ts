@@ -79,14 +79,14 @@ describe("startNode", () => {
     ["join-failed", async () => ({ startJoin: [await freeAddress()] })],
     ["listener-failed", () => ({ dnsAddress: "127.0.0.1:99999" })],
     ["setup-failed", () => ({ rpcAuthFile: "/no/such/file" })],
-  ])("leaves no port open after %s", async (code, fault) => {
+  ])("leaves no port open after %s", async (code, brokenConfig) => {
     const [bind, rpcAddress, httpAddress] = [
       await freeAddress(),
       await freeAddress(),
       await freeAddress(),
     ];
 
-    const started = start(WEB, { bind, rpcAddress, httpAddress, ...(await fault()) });
+    const started = start(WEB, { bind, rpcAddress, httpAddress, ...(await brokenConfig()) });
 
     await expect(started).rejects.toMatchObject({ name: "AgentError", code });
     for (const each of [bind, rpcAddress, httpAddress])
@@ -157,7 +157,7 @@ describe("startNode option validation", () => {
 
     await (await startNode({ ...beside, config: { ...config, ...inside } })).close();
 
-    expect(warn.mock.calls.map(([said]) => said)).toEqual([expect.stringMatching(text)]);
+    expect(warn.mock.calls.map(([warning]) => warning)).toEqual([expect.stringMatching(text)]);
   });
 
   it("explains an invalid call", async () => {

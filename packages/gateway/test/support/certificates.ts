@@ -51,7 +51,7 @@ const VERSION_3 = der(TAG.version, der(TAG.integer, Buffer.of(2)));
  * @param days - the time until the certificate expires. If negative, it has already expired.
  */
 export function writeCertificate(
-  folder: string,
+  directory: string,
   name: string,
   days = 2,
   { issuer, dnsNames }: CertificateOptions = {},
@@ -60,13 +60,13 @@ export function writeCertificate(
     dnsNames?.map((host) => der(TAG.dnsName, Buffer.from(host))) ??
     LOOPBACK_ADDRESSES.map((address) => der(TAG.ipAddress, address));
   const extension = sequence(SUBJECT_ALT_NAME, der(TAG.octetString, sequence(...names)));
-  return issue(folder, name, { days, extension, issuer });
+  return issue(directory, name, { days, extension, issuer });
 }
 
 /** Writes the root certificate and key of a private CA. */
-export function writeCa(folder: string, name: string): CertificateFiles {
+export function writeCa(directory: string, name: string): CertificateFiles {
   const extension = sequence(BASIC_CONSTRAINTS, TRUE, der(TAG.octetString, sequence(TRUE)));
-  return issue(folder, name, { days: 2, extension, issuer: undefined });
+  return issue(directory, name, { days: 2, extension, issuer: undefined });
 }
 
 interface Contents {
@@ -75,7 +75,7 @@ interface Contents {
   readonly issuer: CertificateFiles | undefined;
 }
 
-function issue(folder: string, name: string, contents: Contents): CertificateFiles {
+function issue(directory: string, name: string, contents: Contents): CertificateFiles {
   const { days, extension, issuer } = contents;
   const { publicKey, privateKey } = generateKeyPairSync("ec", {
     namedCurve: "P-256",
@@ -96,7 +96,10 @@ function issue(folder: string, name: string, contents: Contents): CertificateFil
   const signature = sign("sha256", body, issuer ? readFileSync(issuer.httpKeyFile) : privateKey);
   const signed = sequence(body, ECDSA_WITH_SHA256, der(TAG.bitString, Buffer.of(0), signature));
 
-  const [httpCertFile, httpKeyFile] = [join(folder, `${name}.crt`), join(folder, `${name}.key`)];
+  const [httpCertFile, httpKeyFile] = [
+    join(directory, `${name}.crt`),
+    join(directory, `${name}.key`),
+  ];
   writeFileSync(httpCertFile, new X509Certificate(signed).toString());
   writeFileSync(httpKeyFile, privateKey, { mode: 0o600 });
   return { httpCertFile, httpKeyFile };

@@ -35,21 +35,21 @@ export interface ServedAgent {
 export async function serve(more: Partial<ServerOptions> = {}): Promise<ServedAgent> {
   const agent = new ScriptedAgent();
   agent.list = [member("a")];
-  const [faults, warnings]: [string[], string[]] = [[], []];
+  const [errors, warnings]: [string[], string[]] = [[], []];
   const sockets: Socket[] = [];
   const server = await startHttpServer({
     agent,
     listen: parseListenAddress("127.0.0.1:0", 1),
     token: "",
     names: [],
-    onFault: (text) => void faults.push(text),
+    onFault: (text) => void errors.push(text),
     onWarning: (text) => void warnings.push(text),
     ...more,
   });
   onTestFinished(async () => {
     for (const socket of sockets) socket.destroy();
     await server.close();
-    expect(faults).toEqual([]);
+    expect(errors).toEqual([]);
   });
   const port = Number(new URL(server.url).port);
   const talk: ServedAgent["talk"] = (request, options) => {

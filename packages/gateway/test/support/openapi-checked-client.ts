@@ -53,25 +53,25 @@ export class OpenApiCheckedClient {
     body?: unknown,
     headers: RequestHeaders = {},
   ): Promise<TextResponse> {
-    const answer = await this.#answer(method, path, body, headers);
-    await this.#check(method, path, answer);
-    return answer;
+    const response = await this.#send(method, path, body, headers);
+    await this.#check(method, path, response);
+    return response;
   }
 
   async document(): Promise<Document> {
-    document ??= JSON.parse((await this.#answer("GET", "/openapi.json")).text) as Document;
+    document ??= JSON.parse((await this.#send("GET", "/openapi.json")).text) as Document;
     return document;
   }
 
   /** Sends a request. Streaming responses are closed without being read. */
-  async #answer(
+  async #send(
     method: string,
     target: string,
     body?: unknown,
     headers: RequestHeaders = {},
   ): Promise<TextResponse> {
     const sent = typeof body === "string" ? body : (JSON.stringify(body) ?? "");
-    const answer = await this.#app.answer({
+    const response = await this.#app.answer({
       method,
       target,
       headers: { host: "127.0.0.1:8373", ...headers },
@@ -84,11 +84,11 @@ export class OpenApiCheckedClient {
         watchForEnd: () => {},
       },
     });
-    const { status, body: content = "" } = answer;
+    const { status, body: content = "" } = response;
     const isBuffered = typeof content === "string" || content instanceof Uint8Array;
     if (!isBuffered) content.release();
     const text = isBuffered ? Buffer.from(content).toString() : "";
-    return { status, text, headers: new Headers(answer.headers) };
+    return { status, text, headers: new Headers(response.headers) };
   }
 
   async #check(method: string, path: string, response: TextResponse): Promise<void> {

@@ -6,12 +6,12 @@ import { TemplateJob } from "../../src/index.ts";
 import { member } from "../support/members.ts";
 
 describe.skipIf(process.platform === "win32")("a template's commands", () => {
-  let folder: string;
+  let directory: string;
   beforeAll(() => {
-    folder = mkdtempSync(join(tmpdir(), "serf-template-job-"));
-    writeFileSync(join(folder, "in"), "{% for m in members %}{{ m.name }} {% endfor %}");
+    directory = mkdtempSync(join(tmpdir(), "serf-template-job-"));
+    writeFileSync(join(directory, "in"), "{% for m in members %}{{ m.name }} {% endfor %}");
   });
-  afterAll(() => rmSync(folder, { recursive: true }));
+  afterAll(() => rmSync(directory, { recursive: true }));
 
   async function update(
     name: string,
@@ -19,14 +19,14 @@ describe.skipIf(process.platform === "win32")("a template's commands", () => {
   ): Promise<{ outcome: string; reports: readonly string[] }> {
     const reports: string[] = [];
     const job = await TemplateJob.open(
-      { source: join(folder, source), target: join(folder, name), command },
-      { check, report: (text) => void reports.push(text.replaceAll(`${folder}/`, "")) },
+      { source: join(directory, source), target: join(directory, name), command },
+      { check, report: (text) => void reports.push(text.replaceAll(`${directory}/`, "")) },
     );
     return { outcome: await job.update(members), reports };
   }
 
   it("run even if the template reads an unknown field, and that field is reported", async () => {
-    writeFileSync(join(folder, "wrong"), "{{ members[0].address }}");
+    writeFileSync(join(directory, "wrong"), "{{ members[0].address }}");
 
     expect((await update("empty", { source: "wrong", command: "echo ran" })).reports).toEqual([
       expect.stringMatching(/^wrong: a member has no field "address"/),
@@ -40,7 +40,7 @@ describe.skipIf(process.platform === "win32")("a template's commands", () => {
       outcome: "changed",
       reports: ["out was written", "reloaded"],
     });
-    expect(readFileSync(join(folder, "out"), "utf8")).toBe("a ");
+    expect(readFileSync(join(directory, "out"), "utf8")).toBe("a ");
   });
 
   it("have their failure reason reported", async () => {
@@ -59,7 +59,7 @@ describe.skipIf(process.platform === "win32")("a template's commands", () => {
   });
 
   it("may leave a server running, whose later output is still logged", async () => {
-    const go = join(folder, "go");
+    const go = join(directory, "go");
     const server = `(until test -e ${go}; do sleep 0.02; done; echo a log line; echo alive >&2) &`;
 
     const { reports } = await update("served", { command: server });
@@ -69,20 +69,20 @@ describe.skipIf(process.platform === "win32")("a template's commands", () => {
   });
 
   it("are retried after a restart if they failed, even if the file is unchanged", async () => {
-    const command = `test -e ${join(folder, "up")} && echo loaded`;
+    const command = `test -e ${join(directory, "up")} && echo loaded`;
     await update("again", { command });
-    writeFileSync(join(folder, "up"), "");
+    writeFileSync(join(directory, "up"), "");
 
     expect(await update("again", { command })).toEqual({
       outcome: "unchanged",
       reports: ["loaded"],
     });
     expect(await update("again", { command })).toEqual({ outcome: "unchanged", reports: [] });
-    expect(readdirSync(folder).filter((name) => name.includes("again"))).toEqual(["again"]);
+    expect(readdirSync(directory).filter((name) => name.includes("again"))).toEqual(["again"]);
   });
 
   it("do not run again for an unchanged name with invalid Unicode", async () => {
-    writeFileSync(join(folder, "quoted"), "{{ members[0].name | shell }}");
+    writeFileSync(join(directory, "quoted"), "{{ members[0].name | shell }}");
     const options = { source: "quoted", members: [member("a\udcff")] };
     await update("bytes", options);
 
@@ -90,7 +90,7 @@ describe.skipIf(process.platform === "win32")("a template's commands", () => {
   });
 
   it("never log control characters from member data", async () => {
-    writeFileSync(join(folder, "tags"), "{% for t in members[0].tags %}{{ t[1] }}{% endfor %}");
+    writeFileSync(join(directory, "tags"), "{% for t in members[0].tags %}{{ t[1] }}{% endfor %}");
     const members = [member("a\u009b", { "k\u001b[2J\n": "\u001b]0;x\u0007\u202e" })];
 
     const { reports } = await update("escapes", {

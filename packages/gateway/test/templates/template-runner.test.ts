@@ -7,15 +7,15 @@ import { TemplateRunner } from "../../src/templates/template-runner.ts";
 import { member } from "../support/members.ts";
 import { ScriptedAgent } from "../support/scripted-agent.ts";
 
-let folder: string;
+let directory: string;
 let agent: ScriptedAgent;
 let reports: string[];
 let runner: TemplateRunner;
 
 beforeEach(async () => {
-  folder = mkdtempSync(join(tmpdir(), "template-runner-"));
+  directory = mkdtempSync(join(tmpdir(), "template-runner-"));
   writeFileSync(
-    join(folder, "in"),
+    join(directory, "in"),
     '{% for m in members %}{% if m.status == "alive" %}{{ m.name }} {% endif %}{% endfor %}',
   );
   agent = new ScriptedAgent();
@@ -26,7 +26,7 @@ beforeEach(async () => {
 });
 afterEach(() => {
   runner.close();
-  rmSync(folder, { recursive: true, force: true });
+  rmSync(directory, { recursive: true, force: true });
 });
 
 /**
@@ -35,10 +35,10 @@ afterEach(() => {
  * @param commands - maps each output file name to the command that runs after the file is written.
  */
 async function start(commands: Readonly<Record<string, string>>): Promise<void> {
-  const report = (text: string): void => void reports.push(text.replaceAll(`${folder}/`, ""));
+  const report = (text: string): void => void reports.push(text.replaceAll(`${directory}/`, ""));
   const jobs = await Promise.all(
     Object.entries(commands).map(([name, command]) => {
-      const spec = { source: join(folder, "in"), target: join(folder, name), command };
+      const spec = { source: join(directory, "in"), target: join(directory, name), command };
       return TemplateJob.open(spec, { check: "", report });
     }),
   );
@@ -47,7 +47,7 @@ async function start(commands: Readonly<Record<string, string>>): Promise<void> 
 
 const patience = { timeout: 30_000 };
 const file = (name = "out"): string =>
-  existsSync(join(folder, name)) ? readFileSync(join(folder, name), "utf8") : "";
+  existsSync(join(directory, name)) ? readFileSync(join(directory, name), "utf8") : "";
 const fail = (...names: readonly string[]): void => {
   agent.list = agent.list.map((each) =>
     names.includes(each.name) ? { ...each, status: "failed" } : each,
@@ -107,10 +107,10 @@ describe("TemplateRunner", () => {
   it("reloads the template on request, and keeps the old template after an error", async () => {
     const following = runner.follow();
 
-    writeFileSync(join(folder, "in"), "{% if %}");
+    writeFileSync(join(directory, "in"), "{% if %}");
     runner.reload();
     await expect.poll(() => reports.join(), patience).toContain("out keeps its old template");
-    writeFileSync(join(folder, "in"), "{{ members.size }}");
+    writeFileSync(join(directory, "in"), "{{ members.size }}");
     runner.reload();
 
     await expect.poll(file, patience).toBe("3");
@@ -121,7 +121,7 @@ describe("TemplateRunner", () => {
 
 describe.skipIf(process.platform === "win32")("the commands of a TemplateRunner", () => {
   it("run once for several files, after all are written", async () => {
-    const command = `cd ${folder}; cat one two >>loaded`;
+    const command = `cd ${directory}; cat one two >>loaded`;
     await start({ one: command, two: command });
 
     expect(await runner.updateAll()).toBe(true);
@@ -129,11 +129,11 @@ describe.skipIf(process.platform === "win32")("the commands of a TemplateRunner"
   });
 
   it("run again after a failure, even if no member has changed", async () => {
-    await start({ one: `cd ${folder}; test -e up && cp one loaded` });
+    await start({ one: `cd ${directory}; test -e up && cp one loaded` });
     expect(await runner.updateAll()).toBe(false);
 
     const following = runner.follow();
-    writeFileSync(join(folder, "up"), "");
+    writeFileSync(join(directory, "up"), "");
 
     await expect.poll(() => file("loaded"), patience).toBe("a b c ");
     runner.close();
@@ -143,7 +143,7 @@ describe.skipIf(process.platform === "win32")("the commands of a TemplateRunner"
 
   it("are killed when the runner closes", async () => {
     await start({
-      one: `cd ${folder}; trap 'echo >ended; exit' TERM; sleep 60 & echo >started; wait`,
+      one: `cd ${directory}; trap 'echo >ended; exit' TERM; sleep 60 & echo >started; wait`,
     });
     const updated = runner.updateAll();
     await expect.poll(() => file("started"), patience).toBe("\n");

@@ -5,17 +5,17 @@ import { ResponseDispatcher } from "../../../src/rpc/client/response-dispatcher.
 import { RpcError } from "../../../src/rpc/client/rpc-error.ts";
 
 let table: ResponseDispatcher;
-let told: unknown[];
+let callbacks: unknown[];
 beforeEach(() => {
   table = new ResponseDispatcher();
-  told = [];
+  callbacks = [];
 });
 
 function call(seq: bigint, hasBody: boolean): void {
   table.expectReply(seq, {
     hasBody,
-    onReply: (error, body) => told.push([seq, error, body && decode(body)]),
-    onLost: (error) => told.push([seq, error.code]),
+    onReply: (error, body) => callbacks.push([seq, error, body && decode(body)]),
+    onLost: (error) => callbacks.push([seq, error.code]),
   });
 }
 
@@ -30,7 +30,7 @@ describe("ResponseDispatcher (RPC specification §12)", () => {
 
     feed({ Error: "", Seq: 2 }, { Error: "", Seq: 1 }, { Members: [] });
 
-    expect(told).toEqual([
+    expect(callbacks).toEqual([
       [2n, "", undefined],
       [1n, "", { Members: [] }],
     ]);
@@ -44,7 +44,7 @@ describe("ResponseDispatcher (RPC specification §12)", () => {
     feed({ Error: "Unsupported command", Seq: 3 });
     feed({ Error: "Handshake required", Seq: 4 });
 
-    expect(told).toEqual([
+    expect(callbacks).toEqual([
       [1n, "2/2 nodes reported failure", { NumErr: 2 }],
       [2n, "Authentication required", undefined],
       [3n, "Unsupported command", undefined],
@@ -58,31 +58,34 @@ describe("ResponseDispatcher (RPC specification §12)", () => {
     feed({ Error: "", Seq: 99 }, { Members: [] }, { Error: "", Seq: 98 }, { Error: "", Seq: 1 });
     feed({ agent: {} });
 
-    expect(told).toEqual([[1n, "", { agent: {} }]]);
+    expect(callbacks).toEqual([[1n, "", { agent: {} }]]);
   });
 
   it("hands records to their stream until it is unsubscribed", () => {
     table.subscribe(7n, {
-      onRecord: (body) => told.push(decode(body)),
-      onLost: () => told.push("lost"),
+      onRecord: (body) => callbacks.push(decode(body)),
+      onLost: () => callbacks.push("lost"),
     });
 
     feed({ Error: "", Seq: 7 }, { Log: "a" });
     table.unsubscribe(7n);
     feed({ Error: "", Seq: 7 }, { Log: "b" });
 
-    expect(told).toEqual([{ Log: "a" }]);
+    expect(callbacks).toEqual([{ Log: "a" }]);
   });
 
   it("fails all pending calls, including a call with a partial response", () => {
     call(1n, true);
     call(2n, false);
-    table.subscribe(3n, { onRecord: () => {}, onLost: (error) => told.push([3n, error?.code]) });
+    table.subscribe(3n, {
+      onRecord: () => {},
+      onLost: (error) => callbacks.push([3n, error?.code]),
+    });
     feed({ Error: "", Seq: 1 });
 
     table.close(new RpcError("client-closed", "client closed"), { wasWanted: false });
 
-    expect(told).toEqual([
+    expect(callbacks).toEqual([
       [2n, "client-closed"],
       [1n, "client-closed"],
       [3n, "client-closed"],

@@ -29,9 +29,9 @@ function decodeRecord(command: string, body: Uint8Array): unknown {
  * @returns the decoded errors and bodies for each request, keyed by the request's index, command
  *   and sequence number.
  */
-function understand(conversation: Conversation, segmentBytes: number): Map<string, unknown[]> {
+function replay(conversation: Conversation, segmentBytes: number): Map<string, unknown[]> {
   const table = new ResponseDispatcher();
-  const heard = new Map<string, unknown[]>();
+  const decoded = new Map<string, unknown[]>();
   const waiting = [...requestsOf(conversation).entries()];
   /**
    * Registers the next request that has this sequence number. If several requests share a number,
@@ -43,7 +43,7 @@ function understand(conversation: Conversation, segmentBytes: number): Map<strin
     if (next === undefined) return;
     const [index, { command }] = next;
     const items: unknown[] = [];
-    heard.set(`${index} ${command} ${seq}`, items);
+    decoded.set(`${index} ${command} ${seq}`, items);
     const codec = isCommandName(command) ? commandCodecs[command].response : null;
     table.expectReply(BigInt(seq), {
       hasBody: codec !== null,
@@ -61,13 +61,13 @@ function understand(conversation: Conversation, segmentBytes: number): Map<strin
     });
   };
   for (const { seq } of requestsOf(conversation)) {
-    if (![...heard.keys()].some((key) => key.endsWith(` ${seq}`))) makeNext(seq);
+    if (![...decoded.keys()].some((key) => key.endsWith(` ${seq}`))) makeNext(seq);
   }
   const bytes = Buffer.from(conversation.bytes.server, "hex");
   for (let at = 0; at < bytes.length; at += segmentBytes) {
     table.handleBytes(bytes.subarray(at, at + segmentBytes));
   }
-  return heard;
+  return decoded;
 }
 
 function recorded(conversation: Conversation): Map<string, unknown[]> {
@@ -102,7 +102,7 @@ describe("ResponseDispatcher", () => {
     (_, conversation) => {
       const expected = recorded(conversation);
       for (let segmentBytes = 1; segmentBytes <= 16; segmentBytes += 1) {
-        expect(understand(conversation, segmentBytes)).toEqual(expected);
+        expect(replay(conversation, segmentBytes)).toEqual(expected);
       }
     },
   );

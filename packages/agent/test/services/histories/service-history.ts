@@ -88,7 +88,7 @@ class History {
   /** The machines whose most recent start used an image of another machine's disk. */
   readonly #clones = new Set<Machine>();
   readonly #checkedRevisions = new WeakMap<object, number>();
-  readonly #calendar: SkippingClock;
+  readonly #catalogueClock: SkippingClock;
   #image: SavedFile | undefined;
   #skipsNextPartition: boolean;
   #partitioned: readonly string[] = [];
@@ -98,9 +98,9 @@ class History {
   constructor(seed: number) {
     this.#random = new SeededRandom(seed).toFunction();
     this.#network = createTestNetwork({ seed, latencyMs: this.#pick([1, 5, 40]) });
-    this.#calendar = new SkippingClock(this.#network.clock);
+    this.#catalogueClock = new SkippingClock(this.#network.clock);
     this.#skipsNextPartition = seed % UNSKIPPED_EVERY !== 0;
-    const world = { network: this.#network, calendar: this.#calendar };
+    const world = { network: this.#network, calendar: this.#catalogueClock };
     this.#machines = NAMES.map((name) => new Machine(world, name, this.#configOf(name)));
     const networks = new SeededRandom(seed).fork("network");
     if (networks.chance(0.5)) return;
@@ -195,7 +195,7 @@ class History {
     this.#record(`${kind} of ${durationMs < 24 * HOUR_MS ? "hours" : "days"}`, `${durationMs}`);
     for (const [machine, lostMs] of this.#lostMs) this.#lostMs.set(machine, lostMs + durationMs);
     this.#skipsNextPartition ||= !isSkipped;
-    if (isSkipped) this.#calendar.skip(durationMs);
+    if (isSkipped) this.#catalogueClock.skip(durationMs);
     else await this.#wait(durationMs);
     await this.#wait(100);
   }

@@ -59,7 +59,7 @@ export class Machine {
    */
   readonly everHad = new Set<string>();
   readonly #network: SerfTestNetwork;
-  readonly #calendar: Clock;
+  readonly #catalogueClock: Clock;
   #file: SavedFile | undefined;
   #announcer: TagAnnouncer | undefined;
   #stop = (): void => {};
@@ -69,7 +69,7 @@ export class Machine {
     name: string,
     config: readonly object[],
   ) {
-    this.#calendar = calendar;
+    this.#catalogueClock = calendar;
     this.#network = network;
     this.name = name;
     this.config = config;
@@ -140,7 +140,7 @@ export class Machine {
     // because the simulated faults affect only agents and gossip, not the services themselves.
     const own = new LocalCatalogue({
       serf,
-      clock: this.#calendar,
+      clock: this.#catalogueClock,
       knowledge: () => watch.knowledge,
       warn() {},
       tryConnection: async (host) => host !== RETIRED.address,
@@ -157,7 +157,7 @@ export class Machine {
       this.#every(SAVE_MS, () => {
         this.#file = {
           lines: Array.from(own.parts(), membersJson),
-          savedMs: this.#calendar.nowMs(),
+          savedMs: this.#catalogueClock.nowMs(),
           node: this.name,
           hasFullList: own.hasFullList,
         };
@@ -178,7 +178,7 @@ export class Machine {
   #savedCatalogue() {
     if (this.#file === undefined) return undefined;
     const { lines, savedMs, hasFullList, node } = this.#file;
-    const ageMs = this.#calendar.nowMs() - savedMs;
+    const ageMs = this.#catalogueClock.nowMs() - savedMs;
     return {
       hasFullList,
       parts: lines.map((line) =>

@@ -11,12 +11,12 @@ function names(body: Uint8Array): string[] {
 
 describe("MembersResponseCache", () => {
   it("re-encodes only after a membership change", () => {
-    let asked = 0;
+    let readCount = 0;
     let memberList: readonly Member[] = [member({ name: "a" })];
     const source = {
       memberRevision: 1,
       members: () => {
-        asked += 1;
+        readCount += 1;
         return memberList;
       },
     };
@@ -29,7 +29,7 @@ describe("MembersResponseCache", () => {
     const third = body.encoded();
 
     expect(second).toBe(first);
-    expect(asked).toBe(2);
+    expect(readCount).toBe(2);
     expect([names(first), names(third)]).toEqual([["a"], ["a", "b"]]);
   });
 });

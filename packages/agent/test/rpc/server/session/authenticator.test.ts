@@ -33,7 +33,7 @@ describe("Authenticator", () => {
     const delays = Array.from({ length: 8 }, () => gate.failureDelayMs(0));
 
     expect(delays).toEqual([50, 100, 200, 400, 800, 1600, 2000, 2000]);
-    for (let tries = 0; tries < 5000; tries += 1) gate.failureDelayMs(1);
+    for (let attempt = 0; attempt < 5000; attempt += 1) gate.failureDelayMs(1);
     expect(gate.failureDelayMs(1)).toBe(DELAY_LIMIT_MS);
     expect(gate.failureDelayMs(1 + BACKOFF_RESET_MS)).toBe(50);
   });

@@ -49,7 +49,7 @@ describe("RpcConnection properties", () => {
         const bench = new ConnectionHarness({ authKey, limits }).shake();
         let inFlight = 0;
         let isClosed = false;
-        for (const [bytes, isAnswered] of segments) {
+        for (const [bytes, shouldReply] of segments) {
           bench.sendBytes(bytes);
           for (const directive of bench.takeDirectives()) {
             expect(isClosed).toBe(false);
@@ -57,7 +57,7 @@ describe("RpcConnection properties", () => {
             if (!("seq" in directive)) continue;
             inFlight += 1;
             expect(inFlight).toBeLessThanOrEqual(limits.inFlightLimit);
-            if (!isAnswered) continue;
+            if (!shouldReply) continue;
             bench.connection.reply(directive.seq, "");
             inFlight -= 1;
           }
@@ -92,7 +92,7 @@ describe("RpcConnection properties", () => {
 
 function transcript(segments: readonly Uint8Array[]): unknown[] {
   const bench = new ConnectionHarness().shake();
-  const said: unknown[] = [];
+  const output: unknown[] = [];
   for (const bytes of segments) {
     bench.sendBytes(bytes);
     for (let isBusy = true; isBusy;) {
@@ -103,7 +103,7 @@ function transcript(segments: readonly Uint8Array[]): unknown[] {
       }
       bench.connection.advance(bench.nowMs);
     }
-    said.push(...bench.takeValues());
+    output.push(...bench.takeValues());
   }
-  return said;
+  return output;
 }

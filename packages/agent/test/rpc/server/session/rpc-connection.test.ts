@@ -78,12 +78,12 @@ describe("RpcConnection with an authentication key", () => {
     bench.send({ Command: "no-such", Seq: 4 });
     bench.send({ Command: "auth", Seq: 5 }, { AuthKey: "s3cret" });
 
-    const refused = (Seq: number): object => ({ Error: "Authentication required", Seq });
+    const rejection = (Seq: number): object => ({ Error: "Authentication required", Seq });
     expect(bench.takeValues()).toEqual([
-      refused(1),
-      refused(2),
-      refused(3),
-      refused(4),
+      rejection(1),
+      rejection(2),
+      rejection(3),
+      rejection(4),
       { Error: "", Seq: 5 },
     ]);
     expect(bench.takeActions()).toEqual([
@@ -113,14 +113,14 @@ describe("RpcConnection with an authentication key", () => {
   it("limits messages to 4 KiB until the client authenticates", () => {
     const large = { Command: "event", Seq: 9 };
     const body = { Name: "x", Payload: new Uint8Array(5_000), Coalesce: false };
-    const stranger = new ConnectionHarness({ authKey: "s3cret" }).shake();
+    const unauthenticated = new ConnectionHarness({ authKey: "s3cret" }).shake();
     const operator = new ConnectionHarness({ authKey: "s3cret" }).shake();
 
-    stranger.send(large, body);
+    unauthenticated.send(large, body);
     operator.send({ Command: "auth", Seq: 1 }, { AuthKey: "s3cret" }, large, body);
 
-    expect(stranger.takeErrors()).toEqual(["Authentication required"]);
-    expect(stranger.takeActions().at(-1)).toEqual(close);
+    expect(unauthenticated.takeErrors()).toEqual(["Authentication required"]);
+    expect(unauthenticated.takeActions().at(-1)).toEqual(close);
     expect(operator.takeActions()).toMatchObject([{ kind: "run", seq: 9n }]);
   });
 
