@@ -115,7 +115,7 @@ describe("HCL", () => {
 
 function examine(
   files: Record<string, string>,
-  flags: (folder: string) => string[] = (directory) => [`-config-dir=${directory}`],
+  flags: (directory: string) => string[] = (directory) => [`-config-dir=${directory}`],
 ) {
   const directory = mkdtempSync(join(tmpdir(), "hcl-"));
   onTestFinished(() => rmSync(directory, { recursive: true }));
