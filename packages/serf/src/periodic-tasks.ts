@@ -35,8 +35,8 @@ export class PeriodicTasks {
   }
 
   /**
-   * Schedules saving the membership Lamport clock to the snapshot, if the clock has changed. A
-   * periodic timer would needlessly wake an idle member.
+   * If the membership Lamport clock has changed, schedules a save to the snapshot. Saves are
+   * scheduled on demand, because a periodic timer would needlessly wake an idle member.
    */
   recordClockSoon(): void {
     const { clocks, nowMs, snapshot, timers } = this.#context;

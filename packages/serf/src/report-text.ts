@@ -146,8 +146,10 @@ const TEXTS: ReportTexts<SerfReport> = {
 };
 
 /**
- * Formats the warning that a peer advertises an address that points to this machine
- * (`address-misleads`). `setting` is the library option or agent flag that the warning suggests.
+ * Formats the `address-misleads` warning: a peer advertises an address that belongs to this
+ * machine.
+ *
+ * @param setting - the library option or agent flag that the warning suggests as the remedy.
  */
 export function misleadingAddressText(
   { endpoint, name }: Extract<SerfReport, { kind: "address-misleads" }>,

@@ -24,7 +24,7 @@ import {
 } from "./serf-report.ts";
 import { JitteredReplies } from "./jittered-replies.ts";
 
-/** A delivered query as the snapshot records it, which is only by its Lamport time. */
+/** The snapshot's record of a delivered query. Only the query's Lamport time is saved. */
 export interface QuerySighting {
   readonly kind: "query";
   readonly lamportTime: LamportTime;
@@ -67,17 +67,19 @@ export interface SnapshotPort {
   recordClock(memberTime: LamportTime): void;
   recordCoordinate(coordinate: Coordinate): void;
   /**
-   * Removes a member that was known before the restart, once it is no longer expected to come back.
+   * Removes a peer from the snapshot. Called when this member stops waiting for a peer that it knew
+   * before its own restart.
    */
   recordGone?(name: string): void;
   /**
-   * Records that a member known before the restart has failed or is missing. The current wall-clock
-   * time is saved as the start of its absence, unless a start time is already saved.
+   * Records that a peer that this member knew before its own restart has failed or is missing. The
+   * current wall-clock time is saved as the start of the peer's absence, unless a start time is
+   * already saved.
    */
   recordAbsent?(name: string): void;
   /**
-   * Records how far a sender session's events have been delivered. Called before `record` for each
-   * event of a session, and when events are skipped.
+   * Records how far this member has got in delivering one sender's user events. Called before
+   * `record` for each event that has an event ID, and also when events are skipped.
    */
   recordRun?(position: RunPosition): void;
   /** Records this member's cluster ID. It is called repeatedly, usually with the same ID. */
@@ -90,8 +92,9 @@ export interface SnapshotPort {
    */
   recordCall?(position: CallPosition): void;
   /**
-   * Records the hash of an event that arrived by push/pull without its event ID. The hash prevents
-   * a second delivery if the event arrives with its ID after a restart. Called before `record`.
+   * Records the hash of a user event that arrived by push/pull without its event ID. If the same
+   * event arrives with its ID after a restart, the hash identifies it as already delivered. Called
+   * before `record`.
    */
   recordCopy?(hash: number): void;
   /**
@@ -113,8 +116,9 @@ export interface RecoveredState {
   /** The members that had failed, as a map from name to `ip:port`. */
   readonly failed: ReadonlyMap<string, string>;
   /**
-   * How many milliseconds ago each member failed or went missing, including the time that this
-   * member was down. For a member with no entry, the reconnect timeout starts again from zero.
+   * How many milliseconds ago each peer failed or went missing, by name. The time during which this
+   * member was itself down is included. A peer with no entry gets the full `reconnectTimeoutMs`
+   * again.
    */
   readonly absentForMs?: ReadonlyMap<string, number> | undefined;
   readonly lamportTime: LamportTime;
@@ -124,8 +128,9 @@ export interface RecoveredState {
   /** The cluster ID that `recordCluster` saved. */
   readonly cluster?: number | undefined;
   /**
-   * The delivery offsets that `recordRun` saved, with the newest sender session last. Without them,
-   * events that were already delivered are recognised by `eventLamportTime` alone.
+   * How far this member had got in delivering the user events of each sender session, with the
+   * newest session last. `recordRun` saves these positions. Without them, only `eventLamportTime`
+   * shows which events were already delivered.
    */
   readonly runs?: readonly RunPosition[] | undefined;
   /**
@@ -160,9 +165,10 @@ export interface SerfEnvironment extends SwimEnvironment {
    */
   saveKeyring?(keys: readonly Uint8Array[], settled: (failure?: string) => void): void;
   /**
-   * Runs `action` with the current time, and then performs the directives that it produced. The
-   * state machine uses this when the application calls it without passing a time, as in
-   * `QueryEvent.respond`. If this method is omitted, such calls use the time of the previous call.
+   * Asks the driver to call `action` with the current time, and then to perform the resulting I/O.
+   * The state machine needs this for application calls that carry no time, such as
+   * `QueryEvent.respond`. If this method is omitted, those calls use the last time that the state
+   * machine was given.
    */
   enter?(action: (nowMs: number) => void): void;
 }
@@ -269,8 +275,8 @@ export class SerfContext {
   }
 
   /**
-   * Sets the lifecycle state. Any state other than `alive` first flushes the query replies that are
-   * delayed by jitter.
+   * Sets the lifecycle state. If the new state is not `alive`, any query replies that are still
+   * waiting out their jitter delay are sent first.
    */
   set state(state: InstanceState) {
     if (state !== "alive") this.replies.close(this.nowMs);

@@ -58,7 +58,7 @@ export interface SerfOptions {
   readonly swim: SwimOptions;
 
   /**
-   * How many milliseconds to wait for a leave, force-leave or tag update to finish retransmitting.
+   * How many milliseconds a leave, force-leave or tag update waits for its broadcast to finish.
    * Default 5 s.
    */
   readonly broadcastTimeoutMs: number;
@@ -69,15 +69,15 @@ export interface SerfOptions {
    */
   readonly leavePropagateDelayMs: number;
   /**
-   * If a member announces a leave but is still running after this many milliseconds, its status
-   * returns to `alive`. 0 disables this timeout. Default 60 s.
+   * How many milliseconds a peer can keep the status `leaving`. If the peer is still running after
+   * this time, its status returns to `alive`. 0 disables this timeout. Default 60 s.
    */
   readonly stuckLeavingMs: number;
 
   /**
    * The number of slots in the user event buffer, from 1 to 65,536. Each slot holds the events of
-   * one recent Lamport time, and a push/pull includes these events. An event that no longer falls
-   * within these slots is still retained until a minute after it arrived. Default 512.
+   * one recent Lamport time, and a push/pull includes these events. An event whose Lamport time has
+   * become too old for these slots is still retained until a minute after its arrival. Default 512.
    */
   readonly eventBufferSlots: number;
   /**
@@ -86,8 +86,8 @@ export interface SerfOptions {
    */
   readonly queryBufferSlots: number;
   /**
-   * The memory limit in bytes for all retained user events, as measured by `eventBytes`. Default 32
-   * MiB.
+   * The memory limit in bytes for all retained user events. Each event counts as its name and
+   * payload plus a fixed overhead (`eventBytes`). Default 32 MiB.
    */
   readonly eventBufferBytesLimit: number;
   /** The maximum total number of queries remembered for deduplication. Default 262,144. */
@@ -136,8 +136,8 @@ export interface SerfOptions {
    */
   readonly recentAnswerLimit: number;
   /**
-   * The maximum combined number of relayed query responses and responses to non-members that this
-   * member sends per second. This limits reflection attacks. Default 512.
+   * A rate limit against reflection attacks, in messages per second. It covers the query messages
+   * that this member relays or asks others to relay, and its responses to non-members. Default 512.
    */
   readonly relaysPerSecond: number;
 
@@ -183,10 +183,10 @@ export interface SerfOptions {
    */
   readonly flapTimeoutMs: number;
   /**
-   * The number of consecutive failures that triggers flap damping. A damped member keeps the status
-   * `failed` after it recovers, until it has been stable for `flapStableMs`. A restart or an
-   * explicit join ends the damping immediately. Two refuted suspicions count as one failure. 0
-   * disables damping, which matches HashiCorp Serf. Default 2.
+   * The number of consecutive failures after which flap damping applies to a member. Two refuted
+   * suspicions count as one failure. A damped member keeps the status `failed` after it recovers,
+   * until it has been stable for `flapStableMs`. A restart or an explicit join ends the damping
+   * immediately. Set this to 0 to disable damping, as in HashiCorp Serf. Default 2.
    */
   readonly flapFailureLimit: number;
   /**
@@ -384,7 +384,7 @@ export function resolveSerfOptions(input: SerfOptionsInput): ResolvedSerfOptions
     ...(!wantsLostMembers && { lostMemberLimit: 0 }),
     name: input.name,
     meta: encodeTagsWithinLimit(tags, settings.protocolVersion),
-    // Every version of Serf since 0.3 speaks version 2 of SWIM.
+    // Default to SWIM protocol version 2, which every HashiCorp Serf release since 0.3 supports.
     protocolVersion: swim.protocolVersion ?? 2,
     delegateProtocolMin: SERF_PROTOCOL_MIN,
     delegateProtocolMax: SERF_PROTOCOL_MAX,

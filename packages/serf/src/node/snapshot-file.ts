@@ -2,8 +2,8 @@
  * Crash-safe file I/O for the snapshot. The file stays usable after a killed process, a full disk
  * or a power failure. The counterpart in HashiCorp Serf is `Snapshotter` in `snapshot.go`.
  *
- * - Lines are appended within 500 ms by a timer, or at once when `written` is called. When `flush`,
- *   `leave` or `close` succeeds, the lines are synced to the disk.
+ * - A timer appends recorded lines within 500 ms. Calling `written()` appends them at once. When
+ *   `flush`, `leave` or `close` succeeds, the lines are synced to the disk.
  * - A compaction replaces the file atomically: write, sync, rename, and sync the directory. If
  *   renaming is impossible (a bind-mounted file or a read-only directory), the file is rewritten in
  *   place.
@@ -162,8 +162,8 @@ export class SnapshotFile {
   }
 
   /**
-   * Removes a member that was known before the restart from the snapshot, because this member has
-   * stopped waiting for it to return.
+   * Removes a peer from the snapshot. Called when this member stops waiting for a peer that it knew
+   * before its own restart.
    */
   recordGone(name: string): void {
     this.#note((nowMs) => this.#log.recordGone(name, nowMs));
@@ -199,8 +199,8 @@ export class SnapshotFile {
   }
 
   /**
-   * Records the hash of an event that arrived without its event ID. After a restart, the hash
-   * prevents a second delivery if the event arrives again with its ID.
+   * Records the hash of a user event that arrived without its event ID. If the same event arrives
+   * with its ID after a restart, the hash identifies it as already delivered.
    */
   recordCopy(hash: number): void {
     this.#note((nowMs) => this.#log.recordCopy(hash, nowMs));
@@ -212,9 +212,9 @@ export class SnapshotFile {
   }
 
   /**
-   * Whether there are no buffered lines and no file operations in progress. This can also be true
-   * after a failed write, when the buffered lines have been discarded and only a later compaction
-   * will save them.
+   * Whether no lines are buffered and no file operation is in progress. This does not guarantee
+   * that everything is in the file. A failed write discards the buffered lines, and their content
+   * is not saved until the next compaction.
    */
   get isSettled(): boolean {
     return this.#isClosed || (this.#workCount === 0 && this.#log.pendingLength === 0);
@@ -370,8 +370,8 @@ export class SnapshotFile {
   }
 
   /**
-   * Rewrites the file from the in-memory state. A failure is always reported. It only causes a
-   * rejection if the existing file is missing lines because of an earlier failure.
+   * Rewrites the file from the in-memory state. A failure is always reported. The promise rejects
+   * only if an earlier failure has left the existing file incomplete.
    */
   async #compact(): Promise<void> {
     const beganMs = this.#clock.nowMs();

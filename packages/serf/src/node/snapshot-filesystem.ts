@@ -14,7 +14,7 @@ import { refuseSpecialFile } from "./special-file.ts";
 
 /** A file open for writing. */
 export interface SnapshotHandle {
-  /** Appends all bytes. If it rejects, some of them may be in the file. */
+  /** Appends all of `bytes`. If the promise rejects, some of the bytes may have been written. */
   append(bytes: Uint8Array): Promise<void>;
   /** Truncates the file to the given length. */
   truncate(lengthBytes: number): Promise<void>;
@@ -99,7 +99,8 @@ export function snapshotFilesystemOn(platform: NodeJS.Platform): SnapshotFilesys
     },
     syncDirectory: (path) => syncDirectory(dirname(path)),
     followLinks,
-    // Leftovers of any age can be removed, since only one member uses a snapshot at a time.
+    // Remove temporary files however recent they are. Only one member uses a snapshot at a time, so
+    // no other process can still be writing them.
     removeLeftovers: (path) => removeLeftovers(path, 0),
   };
 }

@@ -56,9 +56,10 @@ export interface StartSerfOptions extends ProtocolOptions, RetryJoinOptions {
    */
   readonly ignoreOldEvents?: boolean;
   /**
-   * @internal Whether the caller has seeds that it will join itself after startup, in which case
-   *   `ready` waits for a peer. The agent sets this, because it opens its ports before it joins.
-   *   The caller must pass the join results to `noteSeeds` and log a long wait itself.
+   * @internal Set this if the caller will join seeds itself after startup. `ready` then waits until
+   *   a peer is found. The agent sets this, because it opens its ports before it joins. The caller
+   *   must pass the join results to `noteSeeds`. It must also log its own warning if the wait is
+   *   long.
    */
   readonly joinsLater?: boolean;
 
@@ -104,10 +105,10 @@ export interface StartSerfOptions extends ProtocolOptions, RetryJoinOptions {
    */
   readonly eventBufferLimit?: number;
   /**
-   * Receives every event immediately and in order. With `snapshotPath`, delivery waits until the
-   * event is recorded in the snapshot, so that it is not delivered again after a crash. An error
-   * thrown by this callback becomes an uncaught exception. Default: no callback, so events are only
-   * available through `events()`.
+   * A callback that receives every event in order. Events are delivered immediately unless
+   * `snapshotPath` is set. In that case, each event is first written to the snapshot, so that it is
+   * not delivered again after a crash. An error thrown by this callback becomes an uncaught
+   * exception. Default: no callback, so events are only available through `events()`.
    */
   readonly onEvent?: (event: SerfEvent) => void;
   /**
@@ -186,8 +187,8 @@ const KNOWN_OPTIONS = new Set([
 ]);
 
 /**
- * Maps each commonly misplaced or misnamed option to the correct form, which a warning then
- * suggests. An example is a SWIM option given outside `swim`.
+ * Maps common mistakes in option names to the correct option, which a warning suggests. For
+ * example, `seeds` maps to `join`, and a SWIM option given at the top level maps to `swim.<name>`.
  */
 const NESTED_SWIM_OPTIONS = new Map<string, string>([
   ...swimOptionNames
@@ -214,7 +215,10 @@ export function checkStartOptions(options: StartSerfOptions): void {
   checkRetryJoin(options);
 }
 
-/** Extracts the protocol options, which `resolveSerfOptions` validates. */
+/**
+ * Returns the options that are meant for the core, omitting those that `startSerf` handles itself.
+ * The result is not validated until it reaches `resolveSerfOptions`.
+ */
 export function protocolOptions(options: StartSerfOptions): ProtocolOptions {
   const entries = Object.entries(options).filter(([name]) => !Object.hasOwn(START_KINDS, name));
   return Object.fromEntries(entries) as ProtocolOptions;

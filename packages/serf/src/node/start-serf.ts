@@ -75,8 +75,9 @@ export async function startSerf(options: StartSerfOptions = {}): Promise<LocalSe
 }
 
 /**
- * Like `startSerf`, but also calls `onOverflow` when user events never reached this member. These
- * calls and the `onEvent` calls are made in the same order as the items in the event stream.
+ * Like `startSerf`, but also calls `onOverflow` to report user events that never reached this
+ * member. `onOverflow` and `onEvent` are called in the order in which `events()` yields the same
+ * items.
  */
 export async function startSerfWithOverflowListener(
   given: StartSerfOptions,
@@ -167,7 +168,8 @@ function launch(
       // The core shuts itself down after it loses a name conflict. In that case, close the sockets
       // and files too.
       if (report.kind !== "shut-down" || report.reason !== "name-conflict") return;
-      // File errors have already been reported, and `closed` resolves regardless.
+      // Ignore errors from closing. File errors have already been reported, and `serf.closed`
+      // resolves even if closing fails.
       serf?.closeBecause(report.reason).catch(() => undefined);
     },
     ...(options.onTransportReport && { onTransportReport: options.onTransportReport }),

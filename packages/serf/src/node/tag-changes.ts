@@ -8,7 +8,8 @@ import type { Tags } from "../member.ts";
 import type { RunningSerf } from "./running-serf.ts";
 
 /**
- * Merges a member's service tags into the tags that the application requested.
+ * A hook that adjusts the tags that the application passes to `setTags` or `updateTags`. It is used
+ * to merge in the tags that announce the member's services.
  *
  * @param deleted - the names of the tags that the application explicitly deleted.
  */
@@ -42,8 +43,8 @@ export function updatedTags(serf: RunningSerf, change: Partial<TagChange>): Tags
 }
 
 /**
- * Warns if `setTags` removed the tag that marks a drain. This is easy to do by accident, because
- * `setTags` replaces all tags, and it sends traffic back to the drained instances too early.
+ * Warns if `setTags` removed the tag that marks a drain. Removing that tag sends traffic back to
+ * the drained instances. This is easy to do by accident, because `setTags` replaces all tags.
  */
 export function warnOfEndedDrain(before: Tags, after: Tags): void {
   const ended = Object.keys(before).find((tag) => isDrainTag(tag) && !Object.hasOwn(after, tag));

@@ -10,9 +10,9 @@ export interface HasMember<Serf extends RunningSerf = RunningSerf> {
 }
 
 /**
- * Throws a `TypeError` if the caller passed a node instead of its member, `node.serf`. Other
- * objects are not checked, so an object that implements only part of the member interface is
- * accepted.
+ * Throws a `TypeError` if the caller passed the result of `startNode` where its `serf` property was
+ * expected. Any other value is accepted, including an object that implements only part of the
+ * member interface.
  */
 export function rejectNodeArgument(given: object): void {
   if (!("serf" in Object(given))) return;

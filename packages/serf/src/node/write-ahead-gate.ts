@@ -7,8 +7,8 @@
  * commit).
  *
  * A broken disk does not block delivery. If a write fails, events are delivered anyway. If a write
- * hangs, the waiting events are delivered in order once they have waited `holdMs`, number
- * `heldLimit`, or total 8 MiB.
+ * hangs, the waiting events are delivered in order as soon as one of three limits is reached: a
+ * wait of `holdMs`, a count of `heldLimit` events, or a total size of 8 MiB.
  *
  * Deviation: HashiCorp Serf delivers first and writes within 500 ms. If it is killed in between, it
  * delivers the event again after the restart.
@@ -84,7 +84,10 @@ export class WriteAheadGate<Event> {
     this.#sizeOf = options.sizeOf ?? (() => 0);
   }
 
-  /** Delivers the event: at once if nothing waits to be written, otherwise after the write. */
+  /**
+   * Delivers an event once the snapshot's pending lines have been written. If no write is pending,
+   * the event is delivered immediately.
+   */
   push(event: Event): void {
     this.#heldBytes += this.#sizeOf(event);
     const isFree = this.#isBypassed || (!this.#isWaiting && this.#log.isSettled);

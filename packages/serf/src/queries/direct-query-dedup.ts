@@ -1,9 +1,10 @@
 /**
- * A sliding anti-replay window for direct queries, keyed by session and sequence number.
+ * A sliding anti-replay window for direct queries. Each query carries its requester's session ID
+ * and a sequence number within that session.
  *
- * Queries can arrive out of order, so each sequence number is stored for a minute. After it
- * expires, that number and all lower numbers of the session are rejected. The snapshot stores the
- * highest number of each session.
+ * Queries can arrive out of order, so each received sequence number is remembered individually for
+ * a minute. After that minute, the number and all lower numbers of the same session are rejected.
+ * The snapshot stores the highest number of each session.
  */
 import { BoundedQueue } from "@x/swim/queue/internal";
 import { setBounded } from "../core/bounded-map.ts";
@@ -27,7 +28,10 @@ export class DirectQueryDedup {
   /** The replay window of each requester, keyed by session ID, least recently used first. */
   readonly #sessions = new Map<number, RequesterSession>();
   readonly #remembered: BoundedQueue<{ session: RequesterSession; number: number; atMs: number }>;
-  /** Sessions whose last query is older than this Lamport time may have been evicted. */
+  /**
+   * A session may have been evicted if its last query had a Lamport time below this value. A query
+   * that old from an unknown session could be a replay, so it is rejected.
+   */
   #evictedBelow: LamportTime = 0n;
 
   constructor(context: SerfContext) {
@@ -41,8 +45,9 @@ export class DirectQueryDedup {
   }
 
   /**
-   * Classifies a query, and records it if it is new. A query from an unknown session is subject to
-   * the same Lamport time window as a gossiped query.
+   * Returns whether a query is new, a duplicate or too old, and records the query if it is new. If
+   * its session is unknown, a query is too old when its Lamport time is more than
+   * `queryBufferSlots` behind the query clock, or when the session may have been evicted.
    */
   admit(
     { number, run: id }: EventId,

@@ -2,12 +2,14 @@
  * Direct (unicast) queries. A query that targets a few members by name is sent straight to those
  * members, so that it puts no load on the rest of the cluster.
  *
- * A direct query carries the next Lamport time but does not advance the query clock. Otherwise the
- * clocks of the requester and its targets would run ahead of the cluster, and they would soon
- * reject other members' queries as too old. Receivers deduplicate direct queries by their `serial`
- * field instead (`direct-query-dedup.ts`).
+ * A direct query carries the current Lamport time of the query clock, but does not advance that
+ * clock. Otherwise the clocks of the requester and its targets would run ahead of the cluster, and
+ * they would soon reject other members' queries as too old. Many direct queries can therefore share
+ * a Lamport time, so receivers deduplicate them by the `serial` field, which holds a session ID and
+ * sequence number (`direct-query-dedup.ts`).
  *
- * To route around a broken path as gossip does, an unanswered query falls back to TCP and relays.
+ * The direct path to a target may be broken, so an unanswered query is also sent over TCP and
+ * through other members (relays).
  *
  * HashiCorp Serf handles a direct query like any other query with the no-broadcast flag.
  *
@@ -37,11 +39,14 @@ export const DIRECT_FLAGS: number = QueryFlag.noBroadcast | QueryFlag.direct;
 /** After this many gossip intervals, retransmissions also use TCP and relays. */
 const FALLBACK_STEP = 4;
 /**
- * The number of relays, picked at random for each retransmission. It matches the number of members
- * that SWIM uses for an indirect probe.
+ * The number of members that relay a retransmitted query to its target. They are picked at random
+ * each time. SWIM uses the same number of members for an indirect probe.
  */
 const RELAY_COUNT = 3;
-/** The number of relays for the response to a relayed query. */
+/**
+ * The number of members that relay the response to a direct query that itself arrived through a
+ * relay.
+ */
 export const RESPONSE_RELAY_COUNT = 2;
 /**
  * The maximum delay between retransmissions, in gossip intervals. The cap ensures that a target
@@ -50,8 +55,8 @@ export const RESPONSE_RELAY_COUNT = 2;
 const MAX_BACKOFF_STEPS = 16;
 
 /**
- * The minimum interval between the query clock increments that are made for HashiCorp Serf
- * responders (`advanceClockPast`).
+ * The minimum interval between increments of the query clock by `advanceClockPast`, which runs when
+ * a HashiCorp Serf member responds to a direct query.
  */
 const CLOCK_STEP_MS = 10_000;
 
@@ -147,7 +152,8 @@ export class DirectQueries {
       for (const name of unresponsive) {
         const copy = retransmissionTo(name, query);
         const bytes = copy === query.message ? encoded : encodeSerfMessage(copy);
-        // If an ack arrives while this copy is waiting for a TCP connection, drop the copy.
+        // A retransmission may have to wait for a TCP connection. Drop it if the target acks in the
+        // meantime, because it could run the query again on a target that has restarted.
         const hadAcked = query.acked.has(name);
         const isWanted = (): boolean => !query.isEnded && query.acked.has(name) === hadAcked;
         this.#transmit(name, bytes, { path: "any", nowMs: atMs, isWanted });
@@ -165,11 +171,13 @@ export class DirectQueries {
   }
 
   /**
-   * Advances the query clock after a HashiCorp Serf member responds to a direct query. Direct
-   * queries normally reuse one Lamport time. That member has saved this time in its snapshot, so
-   * after a restart it would reject further queries with the same time.
+   * Advances the query clock after a HashiCorp Serf member responds to a direct query. HashiCorp
+   * Serf saves the query's Lamport time in its snapshot, and after a restart it rejects queries
+   * with that time. Direct queries normally share one Lamport time, so without this increment the
+   * restarted member would reject them all.
    *
-   * Increments are rate-limited so that the rest of the cluster can keep up through push/pull.
+   * Other members learn of these increments through push/pull. The increments are rate-limited so
+   * that this clock does not run far ahead of theirs.
    */
   advanceClockPast(lamportTime: LamportTime, nowMs: number): void {
     const { clocks, timers } = this.#context;
@@ -181,8 +189,8 @@ export class DirectQueries {
   }
 
   /**
-   * Sends the query through relays. Every copy has the same `serial`, so the target runs the query
-   * only once.
+   * Sends the query to its target through other members. All copies carry the same session ID and
+   * sequence number, so the target runs the query only once.
    */
   #relay(name: string, message: QueryMessage, nowMs: number): void {
     const context = this.#context;

@@ -17,8 +17,8 @@ import type { QueryParameters } from "./query-parameters.ts";
 const CONFLICT_QUERY = "_serf_conflict";
 
 /**
- * The CPU budget for matching one query's filters against all members, in work units. Using all of
- * it takes at most half a second.
+ * The CPU budget for matching one query's filters against all members, in regex matching steps.
+ * This many steps take at most half a second.
  */
 const EXPECTED_WORK_LIMIT = 6_000_000;
 

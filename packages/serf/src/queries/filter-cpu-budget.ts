@@ -6,8 +6,9 @@
 import type { TokenBucket } from "@x/swim/core/internal";
 
 /**
- * The refill rate and capacity of the token bucket, in regex matching steps. This many steps take
- * about 80 ms at worst.
+ * The CPU budget per second for the filters of received queries, in regex matching steps. This many
+ * steps take about 80 ms at worst. The value is both the refill rate and the capacity of the token
+ * bucket.
  */
 export const FILTER_WORK_PER_SECOND = 1_000_000;
 

@@ -51,7 +51,8 @@ export class LargeResponseThrottle {
   }
 
   #sendDue(nowMs: number): void {
-    // Reinserting a requester moves it to the end of the map, so this loop visits it again.
+    // Each iteration handles one response. A requester with more responses is reinserted at the end
+    // of the map, so this loop reaches it again after the other requesters.
     for (const [requester, queue] of this.#waiting) {
       const [response] = queue;
       const isExpired = response === undefined || nowMs > response.deadlineMs;

@@ -27,20 +27,21 @@ import type { SerfContext } from "../serf-context.ts";
 import { attempt, decodeMessageOf } from "../wire/message-codec.ts";
 
 /**
- * The number of unanswered pings after which the other member that claims this name is considered
- * unresponsive.
+ * The number of pings sent to another member that claims this member's name. If none is acked, that
+ * member is considered unresponsive.
  */
 const PING_COUNT = 3;
 /**
- * How long to postpone the vote if the other member that claims this name does not respond, in
- * probe intervals. If peers still list that member as alive after this time, it is running but
- * unreachable from the local member. For comparison, the maximum suspicion timeout with 1,000
- * members is 96 probe intervals.
+ * The grace period, in probe intervals, for another member that claims this member's name but does
+ * not respond to pings. The vote on who keeps the name is postponed for this long. If peers still
+ * list that member as alive afterwards, it is running and merely unreachable from here. For
+ * comparison, the maximum suspicion timeout with 1,000 members is 96 probe intervals.
  */
 const SILENT_RIVAL_GRACE_PROBES = 150;
 /**
- * A conflict is considered over if it has not been reported for this many grace periods. An ongoing
- * conflict is reported at every push/pull, which happens far more often even in a large cluster.
+ * A name conflict is considered over if SWIM has not reported it for this many grace periods
+ * (`SILENT_RIVAL_GRACE_PROBES`). SWIM reports an ongoing conflict at every push/pull, and even in a
+ * large cluster the push/pull interval is far shorter than this.
  */
 const CONFLICT_EXPIRY_GRACE_PERIODS = 10;
 
@@ -93,8 +94,9 @@ export class NameConflicts {
   }
 
   /**
-   * Returns whether the vote has been postponed for long enough for an unresponsive claimant of
-   * this member's name. The grace period restarts whenever the claimant's address changes.
+   * Returns whether the grace period has expired for a member that claims this member's name but
+   * does not respond to pings. The vote is postponed until then. The grace period restarts whenever
+   * the claimant's address changes.
    */
   #hasGraceExpired({ endpoint }: SwimMember): boolean {
     const { nowMs, options } = this.#context;

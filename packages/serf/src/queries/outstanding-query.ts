@@ -33,13 +33,14 @@ export interface OutstandingQuery {
   readonly listener: QueryListener;
   readonly endsEarly: boolean;
   /**
-   * Whether the caller asked for acks. If `runsOnce` is set, the wire message may request acks even
-   * when this is false.
+   * Whether the caller asked for acks. Even if it did not, the query may request acks for internal
+   * use, to enforce `runsOnce`.
    */
   readonly wantsAcks: boolean;
   /**
-   * Whether to prevent a member that has acked the query and then restarted from running it again
-   * when it is retransmitted. See `retransmission.ts`.
+   * Whether the query must not run twice on a member that restarts. If so, a retransmission to a
+   * member that has already acked is built so that a restarted process ignores it
+   * (`retransmission.ts`).
    */
   readonly runsOnce: boolean;
   readonly wantsFailures: boolean;

@@ -2,9 +2,9 @@
  * Connectivity and path MTU probes. Each probe tests one direction and one packet size between the
  * local member and its peers.
  *
- * Gossip routes around a broken path and therefore hides it. A probe is a ping query that is sent
- * once, directly to each member, and is never forwarded. It uses only messages that HashiCorp Serf
- * understands.
+ * A probe is a ping query that is sent once, directly to each member. It is never gossiped, because
+ * gossip would route around a broken path and hide the fault. It uses only messages that HashiCorp
+ * Serf understands.
  *
  * Source: Serf specification §3.5 (no broadcast), §10.4 (relays).
  */
@@ -24,11 +24,12 @@ export interface PathProbe {
    * The network path to test.
    *
    * - `outward`: sends the query over UDP. The ack returns in a small datagram.
-   * - `inward`: asks the peer over TCP to relay an ack back over UDP. A peer that runs this
-   *   implementation uses TCP instead if the ack exceeds its datagram size limit.
+   * - `inward`: tests UDP from the peer to this member. This member sends the peer a padded ack
+   *   over TCP, and asks the peer to relay it back. If the ack exceeds the peer's datagram size
+   *   limit and the peer runs this implementation, the ack returns over TCP instead.
    * - `stream`: sends the query over TCP, padded to the size of an `inward` request.
-   * - `handshake`: performs an empty push/pull over TCP. If the push/pull fails, the ack is
-   *   preceded by a response that contains the error.
+   * - `handshake`: performs an empty push/pull over TCP, and then generates the ack locally. If the
+   *   push/pull fails, a response that contains the error comes before the ack.
    */
   readonly path: "outward" | "inward" | "stream" | "handshake";
   /**

@@ -8,10 +8,16 @@
  * Deviation: HashiCorp Serf runs every query, regardless of its age.
  */
 
-/** Delays shorter than this are attributed to a busy process rather than a pause. */
+/**
+ * How overdue a timer must be to count as a process pause. A shorter delay is attributed to a busy
+ * process.
+ */
 const MIN_PAUSE_MS = 1_000;
 
-/** The time allowed for draining the socket buffers after a pause. */
+/**
+ * For this long after a process pause, a received message is assumed to have waited in the socket
+ * buffer during the pause.
+ */
 const BACKLOG_MS = 150;
 
 /** Detects a pause by measuring how overdue the core's next timer is. */
@@ -21,8 +27,9 @@ export class ProcessPauseDetector {
   #resumedMs = -Infinity;
 
   /**
-   * Checks for a pause. Must be called first on every entry into the core. A long gap between calls
-   * counts as a pause only if a timer is overdue, because the core may simply have been idle.
+   * Checks whether the process has just resumed from a pause. Call this first whenever the driver
+   * calls into the core. A long gap between calls is not enough, because the core may simply have
+   * been idle. One of the core's timers must be overdue too.
    */
   observe(core: { nextDeadlineMs(): number }, nowMs: number): void {
     const silenceMs = nowMs - this.#lastCallMs;
@@ -34,7 +41,10 @@ export class ProcessPauseDetector {
     this.#resumedMs = nowMs;
   }
 
-  /** Returns whether a pause may have delayed a message read now by more than `durationMs`. */
+  /**
+   * Returns whether a message that is read now may have waited longer than `durationMs` in the
+   * socket buffer while the process was paused.
+   */
   mayHaveWaited(durationMs: number, nowMs: number): boolean {
     return nowMs - this.#resumedMs < BACKLOG_MS && this.#pauseMs > durationMs;
   }

@@ -2,13 +2,15 @@
  * Advances the cluster's query clock to the local Lamport time by gossiping a no-op query.
  *
  * For replay protection, a member rejects queries that are older than its deduplication window or
- * its snapshot. When a member or cluster with a higher clock joins, a push/pull advances only one
- * peer's clock. Without this broadcast, members with the higher clock would reject queries from the
- * remaining members for a push/pull interval or more.
+ * its snapshot. When a member or cluster with a higher clock joins, its push/pull advances the
+ * clock of only one peer. The other members still have a low clock, so the newcomers would reject
+ * their queries as too old. Without this broadcast, that would last for a push/pull interval or
+ * more.
  *
- * The alternative would be for a member to lower the Lamport time from its snapshot when it joins a
- * cluster with a lower clock. That would be unsafe, because a freshly started member of its old
- * cluster also has a low clock. After contact with such a member, old queries could be replayed.
+ * Alternatively, a member that joins a cluster with a lower clock could start to accept queries
+ * that are older than its snapshot. That would be unsafe, because a freshly started member of its
+ * old cluster also has a low clock, and so looks like a different cluster. After contact with such
+ * a member, old queries could be replayed.
  *
  * Deviation: HashiCorp Serf resets the query clock on a leave, and loses queries after a merge.
  */
@@ -18,10 +20,16 @@ import { encodeSerfMessage } from "../wire/message-codec.ts";
 import { PING_QUERY } from "./outstanding-query.ts";
 import { nanoseconds } from "./query-parameters.ts";
 
-/** The minimum interval between broadcasts. Also used as the timeout of the no-op query. */
+/**
+ * The minimum interval between the no-op queries that spread the local query clock. It is also the
+ * timeout of those queries.
+ */
 const SYNC_INTERVAL_MS = 5_000;
 
-/** Detects lagging query clocks in the push/pull states of peers. */
+/**
+ * Checks each peer's query clock during a push/pull, and broadcasts the local clock if the peer is
+ * far behind.
+ */
 export class QueryClockSync {
   readonly #context: SerfContext;
   #nextSyncMs = -Infinity;
@@ -33,7 +41,8 @@ export class QueryClockSync {
   /** Broadcasts the local clock if the peer lags so far that its next query would be rejected. */
   observe({ queryLamportTime, statusTimes }: PushPullStateMessage, nowMs: number): void {
     const { clocks, environment, options } = this.#context;
-    // A peer that knows no other members needs no broadcast: this push/pull updates its clock.
+    // The push/pull itself advances the peer's clock. A broadcast is needed only if the peer knows
+    // other members, whose clocks may be behind too.
     if ((statusTimes?.size ?? 0) < 2 || nowMs < this.#nextSyncMs) return;
     const lag = clocks.query.time - queryLamportTime;
     const isBeforeSnapshot = queryLamportTime <= (environment.recovered?.queryLamportTime ?? -1n);

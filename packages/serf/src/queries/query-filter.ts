@@ -30,31 +30,34 @@ export interface QueryFilterLimits {
   /** How many compiled expressions are kept for later queries. */
   readonly cachedExpressions: number;
   /**
-   * The CPU limit per query, in matching steps (regex instructions times characters of the tag
-   * value), including compilation. The default takes about 20 ms. A typical filter needs a few
-   * thousand steps.
+   * The CPU limit for evaluating one query's filters, in matching steps. A step is one regex
+   * instruction applied to one character of a tag value. Compilation also counts towards the limit.
+   * The default limit corresponds to about 20 ms. A typical filter needs a few thousand steps.
    */
   readonly work: number;
 }
 
-/** The default limits. */
+/** The default limits on the size, caching and CPU cost of filter expressions. */
 export const defaultQueryFilterLimits: QueryFilterLimits = {
   expressionBytes: DEFAULT_EXPRESSION_BYTES_LIMIT,
   cachedExpressions: 32,
   work: 250_000,
 };
 
-/** How many steps of matching take as long as one unit of compiling (see `re2-cost.ts`). */
+/**
+ * Converts the compile cost of a regex into matching steps. One unit of `estimateRe2Cost` takes
+ * about as long as this many steps.
+ */
 const WORK_PER_COMPILE_UNIT = 100;
 /**
- * The cost of estimating an expression's compilation cost, in matching steps per character of the
- * expression.
+ * The CPU cost of running `estimateRe2Cost` itself, in matching steps per character of the pattern.
  */
 const WORK_PER_ESTIMATED_CHARACTER = 10;
 
 /**
- * A cached expression is compiled again after this many matched characters. In the worst case the
- * engine stores a state for each character, so this limits the memory of a malicious expression.
+ * A cached expression is discarded and recompiled once it has processed this many characters of
+ * input. The RE2 engine can store a new state for every input character, so a malicious expression
+ * could otherwise keep growing in memory.
  */
 const RECOMPILE_AFTER_CHARACTERS = 4096;
 
@@ -89,9 +92,10 @@ export class QueryFilterMatcher {
    * Whether all filters match.
    *
    * @param filters - the encoded filters. `undefined` matches every member.
-   * @param name - this member's name, compared byte for byte.
+   * @param name - the name of the member to test. Node filters compare it byte for byte.
    * @param onInvalid - receives the error message for an invalid filter, which never matches.
-   * @param charge - charges uncached work to the CPU budget.
+   * @param charge - deducts the cost of compiling and matching from the CPU budget. Cache hits are
+   *   free.
    * @throws {FilterBudgetExhausted} if the CPU budget runs out.
    */
   matches(

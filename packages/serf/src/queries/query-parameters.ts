@@ -38,14 +38,15 @@ export interface QueryParameters {
   /** @internal Sends a connectivity probe instead of a normal query. Used by `serf doctor`. */
   readonly probe?: PathProbe;
   /**
-   * @internal Delivers the errors of typed handlers as responses. Used by typed queries, which can
-   *   decode these errors.
+   * @internal Whether to deliver error responses, which a typed query's handler sends when it
+   *   fails. Otherwise they are dropped. Typed queries set this, because they can decode these
+   *   responses.
    */
   readonly wantsFailures?: boolean;
   /**
-   * @internal Sends the query straight to its targets even with a `relayFactor`, instead of
-   *   gossiping it. Used to fetch service documents, because gossiping every member's request would
-   *   load the whole cluster.
+   * @internal Sends the query straight to its targets even if it has a `relayFactor`, which
+   *   normally causes it to be gossiped. Requests for service documents set this. Every member
+   *   makes such requests, so gossiping them would load the whole cluster.
    */
   readonly staysDirect?: boolean;
   /** @internal Reruns the query if the target restarts before responding. Used by `askMember`. */

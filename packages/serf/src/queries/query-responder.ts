@@ -46,7 +46,11 @@ const RESPONSE_CACHE_BYTES = 8 * 1_048_576;
  */
 const LATE_DUPLICATE_MS = 2_000;
 
-/** The maximum number of queries deferred by a process pause or an exhausted filter budget. */
+/**
+ * The maximum number of skipped queries that can still run if they are retransmitted. A query is
+ * skipped if it may have expired during a process pause, or if the CPU budget for filters is used
+ * up.
+ */
 const DEFERRED_LIMIT = 256;
 
 /** The maximum reply jitter, as a fraction of the time left until the query's deadline. */
@@ -95,8 +99,9 @@ export class QueryResponder {
   readonly #matcher = new QueryFilterMatcher();
   readonly #budget = new TokenBucket(FILTER_WORK_PER_SECOND);
   /**
-   * The keys of queries that were skipped because of a process pause or an exhausted filter budget,
-   * oldest first. Such a query is processed if the requester retransmits it.
+   * The keys of skipped queries, oldest first. A query is skipped if it may have expired during a
+   * process pause, or if the CPU budget for filters is used up. It gets another chance to run if
+   * the requester retransmits it.
    */
   readonly #deferred = new Map<string, true>();
   /**
@@ -104,7 +109,7 @@ export class QueryResponder {
    * advance the query clock, so they cannot be deduplicated by Lamport time.
    */
   readonly #directDedup: DirectQueryDedup;
-  /** Deduplicates direct queries that have no `serial`. */
+  /** Deduplicates direct queries that carry no session ID and sequence number (`serial`). */
   readonly #seenDirect: ExpiringMap<string, true>;
   readonly #largeResponses: LargeResponseThrottle;
   readonly #responseCache: ExpiringMap<string, CachedResponse>;
@@ -226,8 +231,9 @@ export class QueryResponder {
   }
 
   /**
-   * Copies the requester's details so that the cache does not retain the message buffer. An
-   * oversized name from a non-member is dropped, because the address is enough to respond.
+   * Copies the requester's name and address, so that the response cache does not keep the received
+   * message's buffer in memory. If the requester is not a member and its name is too long, the name
+   * is left empty, because the address is enough to respond.
    */
   #copyRequester(message: QueryMessage): Requester | undefined {
     const requester = requesterOf(message);
@@ -279,12 +285,13 @@ export class QueryResponder {
   }
 
   /**
-   * Sends a response, with protection against amplification attacks. A response is large if it
-   * exceeds both `queryResponseSizeLimit` and the datagram size, which only direct queries allow.
+   * Sends a response, with protection against amplification attacks. A response counts as large if
+   * it exceeds both `queryResponseSizeLimit` and the datagram size. Only a direct query can have
+   * such a response.
    *
-   * Large responses go only to live members, because the reply address may be spoofed. If the
-   * requester has only just joined and is still unknown here, it gets the response when it
-   * retransmits the query after its join has arrived.
+   * Large responses go only to live members, because the reply address may be spoofed. A requester
+   * that has only just joined may still be unknown here. Once this member has learnt of the join,
+   * the next retransmission of the query gets the response.
    *
    * @returns whether the response was sent or queued.
    */
@@ -332,7 +339,8 @@ export class QueryResponder {
       return this.#matcher.matches(message.filters, name, tags, report, charge);
     } catch (error) {
       if (!(error instanceof FilterBudgetExhausted)) throw error;
-      // Defer the query. The requester receives no ack, so it will retransmit.
+      // Set the query aside without sending an ack. If the requester retransmits the query, the
+      // filters are evaluated again.
       setBounded(this.#deferred, keyOf(message), true, DEFERRED_LIMIT);
       report("query ignored: the filters of recent queries were too expensive to evaluate");
       return false;
@@ -341,8 +349,8 @@ export class QueryResponder {
 
   #retransmitResponse(message: QueryMessage, key: string, nowMs: number): void {
     const cached = this.#responseCache.find(key, nowMs);
-    // Respond through relays if a direct query has a `relayFactor`. The requester sets it when the
-    // direct path has not worked.
+    // If a direct query goes unanswered, the requester resends it through relays and sets
+    // `relayFactor`. The direct path may be broken, so respond through relays too.
     const route = isDirect(message) && message.relayFactor > 0 ? "relayed" : "direct";
     if (cached === undefined || cached.retransmitsLeft[route] === 0) return;
     const { requester, deadlineMs } = cached.target;
@@ -369,8 +377,9 @@ export class QueryResponder {
 }
 
 /**
- * Returns whether many members may respond to this message. A node name filter implies few
- * responders, because only a few names fit in a query.
+ * Returns whether many members may respond to this message. For a unicast message, the `askedMany`
+ * flag decides. A gossiped query is assumed to reach many members unless it filters by member name,
+ * because only a few names fit in a query.
  */
 function reachesMany({ filters = [], flags }: QueryMessage): boolean {
   if ((flags & QueryFlag.noBroadcast) !== 0) return (flags & QueryFlag.askedMany) !== 0;
@@ -378,8 +387,8 @@ function reachesMany({ filters = [], flags }: QueryMessage): boolean {
 }
 
 /**
- * Returns the deduplication key. Each requester numbers its direct queries independently, so their
- * keys include the requester's session or address.
+ * Returns the key under which a query is deduplicated. Two requesters can give their direct queries
+ * the same number, so the key of a direct query includes the requester's session ID or address.
  */
 function keyOf(message: QueryMessage): string {
   if (!isDirect(message)) return `${message.lamportTime}:${message.id}`;

@@ -85,15 +85,16 @@ export interface QueryHandle {
 export type LocalDelivery = (message: QueryMessage, encoded: Uint8Array, nowMs: number) => void;
 
 /**
- * A query accepts acks and responses from up to twice as many names as there are known members,
- * plus this many. The margin allows for members that are not yet known.
+ * The allowance for responders that this member does not know yet. A query accepts acks and
+ * responses from at most 2 · known members + this many senders.
  */
 const UNKNOWN_RESPONDER_ALLOWANCE = 32;
 
 /**
- * Queries normally request acks even if the caller does not, to make retransmission safe. Once this
- * many queries are outstanding, new queries stop doing so, because the extra acks of a burst would
- * crowd responses out of the receive buffer.
+ * The number of outstanding queries at which new queries stop requesting acks that the caller did
+ * not ask for. Such acks normally keep a retransmission from running the query twice
+ * (`retransmission.ts`). In a burst of queries, however, they would crowd responses out of the
+ * receive buffer.
  */
 const IMPLICIT_ACK_QUERY_LIMIT = 64;
 
@@ -188,8 +189,8 @@ export class Queries {
     const isAck = (message.flags & QueryResponseFlag.ack) !== 0;
     if (isAck && !query.wantsAcks) {
       if (!query.runsOnce) return this.#drop(message, "ack-unwanted");
-      // The caller did not ask for acks. This ack was requested only to make retransmission safe,
-      // so keep it from the caller and the metrics.
+      // The caller did not ask for acks, so hide this ack from the caller and the metrics. It was
+      // requested only so that retransmissions do not run the query again after a restart.
       if (query.expected.has(message.from)) query.acked.add(message.from);
       return;
     }
@@ -257,9 +258,9 @@ export class Queries {
   }
 
   /**
-   * Whether to set the query's ack flag. Acks may be requested even if the caller does not want
-   * them, because they show which members already have the query and must not run it again after a
-   * restart (`retransmission.ts`).
+   * Returns whether to set the query's ack flag. The flag may be set even if the caller does not
+   * want acks. An ack shows that a member has the query, so that retransmissions can avoid running
+   * it again if that member restarts (`retransmission.ts`).
    */
   #requestsAcks(name: string, parameters: QueryParameters): boolean {
     if (parameters.ack === true) return true;
@@ -268,8 +269,9 @@ export class Queries {
   }
 
   /**
-   * Returns sequential IDs from a random start. Random IDs would collide among thousands of direct
-   * queries with the same Lamport time.
+   * Returns the next query ID. IDs count up from a random start. Thousands of direct queries can
+   * share one Lamport time, so fully random IDs would sometimes give two queries the same time and
+   * ID.
    */
   #takeId(): number {
     const id = this.#nextId ?? Math.floor(this.#context.random() * ID_LIMIT);

@@ -16,8 +16,8 @@ const BRACKET_CLASS_COST = 10;
 const ANY_CHARACTER_COST = 4;
 
 /**
- * The number of characters that can be case-folded for one cost unit. To compile a case-insensitive
- * range, the engine visits every character in it.
+ * To compile a case-insensitive range such as `(?i)[a-z]`, the engine visits every character in the
+ * range. Visiting this many characters costs one unit.
  */
 const FOLDED_CHARACTERS_PER_UNIT = 200;
 /** The highest code point affected by case folding. Source: `MAX_FOLD` in re2js. */
@@ -39,8 +39,8 @@ const CLASS_ITEM = new RegExp(`\\[:[^\\]]*:\\]|${UNICODE_CLASS.source}|\\\\[^]?|
 /** Matches one token of a pattern. A `]` at the start of a character class is a literal. */
 const PART = new RegExp(
   [
-    // Tokens that are not operands themselves: `*`, `+`, `?`, an empty `\Q\E` and flag groups. A
-    // repetition count that follows one of them applies to the token before it.
+    // Tokens that a repetition count skips over: `*`, `+`, `?`, an empty `\Q\E` and flag groups.
+    // For example, the count in `a(?i){3}` applies to `a`.
     String.raw`(?<transparent>[*+?]|\\Q\\E|\(\?[a-zA-Z-]*\))`,
     String.raw`(?<quoted>\\Q[^]*?(?:\\E|$))`,
     `(?<unicode>${UNICODE_CLASS.source})`,
@@ -71,7 +71,10 @@ interface Cost {
 export function estimateRe2Cost(pattern: string): number {
   /** A stack of running totals, one per open group. Index 0 is the whole expression. */
   const groups: Cost[] = [{ parsing: 0, instructions: 0 }];
-  /** The cost of the latest token or group, which a repetition count may still multiply. */
+  /**
+   * The cost of the latest token or group. It is not yet in its group's total, because a following
+   * count such as `{3}` would multiply it.
+   */
   let last: Cost = { parsing: 0, instructions: 0 };
   const next = (part: Cost): void => {
     const group = groups.at(-1) as Cost;

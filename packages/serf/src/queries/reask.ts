@@ -3,8 +3,8 @@
  *
  * A member that has already seen the query recognises it by its Lamport time and ID, and either
  * ignores it or resends the cached response (`query-responder.ts`). A retransmission to many
- * members carries the `askedMany` flag. Those members add jitter to their responses, and fall back
- * to TCP only on the final attempt.
+ * members carries the `askedMany` flag, which makes those members add jitter to their responses. In
+ * that case, only the final retransmission makes them resend over TCP as well as UDP.
  */
 import type { RegistryEntry } from "../members/member-registry.ts";
 import type { SerfContext } from "../serf-context.ts";
@@ -16,14 +16,15 @@ import { hasFullyResponded, type OutstandingQuery } from "./outstanding-query.ts
 import { retransmissionTo } from "./retransmission.ts";
 
 /**
- * The number of members to retry first when most responses are missing. If one of them responds,
- * the cause is packet loss and not a missing handler, so the remaining members are retried too.
+ * The size of the sample of members that is retried first when most responses are missing. The
+ * cause could be packet loss, or that most members have no handler for the query. If a sampled
+ * member responds, packet loss is assumed and the remaining members are retried too.
  */
 const SAMPLE_COUNT = 4;
 
 /**
- * Scales the retry limit with the cluster size. Each retransmission goes to at most
- * `reaskMemberLimit` members for every group of this many expected responders.
+ * The number of expected responders that share one `reaskMemberLimit`. For example, with 600
+ * expected responders, each retry round goes to at most 3 · `reaskMemberLimit` members.
  */
 const MEMBERS_PER_LIMIT = 256;
 
@@ -49,10 +50,10 @@ export function scheduleReasks(context: SerfContext, query: OutstandingQuery, no
 }
 
 /**
- * Returns whether responses may be missing because most members have no handler for the query.
- * Retransmitting to all of them would double the traffic for nothing, so the caller retries only a
- * sample until a sampled member responds. Internal queries, such as key operations, always have a
- * handler.
+ * Returns whether the query looks as if most members have no handler for it, judging by how few
+ * have responded. Retransmitting such a query to every silent member would double the traffic for
+ * nothing. The caller therefore retries only a sample, until a sampled member responds. Internal
+ * queries, such as key operations, always have a handler.
  */
 function mayBeUnhandled(query: OutstandingQuery): boolean {
   const { expected, answered, message } = query;
@@ -61,8 +62,8 @@ function mayBeUnhandled(query: OutstandingQuery): boolean {
 }
 
 /**
- * Returns the live members that have yet to respond. Members that have acked are sorted last,
- * because they may simply have no handler.
+ * Returns the live members that have yet to respond, in the order in which to retry them. Members
+ * that have acked come last: they received the query, and may simply have no handler for it.
  */
 function unresponsiveMembers(
   { name, registry }: SerfContext,

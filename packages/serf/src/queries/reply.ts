@@ -40,8 +40,8 @@ export class Reply {
   }
 
   /**
-   * Implements `QueryEvent.respond`. Unlike the `answer` method, this enters the protocol core
-   * through the driver, so application code can call it at any time.
+   * Implements `QueryEvent.respond`, which application code can call at any time. It runs `answer`
+   * through the driver, which supplies the current time and performs the resulting I/O.
    */
   readonly respond = (payload: Payload): void => {
     const bytes = payloadBytes(payload) ?? NO_PAYLOAD;

@@ -72,8 +72,9 @@ export class ResponseSender {
   }
 
   /**
-   * Resends a lost response over both UDP, for latency, and TCP, for reliability. Only this
-   * implementation retransmits queries, so the requester is known to accept both transports.
+   * Resends a response after the requester has retransmitted its query. The response goes over both
+   * UDP, for latency, and TCP, for reliability. HashiCorp Serf never retransmits queries, so the
+   * requester runs this implementation and is known to accept both transports.
    *
    * @param transports - `one` uses only the original transport, to avoid flooding the requester
    *   with TCP connections when many members respond.
@@ -93,8 +94,9 @@ export class ResponseSender {
   }
 
   /**
-   * Returns whether the requester is the local member or a live member at the claimed address. Uses
-   * the SWIM state, so a member held as failed by flap damping counts as alive.
+   * Returns whether the requester is the local member, or a live member at the address that the
+   * query gives. A member that is running, but that flap damping still shows as `failed`, counts as
+   * live.
    */
   isAlive(requester: Requester): boolean {
     const state = this.#context.swim.member(requester.name)?.state;
@@ -164,7 +166,8 @@ export class ResponseSender {
       sameAddress(entry.swimMember.addressBytes, address);
     const named = registry.find(node);
     if (named !== undefined) return matchesAddress(named) ? named : undefined;
-    // HashiCorp Serf releases from before 2020 omit the name, so search by address.
+    // HashiCorp Serf releases from before 2020 omit the target's name from a relay message, so
+    // search by address.
     return node === "" ? registry.entries().find(matchesAddress) : undefined;
   }
 

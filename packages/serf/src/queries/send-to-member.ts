@@ -22,8 +22,9 @@ export interface SendOptions {
 }
 
 /**
- * Returns whether a message fits in a datagram. The check is conservative, because the limit
- * reserves a two-byte length prefix that only compound messages need.
+ * Returns whether a message fits in a datagram. The check is slightly too strict:
+ * `payloadBytesLimit` reserves two bytes for a length prefix, which a message that is sent alone
+ * does not need.
  */
 export function fitsDatagram({ queues }: SerfContext, message: Uint8Array): boolean {
   return message.length + USER_TYPE_BYTES <= queues.payloadBytesLimit;

@@ -61,7 +61,10 @@ class WorkerApi {
     await this.member.close();
   }
 
-  /** Starts closing the member, and returns the number of unsent events. */
+  /**
+   * Starts closing the member. Returns how many of the member's own user events may not have
+   * reached any peer.
+   */
   close(): number {
     let unsentCount = 0;
     // Ignore errors here. `run` awaits the same promise and passes any error to the parent thread.

@@ -24,8 +24,8 @@ import { MsgpackScanner } from "@x/swim/wire/internal";
 export type Parse<Value> = (value: unknown) => Value;
 
 /**
- * The limit on a payload's nesting depth. It keeps payloads within the depth that `MsgpackScanner`
- * accepts when the receiver validates them.
+ * The limit on a payload's nesting depth. The receiver validates each payload with
+ * `MsgpackScanner`, which has a depth limit of its own, so the sender must stay within it.
  */
 const DEPTH_LIMIT = 31;
 

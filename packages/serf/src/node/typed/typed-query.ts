@@ -170,8 +170,8 @@ export function defineQuery<Question, Answer>(
           event.respond(answer);
         } catch (cause) {
           const problem = problemOf("unanswered", { name, from: event.sourceNode }, cause);
-          // The core copies HashiCorp Serf's error message, whose prefix mentions a "key query" for
-          // every kind of query. Only RPC clients need that exact wording, so strip the prefix.
+          // Strip the prefix from the error message. The prefix is copied from HashiCorp Serf and
+          // misleadingly calls every query a "key query". Only RPC clients need that exact wording.
           const message = problem.message.replace(`${RESPOND_ERROR_PREFIX} `, "");
           if (answer === undefined) respondWithError(event, cause);
           else if (cause instanceof SerfError && cause.code === "response-too-large") {

@@ -48,8 +48,9 @@ export function subscribeTyped<Event extends UserEvent | QueryEvent, Value>(
   const events = serf.events(subscription);
   return (async function* () {
     for await (const event of events) {
-      // An overflow with a `reason` counts user events that never reached this member, so it does
-      // not concern a query subscription. Without a `reason`, the local buffer overflowed.
+      // There are two kinds of overflow. Without a `reason`, the local buffer overflowed, which
+      // affects every subscription. With a `reason`, user events never reached this member, which
+      // does not affect a subscription to queries.
       if (event.kind === "overflow" && (kind === "user" || event.reason === undefined)) {
         onProblem({ kind: "overflow", name, message: overflowMessage(event) });
       }
