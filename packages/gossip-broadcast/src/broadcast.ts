@@ -42,16 +42,18 @@ export interface Broadcast {
   readonly payload: Uint8Array;
   /**
    * Identifies what the broadcast is about, such as a member's name. The broadcast replaces any
-   * queued broadcast with the same key. An empty key is a special case: such a broadcast can
-   * replace unnamed broadcasts through `invalidates`, but is never replaced itself.
+   * queued broadcast with the same key.
+   *
+   * An empty string matches no other key, so a broadcast with an empty key is never replaced. It
+   * can still use `invalidates` to replace broadcasts that have no key.
    */
   readonly key?: string;
   /**
-   * Returns whether this broadcast replaces `other`, which is a queued broadcast that also has
-   * `invalidates` and no `key`. It must be a pure function, and is ignored if `key` is non-empty.
+   * Returns whether this broadcast replaces the queued broadcast `other`. It must be a pure
+   * function, and is ignored if `key` is non-empty.
    *
-   * Prefer `key` where possible. `enqueue` calls this function once for every such queued
-   * broadcast, which takes linear time.
+   * `enqueue` calls this function once for each queued broadcast that has `invalidates` and no
+   * `key`. That takes linear time, so prefer `key` where possible.
    */
   readonly invalidates?: (other: Broadcast) => boolean;
   /**

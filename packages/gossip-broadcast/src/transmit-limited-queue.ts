@@ -25,8 +25,9 @@ export const DEFAULT_MAX_PAYLOAD_BYTES: number = 65_507;
 
 /**
  * Thresholds for detecting that a caller has swapped the `overheadBytes` and `limitBytes`
- * arguments: an overhead as large as a packet, together with a limit as small as a header. Checking
- * only `limitBytes < overheadBytes` would reject valid calls for a nearly full packet.
+ * arguments. A call is rejected if the overhead is as large as a packet and the limit is as small
+ * as a header. The simpler test `limitBytes < overheadBytes` would reject valid calls for a nearly
+ * full packet.
  */
 const SWAPPED = { minOverheadBytes: 256, maxLimitBytes: 64 };
 
@@ -110,8 +111,10 @@ export class TransmitLimitedQueue {
   /**
    * Queues a broadcast and removes the earlier broadcasts that it invalidates. The new broadcast
    * gets the full number of transmissions, even if a broadcast that it replaces was already sent. A
-   * payload larger than `maxPayloadBytes` is not queued, and `finished` receives `too-large`. O(log
-   * n), plus one `invalidates` call per queued unnamed broadcast.
+   * payload larger than `maxPayloadBytes` is not queued, and `finished` receives `too-large`.
+   *
+   * Takes O(log n) time. A broadcast that uses `invalidates` also needs one call for each queued
+   * broadcast that it could replace.
    *
    * @throws any error that an `invalidates` or `finished` callback throws. The queue stays
    *   consistent.
@@ -142,8 +145,9 @@ export class TransmitLimitedQueue {
 
   /**
    * Takes as many broadcasts as fit in one packet, preferring the least transmitted, then the
-   * largest, then the newest. Each counts as transmitted even if the packet is lost. Takes O((k +
-   * t) · log n) time for k returned broadcasts and t tiers (one per transmit count).
+   * largest, then the newest. Each counts as transmitted even if the packet is lost. The running
+   * time is O((k + t) · log n), where k broadcasts are returned and the queue has t different
+   * transmit counts.
    *
    * @param overheadBytes - the framing overhead per broadcast. Must not be negative.
    * @param limitBytes - the space available, including overhead. If it is 0 or less, nothing is

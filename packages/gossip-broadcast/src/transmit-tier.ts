@@ -19,7 +19,10 @@ export class QueuedBroadcast {
   readonly broadcast: Broadcast;
   /** The broadcast's key, or `undefined` if the key is missing or empty. */
   readonly name: string | undefined;
-  /** Whether another broadcast's `invalidates` predicate can replace this broadcast. */
+  /**
+   * Whether the broadcast has `invalidates` but no `key`. Only such a broadcast can be replaced
+   * through another broadcast's `invalidates`.
+   */
   readonly isUnnamed: boolean;
   /**
    * The payload length, cached so that a later change to the payload cannot corrupt the tree order.

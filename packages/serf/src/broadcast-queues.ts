@@ -155,8 +155,9 @@ export class BroadcastQueues {
   }
 
   /**
-   * Returns whether `queueJoin` has queued an intent since the last call. These intents are tracked
-   * separately from other broadcasts, because they can wait for the next gossip round.
+   * Returns whether a join intent has been queued since the last call. If so, the caller must make
+   * sure that a gossip round is scheduled. Unlike other local broadcasts, a join intent does not
+   * trigger immediate gossip.
    */
   takeNewJoin(): boolean {
     const hadNewJoin = this.#hasNewJoin;
@@ -194,8 +195,9 @@ export class BroadcastQueues {
   }
 
   /**
-   * Queues a received message for rebroadcast. The result tells the SWIM layer whether to forward
-   * the message, and lets it count each forwarded message as sent.
+   * Queues a received message for rebroadcast. The result tells the SWIM layer whether it may also
+   * forward the message immediately. If it does, it calls the result's `countAsSent` to record that
+   * transmission.
    */
   forward(queue: QueueName, received: Uint8Array, key: string): NewsVerdict {
     if (!this.#queue(queue, unshareBytes(received), key)) return NOT_FORWARDED;

@@ -15,14 +15,15 @@
 import { TransmitLimitedQueue, type TransmitLimitedQueueOptions } from "@x/gossip-broadcast";
 
 /**
- * The size at which `#duplicateKeys` is cleared, to bound its memory. After that, each message's
- * next duplicate is ignored as if it were the first, which costs one extra transmission.
+ * The maximum size of `#duplicateKeys`, the set of messages for which a duplicate has arrived. A
+ * full set is cleared. This is nearly harmless: the next duplicate of each message is mistaken for
+ * its first, which is not counted, so the message is transmitted once more.
  */
 export const DUPLICATE_KEY_LIMIT = 1_024;
 
 /**
- * The queue counts as backlogged once at least `BACKLOG_COUNT` messages have been awaiting
- * retransmission for longer than `BACKLOG_MS`.
+ * The queue counts as backlogged once the number of messages awaiting retransmission has stayed at
+ * or above `BACKLOG_COUNT` for longer than `BACKLOG_MS`.
  */
 const BACKLOG_COUNT = 64;
 const BACKLOG_MS = 2_000;
@@ -75,8 +76,8 @@ export class FifoBroadcastQueue {
    * message awaits retransmission.
    */
   noteDuplicate(key: string): void {
-    // The first duplicate counts as zero transmissions. It may be the only copy that got through,
-    // so it does not show that the message is spreading.
+    // A single duplicate does not show that the message is spreading, because all other copies may
+    // have been lost. The first duplicate therefore counts as zero transmissions.
     if (!this.#retransmits.overhear(key, this.#duplicateKeys.has(key) ? 1 : 0)) {
       this.#duplicateKeys.delete(key);
       return;
@@ -93,7 +94,10 @@ export class FifoBroadcastQueue {
     return [...payloads, ...retransmissions];
   }
 
-  /** Like `take`, but only messages that were never sent. They count as sent `copies` times. */
+  /**
+   * Fills one packet with messages that have never been sent. `copies` is the number of recipients,
+   * each of which counts as one transmission.
+   */
   takeFresh(overheadBytes: number, limitBytes: number, copies: number): Uint8Array[] {
     const { keys, payloads } = this.#peekFresh(overheadBytes, limitBytes);
     for (const key of keys) this.countAsSent(key, copies);

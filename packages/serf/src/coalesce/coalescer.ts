@@ -32,7 +32,10 @@ const PERIOD_KINDS: Readonly<Record<keyof CoalescePeriods, ArgumentKind>> = {
   quiescentPeriodMs: argumentKinds.number,
 };
 
-/** Buffers events until the quiescent period or the coalesce period expires. */
+/**
+ * Buffers events, and releases them as one batch. The batch is due once no event has arrived for
+ * the quiescent period, or at the latest one coalesce period after its first event.
+ */
 export class Coalescer {
   readonly #policy: CoalescePolicy;
   readonly #periods: CoalescePeriods;
@@ -81,7 +84,7 @@ export class Coalescer {
     return nowMs >= this.nextDeadlineMs() ? this.flush() : [];
   }
 
-  /** Closes the window immediately and returns the coalesced events. */
+  /** Returns the coalesced events without waiting for their deadline, and empties the buffer. */
   flush(): readonly SerfEvent[] {
     this.#coalesceDeadlineMs = Infinity;
     this.#quiescentDeadlineMs = Infinity;

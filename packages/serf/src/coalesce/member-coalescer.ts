@@ -101,7 +101,7 @@ export class MemberCoalescer implements CoalescePolicy {
     this.#pending.clear();
     const changes = Array.from(membersByKind, ([kind, members]) => ({ kind, members }));
     const events = [...departures, ...changes];
-    // Updates come last, so that a member joins before it is updated.
+    // Put updates last, so that the application sees a member's join before its update.
     return updated.length === 0 ? events : [...events, { kind: "member-update", members: updated }];
   }
 
@@ -119,8 +119,9 @@ export class MemberCoalescer implements CoalescePolicy {
   }
 
   /**
-   * Returns whether coalescing would hide a departure that the application needs to see. This
-   * applies when a member last reported as joined has been reaped or has changed its address.
+   * Whether a member's failure or leave must be delivered even though a later event has superseded
+   * it. This is the case if the application last saw the member join, and the member has since been
+   * reaped or has rejoined at another address.
    */
   #hidesDeparture(name: string, { change, member: { endpoint } }: PendingMember): boolean {
     const lastDelivered = this.#delivered.get(name);

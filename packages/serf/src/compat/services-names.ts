@@ -17,7 +17,8 @@ export {
   /** @deprecated Use `instancesOf`, which reads a member's tags. */
   WITHHELD_TAG,
   /**
-   * @deprecated Use `tags` and `document` of the state that `applyChange` of `@x/services` returns.
+   * @deprecated Call `applyChange` from `@x/services`, and use the resulting state's `tags` and
+   *   `document`.
    */
   announcement,
   /** @deprecated Use `applyChange` of `@x/services`, which checks names, fields and limits. */
@@ -31,7 +32,8 @@ export {
   /** @deprecated Use `startDrain`, `endDrain`, `isDrained` and `drainReason`. */
   drainTagName,
   /**
-   * @deprecated Use `tags` and `document` of the state that `applyChange` of `@x/services` returns.
+   * @deprecated Call `applyChange` from `@x/services`, and use the resulting state's `tags` and
+   *   `document`.
    */
   encodeDocument,
   /** @deprecated Use `applyChange` of `@x/services`, which checks names, fields and limits. */
@@ -74,15 +76,18 @@ export {
    */
   wouldBeUsable,
   /**
-   * @deprecated Use `tags` and `document` of the state that `applyChange` of `@x/services` returns.
+   * @deprecated Call `applyChange` from `@x/services`, and use the resulting state's `tags` and
+   *   `document`.
    */
   type AnnouncedInstance,
   /**
-   * @deprecated Use `tags` and `document` of the state that `applyChange` of `@x/services` returns.
+   * @deprecated Call `applyChange` from `@x/services`, and use the resulting state's `tags` and
+   *   `document`.
    */
   type Announcement,
   /**
-   * @deprecated Use `tags` and `document` of the state that `applyChange` of `@x/services` returns.
+   * @deprecated Call `applyChange` from `@x/services`, and use the resulting state's `tags` and
+   *   `document`.
    */
   type AnnouncementInput,
   /**
@@ -90,7 +95,8 @@ export {
    */
   type DocumentTag,
   /**
-   * @deprecated Use `tags` and `document` of the state that `applyChange` of `@x/services` returns.
+   * @deprecated Call `applyChange` from `@x/services`, and use the resulting state's `tags` and
+   *   `document`.
    */
   type HashedDocument,
   /**
@@ -107,8 +113,8 @@ export {
   type ServiceDocument,
 } from "@x/services/internal";
 export {
-  /** @deprecated Use `respond` of a query. */
+  /** @deprecated Use the query's `respond` method. */
   answerBytes,
-  /** @deprecated Use `respond` of a query. */
+  /** @deprecated Use the query's `respond` method. */
   respondWithin,
 } from "../services/response-size-limit.ts";

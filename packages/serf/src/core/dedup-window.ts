@@ -7,8 +7,8 @@
  *
  * Deviation: HashiCorp Serf limits the number of slots but not their size. Here each item has a
  * weight, and `weightLimit` bounds the total weight. When that limit is reached, the oldest slots
- * are evicted. Items with their Lamport times are rejected from then on, so nothing is delivered
- * twice.
+ * are evicted. From then on, any item with the Lamport time of an evicted slot is rejected, so
+ * nothing is delivered twice.
  *
  * Source: Serf specification §10.2.
  */

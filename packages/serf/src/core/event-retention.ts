@@ -1,8 +1,8 @@
 /** The retention periods for user events. All members must use the same values. */
 
 /**
- * How long a member retains a user event, unless the byte limit evicts it earlier. It is also the
- * longest time that later events from the same sender wait for a missing event.
+ * How long a member retains a user event at least, unless the event log reaches its byte limit.
+ * This is also how long a missing event can hold up the later events from the same sender.
  */
 export const EVENT_RETENTION_MS = 60_000;
 /**

@@ -9,14 +9,14 @@
 import type { TimerTable } from "@x/swim/core/internal";
 
 /**
- * How long events and queries are held back at most while they wait for the first push/pull,
- * measured from the first join request.
+ * The longest time that outbound events and queries wait for the first push/pull. It is measured
+ * from the first join request.
  */
 export const MAX_HOLD_MS = 5_000;
 /**
- * The time allowed for the cluster to learn about a join. It is a safety margin for comparing an
- * event's time with a join time. For example, an event that appears to precede a join by less than
- * this is still delivered to the new member.
+ * How long the cluster is assumed to need to learn about a join. Comparisons between an event's
+ * time and a join time use this as a safety margin. For example, a new member still delivers an
+ * event that seems to have been sent one second before it joined.
  */
 export const JOIN_PROPAGATION_MS = 2_000;
 

@@ -2,11 +2,11 @@ import type { SwimOptions } from "@x/swim";
 import { profileTiming } from "@x/swim/core/internal";
 
 /**
- * Converts a grace period from probe intervals to milliseconds.
+ * Converts a grace period from a number of probe intervals to milliseconds.
  *
- * If failure detection is tuned to be slower than the profile's defaults, the grace period grows,
- * because it must outlast a suspicion. Faster settings do not shorten the grace period, because
- * outages last just as long and other members may still use the defaults.
+ * A grace period must outlast the suspicion of a member. It therefore grows if the options make
+ * failure detection slower than the profile's defaults. Faster options do not shorten it, because
+ * network outages last just as long, and other members may still use the defaults.
  */
 export function gracePeriodMs(intervalCount: number, options: SwimOptions): number {
   const defaults = profileTiming(options.profile);

@@ -2,11 +2,11 @@
  * A Lamport clock with overflow protection. Its value is the next time to use. The counterpart in
  * HashiCorp Serf is `lamport.go`.
  *
- * Deviation: HashiCorp Serf accepts any time, so one message with time 2^64 − 1 wraps its clock to
- * 0, and peers then ignore its messages as stale. Here every member accepts all times up to
- * `MAX_UNCHECKED_TIME`, regardless of its own clock, so members cannot disagree about whether such
- * a jump is valid. Above that value, the clock advances only in steps too small to cause an
- * overflow in practice. Source: Serf specification §20 item 20.
+ * Deviation: HashiCorp Serf accepts any time. One message with time 2^64 − 1 therefore wraps a
+ * member's clock to 0, and peers then ignore that member's messages as stale. Here a clock may jump
+ * freely only up to `MAX_UNCHECKED_TIME`. This limit is the same for all members, so they always
+ * agree on whether such a jump is valid. Above the limit, a clock advances only in steps too small
+ * to cause an overflow in practice. Source: Serf specification §20 item 20.
  *
  * Source: Serf specification §4; Lamport, "Time, Clocks, and the Ordering of Events", 1978.
  */
@@ -22,14 +22,14 @@ export const CLOCK_JUMP_THRESHOLD: bigint = 2n ** 40n;
 /** Received Lamport times up to this value are always accepted, however far the clock must jump. */
 export const MAX_UNCHECKED_TIME: LamportTime = 2n ** 62n;
 /**
- * The most that one received time may advance the clock beyond `MAX_UNCHECKED_TIME`. It takes 2^38
- * such steps to reach `IMPOSSIBLE_TIME`.
+ * The largest step by which one received time may advance the clock once it is above
+ * `MAX_UNCHECKED_TIME`. It takes 2^38 such steps to reach `IMPOSSIBLE_TIME`.
  */
 export const STEP_LIMIT: bigint = 2n ** 24n;
 /**
- * Replaces `STEP_LIMIT` for messages that are not gossiped, which advance only the receiver's
- * clock. It is much smaller than the query deduplication window, so after such a step the receiver
- * does not reject other members' queries as too old.
+ * The largest clock step above `MAX_UNCHECKED_TIME` for a message that is not gossiped. Such a
+ * message advances only the receiver's clock. If that clock ran further ahead than the query
+ * deduplication window, the receiver would reject other members' queries as too old.
  */
 const UNICAST_STEP_LIMIT = 64n;
 /**
@@ -43,9 +43,12 @@ export const IMPOSSIBLE_TIME: LamportTime = 2n ** 63n;
 const MAX_JOIN_TIME: LamportTime = (MAX_UNCHECKED_TIME + IMPOSSIBLE_TIME) / 2n;
 
 /**
- * Where a received Lamport time came from: a gossiped message (`message`), a message that is not
- * gossiped (`private`), the response to this member's join (`join`), or any other push/pull
- * (`state`).
+ * Where a received Lamport time came from:
+ *
+ * - `message`: a gossiped message.
+ * - `private`: a message that is not gossiped.
+ * - `join`: the response to this member's join.
+ * - `state`: any other push/pull.
  */
 export type TimeSource = "message" | "private" | "state" | "join";
 

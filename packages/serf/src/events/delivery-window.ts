@@ -57,7 +57,10 @@ export class DeliveryWindow {
     return this.#next - 1;
   }
 
-  /** Skips missing events up to the first buffered event or `before`, and returns their count. */
+  /**
+   * Skips the missing events at the start of the window, and returns their count. Stops at the
+   * first buffered event or at the sequence number `before`, whichever is lower.
+   */
   skipGap(before: number): number {
     const count = Math.max(0, Math.min(before, this.#buffered.lowest ?? before) - this.#next);
     this.#next += count;

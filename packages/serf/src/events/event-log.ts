@@ -1,11 +1,13 @@
 /**
  * A bounded log of user events, used for anti-entropy and for deduplication.
  *
- * An event is retained for `EVENT_RETENTION_MS`, and after that for as long as its Lamport time is
- * recent enough for push/pull to include it. The byte limit can evict it earlier. A *plain* event
- * has no event ID, because a standard-gossip peer sent it or forwarded it by push/pull. Plain
- * events are identified by Lamport time, name and payload. A plain event is rejected unless it is
- * newer than every evicted event, because it could be a duplicate that the log cannot detect.
+ * An event is retained for `EVENT_RETENTION_MS`. It stays longer if its Lamport time is still
+ * recent enough for push/pull to include it. The byte limit can evict an event earlier.
+ *
+ * A *plain* event is an event without an event ID. It comes from a standard-gossip peer, which
+ * either originated the event or dropped the ID when it passed the event on by push/pull. The log
+ * identifies plain events by Lamport time, name and payload. A plain event must be newer than every
+ * evicted event. An older one is rejected, because it could be a duplicate of an evicted event.
  *
  * Deviation: HashiCorp Serf retains only the last 512 Lamport times, and has no byte limit.
  *
@@ -40,8 +42,10 @@ export interface LoggedEvent extends Omit<UserEventMessage, "kind" | "payload" |
   /** Whether to deliver this copy to the application. False for old events and duplicates. */
   shouldDeliver: boolean;
   /**
-   * Set if this member has received a copy of the event without an event ID. The value is `old` if
-   * the copy came in a join response as an event from before the join, and `new` otherwise.
+   * Set if this event has also arrived, or has only arrived, without an event ID:
+   *
+   * - `old`: that copy came in a join response, as an event from before the join.
+   * - `new`: that copy arrived in any other way.
    */
   plainCopy: "old" | "new" | undefined;
   /**
@@ -54,10 +58,14 @@ export interface LoggedEvent extends Omit<UserEventMessage, "kind" | "payload" |
 }
 
 export class EventLog {
-  /** Events without an ID are ignored below this Lamport time, because they predate the join. */
+  /**
+   * The lowest Lamport time that is accepted for an event without an event ID. Earlier events
+   * predate this member's join or restart.
+   */
   minimumTime: LamportTime = 0n;
   /**
-   * Events below this Lamport time may have been evicted, so their duplicates cannot be detected.
+   * One past the highest Lamport time among the evicted events. Below this time, the log cannot
+   * tell whether an event without an ID is a duplicate.
    */
   evictedBelow: LamportTime = 0n;
   /** The retained events, in arrival order. */
@@ -100,8 +108,8 @@ export class EventLog {
 
   #scheduleEviction(nowMs: number): void {
     const { firstSync, registry, timers } = this.#context;
-    // Events must not expire before the first join. That join resets the timestamps of this
-    // member's own events, so that the cluster receives them as new.
+    // Do not expire events before this member first joins a cluster. The join resets the timestamps
+    // of its own events so that the cluster receives them, and they must still be in the log then.
     if (this.#isEvictionScheduled || (registry.size <= 1 && firstSync.atMs === undefined)) return;
     this.#isEvictionScheduled = true;
     timers.set(nowMs + EVICTION_INTERVAL_MS, (dueMs) => {

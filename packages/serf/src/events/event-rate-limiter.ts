@@ -2,10 +2,12 @@
  * Token-bucket rate limiting and backpressure for outgoing user events.
  *
  * Two limits apply: bytes per second for the whole cluster, and datagrams per second for this
- * member. An event is charged against the limit of which it uses the larger fraction. Every member
- * sees all events, so each member can measure the cluster's rate and queue its own events while
- * that rate is too high. To prevent starvation, each of the n members may always use 1/n of the
- * rate.
+ * member. One token bucket enforces both. An event costs the time that it would take to send under
+ * the stricter limit.
+ *
+ * Every member sees all events, so each member can measure the cluster's rate and queue its own
+ * events while that rate is too high. To prevent starvation, each of the n members may always use
+ * 1/n of the rate.
  *
  * Events are also queued until the first push/pull (`core/first-sync-barrier.ts`). A queued event
  * gets its Lamport time, and is delivered locally, only when it is sent.
@@ -35,13 +37,18 @@ const PART_OVERHEAD_BYTES = 3;
  */
 const BURST_MS = 250;
 /**
- * The maximum debt of the token bucket, in milliseconds of traffic at the full rate. HashiCorp Serf
- * members have no rate limit, so their events could otherwise cause an unbounded debt.
+ * How far the token bucket can be overdrawn, in milliseconds of traffic at the full rate. Received
+ * events are charged to the bucket too, and HashiCorp Serf members send without a rate limit.
+ * Without this cap, a flood from such a member would throttle this member long after the flood
+ * ends.
  */
 const MAX_DEBT_MS = 5_000;
 /** The interval between attempts to send queued events. */
 const RETRY_MS = 10;
-/** `waitForRoom` applies backpressure once the backlog reaches this size. */
+/**
+ * The high-water mark for events that are waiting to be sent. At this size, `waitForRoom` makes
+ * callers wait.
+ */
 const HIGH_WATER_BYTES = 65_536;
 /** The hard limit on the backlog, for callers that ignore backpressure. */
 export const BACKLOG_BYTES_LIMIT: number = 32 * 1_048_576;
@@ -99,7 +106,11 @@ export class EventRateLimiter {
     else this.#waiters.push(settled);
   }
 
-  /** Sends or queues the event. @throws {SerfError} `event-limit` if the backlog is full. */
+  /**
+   * Sends the event, or queues it if it cannot be sent yet.
+   *
+   * @throws {SerfError} `event-limit` if the backlog is full.
+   */
   send(event: OutgoingEvent, nowMs: number): void {
     if (this.#backlog.size === 0 && this.#trySending(event, nowMs)) return;
     if (this.#backlogBytes + eventBytes(event) > BACKLOG_BYTES_LIMIT) {

@@ -1,16 +1,24 @@
 /**
  * Anti-entropy for user events: members compare digests and fetch the events that gossip lost.
  *
- * 1. A peer attaches a digest, with one checksum per bucket of sessions, to an ack or a push/pull.
- * 2. This member sends a request that lists its gaps and its sessions in the differing buckets.
- * 3. The peer responds with the missing events, and reports the sessions in which it is ahead.
+ * Sender sessions are divided into buckets by session ID. A digest has one checksum per bucket.
  *
- * A member also sends requests periodically, without waiting for a digest, if it has a gap or does
- * not know a session's start offset (the first sequence number that it should deliver). Requests
- * for a start offset alternate between the session's sender and other peers. Every message is
- * self-contained. A request that times out is retried over TCP (`pending-repair-requests.ts`).
+ * 1. A peer attaches its digest to an ack or a push/pull.
+ * 2. This member compares the digest with its own, and sends a request for the buckets that differ.
+ *    The request states the highest sequence number that it knows for each session in those
+ *    buckets.
+ * 3. The peer responds with a report on each session in which it knows of later events.
+ * 4. This member requests the resulting gaps, and a peer responds with the missing events.
  *
- * Source: anti-entropy with checksums, Demers et al. (1987) §1.3; Scuttlebutt, van Renesse et al. (2008).
+ * Step 4 repeats periodically for any gap, without waiting for a digest. The same periodic requests
+ * ask for any unknown start offset (the first sequence number to deliver in a session). Requests
+ * for a start offset alternate between the session's sender and other peers.
+ *
+ * Every message is self-contained. A request that times out is retried over TCP
+ * (`pending-repair-requests.ts`).
+ *
+ * Source: anti-entropy with checksums, Demers et al. (1987) §1.3; Scuttlebutt, van Renesse et al.
+ * (2008).
  */
 import type { Member as SwimMember } from "@x/swim";
 import { TokenBucket } from "@x/swim/core/internal";
@@ -43,24 +51,30 @@ import type { SenderSession } from "./sender-session.ts";
 import { BUCKET_COUNT, type SessionTable } from "./session-table.ts";
 
 /**
- * The interval between repair rounds. Gossip gets one round to close a gap before a request is
- * sent. For a persistent gap, requests back off to one every `SLOW_ROUNDS` rounds.
+ * The interval between repair rounds, in which this member requests missing events from peers. A
+ * new gap is not requested for one round, because gossip may still fill it. If a gap persists,
+ * requests slow down to one every `SLOW_ROUNDS` rounds.
  */
 export const ROUND_MS = 200;
 const SLOW_ROUNDS = 5;
 /** How long a member keeps requesting a session's start offset before it gives up. */
 export const START_OFFSET_TIMEOUT_MS = 65_000;
-/** The maximum number of senders that get a start offset request in one round. */
+/**
+ * The maximum number of start offset requests per repair round that go directly to the sender of a
+ * session. The remaining start offsets are requested from an anti-entropy partner.
+ */
 const SENDER_LIMIT = 8;
 /**
- * A start offset from a peer is ignored if the response took longer than this. The request states
- * how long ago this member joined. If the request is delayed in transit, the peer therefore
- * computes too late a join time, and proposes an offset that skips too many events.
+ * The maximum round-trip time of a start offset request. The offset in a slower response is
+ * ignored, because it may skip too many events. A request gives this member's join time as an age,
+ * such as "5 s ago". If the request is delayed, the join therefore looks more recent to the peer
+ * than it was.
  */
 const MAX_RESPONSE_AGE_MS = 2 * JOIN_PROPAGATION_MS;
 /**
- * The rate limit for creating digests and, separately, for processing digests and requests. Each of
- * these operations scans all sessions.
+ * The rate limit for anti-entropy operations that scan all sessions. One token bucket limits the
+ * digests that are created for acks. A second bucket limits the processing of received digests and
+ * requests.
  */
 const COMPARISONS_PER_SECOND = 40;
 /**
@@ -88,20 +102,24 @@ interface RequestScope {
   readonly gaps?: readonly SequenceRange[];
   /** The sessions whose start offset is unknown. */
   readonly unknown?: readonly SenderSession[];
-  /** Whether to send a digest first, so that the partner fetches the events that it is missing. */
+  /**
+   * Set for a request that `offer` sent together with a digest. If the request times out, the TCP
+   * retry sends a digest too.
+   */
   readonly isOffer?: boolean;
 }
 
 /** The progress of anti-entropy for a session that has a gap or an unknown start offset. */
 interface RepairProgress {
   /**
-   * The `end` of the session's delivery window one round ago. Events from this sequence number on
-   * are not requested yet, because gossip may still deliver them.
+   * The `end` of the session's delivery window one round ago. Only gaps below this sequence number
+   * are requested, because gossip may still fill the newer gaps.
    */
   readonly lastEnd: number;
   /**
-   * The `end` of the session's delivery window when this repair started. Once delivery reaches this
-   * sequence number, `rounds` is reset.
+   * The sequence number that delivery must reach for this repair to be complete. It is the `end` of
+   * the delivery window when the repair started. Any gap after that starts a new repair, which
+   * counts its `rounds` afresh.
    */
   readonly goal: number;
   readonly rounds: number;
@@ -119,9 +137,9 @@ export class EventRepair {
   readonly #partners = new Map<string, true>();
   readonly #pendingRequests: PendingRepairRequests;
   /**
-   * A bitmask of the session buckets from requests that timed out. The next TCP retry includes
-   * these buckets, because another digest to reveal the difference may not arrive until the next
-   * push/pull.
+   * A bitmask of the digest buckets whose requests timed out. The next TCP retry asks for these
+   * buckets again. Otherwise, they might not be compared until the next push/pull brings a new
+   * digest.
    */
   #unansweredBuckets = 0;
   readonly #writeTokens = new TokenBucket(COMPARISONS_PER_SECOND);
@@ -168,9 +186,10 @@ export class EventRepair {
     if (!this.#context.lineage.covers(other)) this.#localSession.noteOtherCluster(nowMs);
     const mergeResult = this.#joinTimes.mergePeerLineage(other, member, nowMs);
     if (mergeResult === "adopted") {
-      // This member has adopted the peer's cluster ID, and no peer knows its previous ID. Relabel
-      // the sessions with the cluster's oldest ID, because the cluster's current ID may come from a
-      // merge that happened after this member joined.
+      // This member has adopted the peer's cluster ID. Its sessions may still name its previous ID
+      // as their origin, and no peer knows that ID, so relabel them. Use the oldest ID in the
+      // cluster's history. The current ID may belong to a cluster that merged in after this member
+      // joined.
       const { oldestCluster } = this.#context.lineage;
       for (const { timestamps } of this.#sessions.active(nowMs))
         timestamps.originCluster = oldestCluster;
@@ -179,8 +198,8 @@ export class EventRepair {
   }
 
   /**
-   * Handles an anti-entropy message, unless its sender is not a live member. Any response is sent
-   * to the sender's address in the member table.
+   * Handles an anti-entropy message from a live member, and ignores messages from anyone else. Any
+   * response goes to the sender's address in the member table.
    */
   handle(message: RepairMessage, nowMs: number): void {
     const partner = this.#admit(message, nowMs);
@@ -192,8 +211,8 @@ export class EventRepair {
   }
 
   /**
-   * Returns the response to a request whose sender is waiting on its TCP connection, or `undefined`
-   * for any other message.
+   * Handles an anti-entropy request that expects its response on the same TCP connection. Returns
+   * the encoded response, or `undefined` if the message is not such a request.
    */
   replyTo(encoded: Uint8Array, nowMs: number): Uint8Array | undefined {
     if (!this.#context.usesEventIds || !isRepairRequest(encoded)) return undefined;
@@ -216,9 +235,9 @@ export class EventRepair {
     const partner = this.#findLiveMember(message.from);
     const { cluster } = message.kind === "summary" ? message : message.lineage;
     if (partner === undefined || cluster === 0) return;
-    // Ignore a request that arrives before the first join response. That response resets the
-    // timestamps of this member's own events. Before the reset, the requester would skip those
-    // events as older than its join.
+    // Ignore requests until this member's first push/pull, which resets the timestamps of its own
+    // events to the join time. With the original timestamps, the requester would consider those
+    // events old and skip them.
     if (message.kind === "question" && this.#context.firstSync.atMs === undefined) return;
     if (message.kind !== "answer" && !this.#readTokens.take(nowMs)) return;
     this.#partners.delete(partner.name);
@@ -238,9 +257,11 @@ export class EventRepair {
     const isFresh =
       stamp === 0 || (this.#stamp(nowMs) - stamp + ID_SPAN) % ID_SPAN <= MAX_RESPONSE_AGE_MS;
     for (const report of runs) {
-      // The start offset that the peer proposes may be too high if the request was delayed, or if
-      // this member has since learned that it joined earlier than it stated. In both cases, ignore
-      // the offset so that a later round requests it again.
+      // Ignore the proposed start offset if it may skip too many events. A later round requests it
+      // again. The offset is suspect in two cases:
+      // - The response was slow (see `MAX_RESPONSE_AGE_MS`).
+      // - The last skipped event is newer than this member's join. This happens if the member has
+      //   learned of an earlier join time since it sent the request.
       const arrivalMs = this.#joinTimes.sinceMs(report.originCluster);
       const isLate = !isFresh || nowMs - report.skippedAgeMs > arrivalMs;
       if (isLate && this.#sessions.find(report.id)?.isReportable !== true) continue;
@@ -408,10 +429,11 @@ export class EventRepair {
     const { lineage, name: from } = this.#context;
     const { gaps = [], unknown = [] } = scope;
     const { session } = this.#localSession;
-    // Request an empty range of this member's own session. The peer then sends no events, but
-    // reports how many it has received, which confirms them.
+    // Ask the peer to confirm this member's own events, by requesting an empty range of them. The
+    // peer then sends no events, but reports how many it has received.
     const own = session === undefined ? [] : [{ run: session.id, first: 0, end: 0 }];
-    // Earlier releases ignore the `unknown` field, so also request the buckets of those sessions.
+    // Peers on an earlier release ignore the request's `unknown` field. To get reports on those
+    // sessions anyway, also request the digest buckets that contain them.
     const buckets = unknown.reduce(
       (all, { id }) => all | (1 << (id % BUCKET_COUNT)),
       scope.buckets ?? 0,

@@ -28,14 +28,15 @@ import {
 import type { SessionTable } from "./session-table.ts";
 
 /**
- * The largest gap whose size is counted as lost events. A real sender would need hours at the
- * maximum rate to send this many events, so a larger gap is reported as a jump in sequence numbers
- * instead.
+ * The largest gap in sequence numbers that is believed to consist of real events. A sender would
+ * need hours at the maximum rate to send this many. A larger gap is reported as
+ * `event-numbers-jumped` and as a loss of unknown size.
  */
 export const MAX_PLAUSIBLE_GAP: number = 2 ** 26;
 /**
- * The minimum time for which peers are assumed to retain an event. If the local log evicts an event
- * sooner, this member does not tell peers that the event is gone.
+ * The minimum time for which peers are assumed to retain an event. If this member evicts a younger
+ * event, other members probably still have it. This member therefore does not tell peers to stop
+ * requesting the event.
  */
 const MIN_PEER_RETENTION_MS = 10_000;
 /**
@@ -125,8 +126,9 @@ export class FifoDelivery {
     if (session.state !== "asking") return;
     const waiting = session.bufferedEvents();
     for (const event of waiting) {
-      // This event also arrived as a copy without an event ID, which was suppressed as a duplicate.
-      // The event itself is about to be skipped, so deliver that copy instead.
+      // The buffered events are about to be skipped. Some may also have arrived without an event
+      // ID, and that copy was suppressed as a duplicate. A copy without an ID needs no start
+      // offset, so deliver it now.
       if (event.plainCopy === "new") this.#release({ ...event, serial: undefined }, nowMs);
     }
     this.#applyStartOffset(session, startOffsetOnTimeout(waiting, session.window.end), nowMs);
@@ -134,9 +136,9 @@ export class FifoDelivery {
   }
 
   /**
-   * Reports one loss for each session whose start offset turns out to have been too high. This
-   * happens when a member later learns that two clusters merged earlier than it assumed (see
-   * `start-offset/README.md`).
+   * Reports a loss for each session in which this member skipped events that it should have
+   * delivered. This happens if it chose a start offset after a cluster merge, and then learns that
+   * the merge happened earlier than it assumed (see `start-offset/README.md`).
    */
   reportLateStartOffsets(nowMs: number): void {
     for (const session of this.#sessions.active(nowMs)) {
@@ -171,8 +173,9 @@ export class FifoDelivery {
     if (serial === undefined || session === undefined) return;
     this.abandonStartOffsetRequest(session, nowMs);
     this.skipMissingBefore(session, serial.number, nowMs);
-    // An event sent before its sender joined gets a new timestamp at the join, so peers may retain
-    // it for longer than this member did.
+    // Assume that peers have evicted the event too, unless it is recent or was sent before its
+    // sender joined. In the second case, the sender resets the event's timestamp when it joins, so
+    // peers may retain the event for longer.
     const isGone = nowMs - receivedMs > MIN_PEER_RETENTION_MS && serial.isBeforeJoin !== true;
     session.evict(serial.number, { isGone });
   }
@@ -194,7 +197,7 @@ export class FifoDelivery {
     if (startOffset.hasUncountedLoss === true) this.#countLoss("uncounted", nowMs);
   }
 
-  /** Releases the buffered events that are now in order. */
+  /** Passes a session's buffered events on for delivery, up to the first gap. */
   #advance(session: SenderSession, nowMs: number): void {
     for (let event; (event = session.takeNext());) {
       if (session.state === "resuming") this.#resumeAt(session, event, nowMs);
@@ -204,18 +207,18 @@ export class FifoDelivery {
     if (next < end) return void this.incompleteSessions.add(session);
     this.incompleteSessions.delete(session);
     if (session.state !== "resuming") return;
-    // The session is still resuming, so no event newer than the snapshot has arrived. If its last
-    // event was skipped, report a loss, because that event was newer than the snapshot.
+    // A session is `resuming` because its last event is presumed to be newer than the snapshot, yet
+    // no such event has arrived. If the last event was skipped, it has therefore been lost.
     if (session.goneBelow === end) this.#countLoss("uncounted", nowMs);
     session.markFollowing();
     this.#savePosition(session, next);
   }
 
   /**
-   * Handles an event of a session that is `resuming` after a restart. An event at or below the
-   * Lamport time in the snapshot was delivered before the restart, so it is suppressed. The first
-   * newer event ends the `resuming` state. If that event follows a skipped gap, the gap may have
-   * contained newer events too, so a loss is reported.
+   * Filters out the events that were delivered before a restart, while a session is `resuming`. An
+   * event is suppressed if its Lamport time is at or below the time in the snapshot. The first
+   * newer event ends the `resuming` state. If the events just before it were skipped, some of them
+   * may have been new too, so a loss may be reported.
    */
   #resumeAt(session: SenderSession, event: LoggedEvent, nowMs: number): void {
     const { clocks, options } = this.#context;
@@ -223,8 +226,8 @@ export class FifoDelivery {
     if (event.lamportTime <= savedTime) return void (event.shouldDeliver = false);
     session.markFollowing();
     const followsGap = session.goneBelow > 1 && session.goneBelow === event.serial?.number;
-    // Peers retain all events of the last `eventBufferSlots` Lamport times. If the snapshot's time
-    // is within that range, no newer event can have been evicted.
+    // Peers retain all events of the last `eventBufferSlots` Lamport times. If the snapshot is that
+    // recent, peers still have every event sent since, so the gap contained only old events.
     const isRetainedByPeers = clocks.event.time - savedTime <= options.eventBufferSlots + 1;
     const mayHaveMissedTimes = event.lamportTime > savedTime + 1n;
     if (followsGap && mayHaveMissedTimes && !isRetainedByPeers) this.#countLoss("uncounted", nowMs);

@@ -1,13 +1,15 @@
 /**
- * Delivers user events that are too large for a gossip packet by TCP fan-out.
+ * Uses TCP fan-out to deliver user events that are too large for a gossip packet.
  *
  * The sender connects to every other member, several at a time, and sends a push/pull state that
  * contains only the events. HashiCorp Serf accepts this state and does not gossip the events.
  *
- * Events are batched into rounds, and the first round starts immediately. To preserve event order,
- * each round waits for the previous round to finish, but waits at most one gossip interval for slow
- * members. Rounds are also rate-limited by bytes, so a burst of large events shares connections. A
- * member that misses a round recovers the events through anti-entropy (`event-repair.ts`) or
+ * A *round* sends one batch of events to every member. The first round starts immediately. To
+ * preserve event order, each later round waits for the previous round to finish. Once all of a
+ * round's transfers have started, slow members get at most one more gossip interval. Rounds are
+ * also rate-limited by bytes, so the events of a burst accumulate and are sent together.
+ *
+ * A member that misses a round recovers the events through anti-entropy (`event-repair.ts`) or
  * push/pull.
  *
  * Deviation: in HashiCorp Serf, a large event waits for each member's next push/pull, which takes
@@ -61,7 +63,10 @@ export class LargeEventSender {
     return this.#waitingBytes < WAITING_BYTES_LIMIT;
   }
 
-  /** Whether every transfer has been started. Some transfers may still be in flight. */
+  /**
+   * Whether no large event is still waiting for a TCP transfer to start. Transfers that have
+   * started may still be in flight.
+   */
   get isIdle(): boolean {
     return this.#events.length === 0 && (this.#round?.targets.length ?? 0) === 0;
   }

@@ -4,8 +4,8 @@
  *
  * A member can send events before it reaches the cluster that it is joining. That cluster would
  * skip the events as old, so they are *restamped*: their timestamps are reset to the time of the
- * join. If other members have contacted this member in the meantime, only the events of the last 60
- * s are restamped.
+ * join. If the join is this member's first push/pull, all of its events are restamped. If another
+ * member contacted it first, the join restamps only the events of the last minute.
  */
 import {
   FETCH_HORIZON_MS,
@@ -19,19 +19,25 @@ import { SenderSession } from "./sender-session.ts";
 import { type SessionTable } from "./session-table.ts";
 
 /**
- * After this long without an event, the next event starts a new session. The time is shorter than
- * `SESSION_ACTIVE_MS`, so peers have not yet retired the old session. It is longer than
- * `FETCH_HORIZON_MS`, so peers have stopped fetching the old session's events and cannot deliver
- * one after an event of the new session.
+ * If this member sends no event for this long, its next event starts a new session. The value lies
+ * between two limits:
+ *
+ * - It is shorter than `SESSION_ACTIVE_MS`, so this member never continues a session that peers
+ *   have retired as idle.
+ * - It is longer than `FETCH_HORIZON_MS`, after which peers stop fetching the old session's events.
+ *   An old event therefore cannot be delivered after an event of the new session.
  */
 export const SESSION_IDLE_MS: number = (FETCH_HORIZON_MS + SESSION_ACTIVE_MS) / 2;
-/** A member that has had peers for this long counts as joined, even if its seeds never respond. */
+/**
+ * How long a member may count as still joining after its first push/pull with any peer. After that,
+ * it counts as joined even if its seeds have never responded.
+ */
 export const PRE_JOIN_WINDOW_MS: number = 10 * 60_000;
 
 /**
- * The minimum interval between event IDs that include the hash of the sender's name. Omitting the
- * hash saves five bytes. A session's first event, and events sent before the join, always include
- * it.
+ * How often, at most, an event ID includes the hash of the sender's name. The hash tells receivers
+ * whom to ask for a start offset, but costs five bytes. Regardless of this interval, it is included
+ * in a session's first event and in events sent before the join.
  */
 const SENDER_HASH_INTERVAL_MS = 100;
 
@@ -47,8 +53,8 @@ export class LocalSession {
   /** A peer has confirmed all events below this sequence number. */
   #confirmedBelow = 0;
   /**
-   * The number of events above `#confirmedBelow` that are confirmed out of order. This happens when
-   * a recently joined peer confirms later events but has skipped earlier ones.
+   * The number of confirmed events that follow an unconfirmed event. For example, a peer that
+   * joined recently may confirm events 5 to 7 but have skipped events 1 to 4.
    */
   #confirmedOutOfOrderCount = 0;
 
@@ -68,14 +74,18 @@ export class LocalSession {
     return (this.#session?.window.end ?? 0) - this.#confirmedBelow - this.#confirmedOutOfOrderCount;
   }
 
-  /** Whether an event sent now would predate this member's join. */
+  /**
+   * Whether this member is still trying to reach the cluster of its seeds. Becomes false
+   * `PRE_JOIN_WINDOW_MS` after the first push/pull at the latest.
+   */
   isBeforeJoin(nowMs: number): boolean {
     return this.isJoining && nowMs - (this.#context.firstSync.atMs ?? nowMs) < PRE_JOIN_WINDOW_MS;
   }
 
   /**
-   * Assigns the next event ID. Starts a new session after a long idle time, when sequence numbers
-   * run out, or if a faulty peer has used this session's numbers.
+   * Assigns the next event ID. Starts a new session after a long idle time, or when the sequence
+   * numbers run out. It also does so if a faulty peer has claimed that the session contains events
+   * that this member never sent.
    */
   nextEventId(nowMs: number): EventId {
     const { firstSync, lineage, queues, registry } = this.#context;
@@ -86,7 +96,8 @@ export class LocalSession {
     if (session?.window.end !== this.#number || this.#number === SEQUENCE_SPAN || isIdle) {
       session = this.#startSession(nowMs);
     }
-    // If all peers have left gracefully, the event needs no confirmation.
+    // If all peers have left gracefully, nobody is left to receive the event, so count it as
+    // confirmed.
     if (queues.isAlone && registry.failed.size === 0 && firstSync.atMs !== undefined) {
       this.#confirmedBelow = this.#number + 1;
       this.#confirmedOutOfOrderCount = 0;
@@ -111,15 +122,18 @@ export class LocalSession {
     };
   }
 
-  /** Treats all local events so far as sent now. Called at the first push/pull. */
+  /**
+   * Resets the timestamps of this member's own events to the current time, so that the cluster
+   * delivers them as new. Called at the first push/pull.
+   */
   restampAll(nowMs: number): void {
     this.#restamp(-Infinity, nowMs);
   }
 
   /**
-   * Called on contact with another cluster. If this member is still joining, treats its events of
-   * the last minute as sent now, because the other cluster may be the one that it is trying to
-   * join.
+   * Called on contact with an unknown cluster. If this member is still joining, that may be the
+   * cluster of its seeds. The timestamps of its events of the last minute are therefore reset, so
+   * that the cluster delivers those events as new.
    */
   noteOtherCluster(nowMs: number): void {
     if (this.isBeforeJoin(nowMs)) this.#restamp(nowMs - EVENT_RETENTION_MS, nowMs);
@@ -139,9 +153,9 @@ export class LocalSession {
   }
 
   /**
-   * Marks as confirmed the local events that a peer reports having received, from `first` up to but
-   * excluding `next`. The peer skipped any events below `first`, so this report confirms those only
-   * if their retention time has passed.
+   * Records which of this member's own events a peer has received: those from `first` up to but
+   * excluding `next`. The peer skipped the events below `first`, so they stay unconfirmed. Once the
+   * skipped events are older than `EVENT_RETENTION_MS`, they count as confirmed too.
    */
   confirm({ first, id, next }: SessionReport, nowMs: number): void {
     if (id !== this.#session?.id) return;

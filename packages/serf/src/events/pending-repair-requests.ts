@@ -1,9 +1,10 @@
 /**
  * Timeouts and TCP fallback for anti-entropy requests.
  *
- * The network may drop datagrams, or the requester may not accept the inbound connection that a
- * large response needs. A retry avoids both problems in the same way as push/pull: the requester
- * opens a TCP connection and reads the response from it.
+ * A request can time out because the network drops datagrams. It can also time out because a large
+ * response is sent over a new TCP connection, and the requester cannot accept inbound connections.
+ * The retry avoids both problems: as in a push/pull, the requester opens the TCP connection and
+ * reads the response from it.
  */
 import { TokenBucket } from "@x/swim/core/internal";
 import type { SerfContext } from "../serf-context.ts";
@@ -39,8 +40,9 @@ export class PendingRepairRequests {
   }
 
   /**
-   * Marks the request with this partner and timestamp as complete, so that it does not time out.
-   * Earlier releases respond with a `stamp` of 0, which matches every request to that partner.
+   * Cancels the timeout of the request that a response belongs to. `stamp` is the request's
+   * timestamp, which the response echoes. A peer on an earlier release sends 0 instead, which
+   * cancels the timeouts of all requests to that peer.
    */
   noteResponse(partner: string, stamp: number): void {
     for (const request of this.#pending) {

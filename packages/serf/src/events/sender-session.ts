@@ -32,8 +32,9 @@ export class SenderSession {
   }
 
   /**
-   * Restores a session from a snapshot. The snapshot stores the delivery position and the ID of the
-   * cluster in which the session started (`home`), but not when its events were sent.
+   * Restores a session from a snapshot. The snapshot stores the next sequence number to deliver,
+   * and the ID of the cluster in which the session started (`home`). It does not store when the
+   * session's events were sent.
    */
   static fromSnapshot(
     { home, id, lastTime, next }: RunPosition,
@@ -70,7 +71,11 @@ export class SenderSession {
     return [...this.window.buffered].flatMap((number) => this.#events.get(number) ?? []);
   }
 
-  /** Buffers a new event. @param clockTime - the current value of the event clock. */
+  /**
+   * Buffers a new event.
+   *
+   * @param clockTime - the current value of the Lamport clock for user events.
+   */
   add(number: number, event: LoggedEvent, clockTime: LamportTime): void {
     const { startOffset, timestamps, window } = this;
     if (number >= window.end)
@@ -88,7 +93,10 @@ export class SenderSession {
     return number === undefined ? undefined : this.#events.get(number);
   }
 
-  /** Skips missing events up to the first buffered event or `before`, and returns their count. */
+  /**
+   * Skips the missing events that block delivery, and returns their count. Stops at the first
+   * buffered event or at the sequence number `before`, whichever is lower.
+   */
   skipGap(before: number): number {
     const count = this.state === "asking" ? 0 : this.window.skipGap(before);
     if (count === 0) return 0;
@@ -99,7 +107,12 @@ export class SenderSession {
     return count;
   }
 
-  /** Drops a retained event. @param isGone - whether peers will have evicted the event too. */
+  /**
+   * Drops a retained event.
+   *
+   * @param isGone - whether peers have probably evicted the event too. If so, this member's session
+   *   reports tell peers to stop requesting it.
+   */
   evict(number: number, { isGone }: { readonly isGone: boolean }): void {
     const event = this.#events.get(number);
     if (event === undefined) return;
@@ -126,16 +139,18 @@ export class SenderSession {
     this.window.skipTo(number);
   }
 
-  /** Moves from the `resuming` or `unanswered` state to `following`. */
+  /**
+   * Switches to normal in-order delivery (`following`), unless the start offset is still unknown.
+   */
   markFollowing(): void {
     const { startOffset } = this;
     if (startOffset.state !== "asking") this.startOffset = { ...startOffset, state: "following" };
   }
 
   /**
-   * Records the cluster in which the session started, and when it started. A session in the
-   * `unanswered` state lacks only this information, so it moves to `following` and can be reported
-   * to peers.
+   * Records in which cluster and at what time the session started. If the start offset request had
+   * timed out (state `unanswered`), only these two facts were missing. The session then enters the
+   * normal `following` state, in which it can be reported to peers.
    */
   setOrigin(cluster: number, beganMs: number): void {
     this.timestamps.originCluster = cluster;
@@ -163,7 +178,10 @@ export class SenderSession {
     };
   }
 
-  /** Treats the local events sent after `afterMs` as sent now, and returns them. */
+  /**
+   * Resets every timestamp later than `afterMs` to the current time, so that those events count as
+   * newly sent. Returns the affected events. Used only for this member's own session.
+   */
   restamp(afterMs: number, nowMs: number): readonly LoggedEvent[] {
     const events = [...this.#events.values()].filter(({ receivedMs }) => receivedMs > afterMs);
     for (const event of events) event.receivedMs = nowMs;

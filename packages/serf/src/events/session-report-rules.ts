@@ -18,8 +18,9 @@ export interface KnownSession {
  */
 export function shouldAdoptLastEvent(known: KnownSession, reportedEnd: number): boolean {
   if (reportedEnd > known.end || activatesSession(known, reportedEnd)) return true;
-  // The peer reports the same last event. If this member knows the session only from gossip, which
-  // does not carry an event's age, the peer's timestamp is more accurate.
+  // Even if the peer reports the same last event, its timestamp may be more accurate. A session
+  // that is not reportable yet is known only from gossip, and gossip does not say how old an event
+  // is.
   return !known.isReportable && reportedEnd === known.end;
 }
 
@@ -30,8 +31,9 @@ export function shouldAdoptOrigin(known: KnownSession, reportedEnd: number): boo
 
 /**
  * Whether the report makes an inactive session active. A retired session is normally reactivated
- * only by a report of a new event. Otherwise, members with full session tables would keep evicting
- * each other's sessions.
+ * only if the report shows a new event. In a full session table, activating one session retires
+ * another. Without this rule, members with full tables would keep reactivating the sessions that
+ * their peers report, and the tables would never stop changing.
  */
 function activatesSession(known: KnownSession, reportedEnd: number): boolean {
   if (known.status === "retired" && known.isReportable) return reportedEnd > known.end;

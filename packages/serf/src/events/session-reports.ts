@@ -33,8 +33,9 @@ export class SessionReports {
   }
 
   /**
-   * Reports the explicitly requested sessions, and any session in the requested buckets in which
-   * the requester is behind.
+   * Builds the session reports for an anti-entropy response. They cover the sessions that the
+   * request names. They also cover each session in the requested digest buckets for which this
+   * member knows of later events than the requester does.
    */
   forRepairRequest(request: RepairRequest, nowMs: number): readonly SessionReport[] {
     const mergerMs = this.#context.lineage.sinceMsOf(request.lineage, nowMs);
@@ -70,8 +71,9 @@ export class SessionReports {
   ): SessionReport | undefined {
     const { timestamps, window } = session;
     if (session === this.#localSession.session) {
-      // While this member is still joining, treat the peer as having joined at least a minute ago,
-      // so that it receives this member's events of the last minute.
+      // While this member is still joining, a new peer should also receive the events that this
+      // member sent in the last minute. Backdate the peer's join time so that the start offset
+      // includes them.
       const latestMs = this.#localSession.isBeforeJoin(nowMs)
         ? nowMs - EVENT_RETENTION_MS
         : Infinity;

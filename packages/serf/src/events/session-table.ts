@@ -2,8 +2,9 @@
  * The table of sender sessions (`sender-session.ts`).
  *
  * A session is *active* for an hour after its last event. Active sessions are included in digests
- * and join responses. A session is *retired* after that hour, or earlier if the table is full.
- * Sessions restored from a snapshot stay retired until a peer reports their age.
+ * and join responses. A session is *retired* after that hour, or earlier if the table is full. A
+ * session restored from a snapshot starts as retired, because the time of its last event is
+ * unknown. A peer's report or a new event activates it.
  */
 import { setBounded } from "../core/bounded-map.ts";
 import { SESSION_ACTIVE_MS } from "../core/event-retention.ts";
@@ -35,9 +36,8 @@ export class SessionTable {
   }
 
   /**
-   * Whether the session was active and has been retired. Only a new event reactivates such a
-   * session. If any report from a peer could reactivate it, members with full tables would keep
-   * evicting each other's sessions.
+   * Whether the session was retired after being active in this process. False for a session that is
+   * retired only because it was restored from the snapshot.
    */
   wasActive({ id }: SenderSession): boolean {
     return this.#retired.has(id) && !this.#snapshotOnlyIds.has(id);
@@ -84,8 +84,9 @@ export class SessionTable {
   }
 
   /**
-   * Computes the digest: for each bucket, a checksum over the IDs and `end` values of its sessions.
-   * The salt varies, so that a checksum collision does not persist.
+   * Computes the digest, which has one checksum per bucket of sessions. A checksum covers each
+   * session's ID and the `end` of its delivery window. Callers vary the salt, so that a checksum
+   * collision cannot hide a difference permanently.
    */
   checksums(salt: number, nowMs: number): Uint8Array {
     const view = new DataView(new ArrayBuffer(2 * BUCKET_COUNT));
@@ -100,8 +101,9 @@ export class SessionTable {
   }
 
   /**
-   * Reports the most recently retired sessions. If some are left out, the first report sets
-   * `hasUncountedLoss` to warn the peer that it may have missed their events.
+   * Builds reports on the most recently retired sessions, up to `RETIRED_REPORT_LIMIT`. If there
+   * are more, the first report sets `hasUncountedLoss`. This warns the peer that it may have missed
+   * events of the unreported sessions.
    */
   retiredReports(nowMs: number): readonly SessionReport[] {
     const retired = [...this.#retired.values()].filter(({ isReportable }) => isReportable);

@@ -34,17 +34,25 @@ import { SessionReports } from "./session-reports.ts";
 import { SenderSession } from "./sender-session.ts";
 import { SessionTable } from "./session-table.ts";
 
-/** The maximum expected latency of an event through the collector and the broadcast tree. */
+/**
+ * The maximum expected time for an event to reach this member by eager gossip. This includes the
+ * detour through the collector, the member that batches events under high load.
+ */
 const TREE_LATENCY_MS = 1_000;
 /** Local events are held back while unsent events fill this fraction of the gossip queue. */
 const UNSENT_SHARE = 1 / 2;
-/** The minimum encoded size of an event ID. Its optional fields add up to 15 bytes. */
+/**
+ * The minimum encoded size of an event ID. Optional fields can make an ID up to 15 bytes longer.
+ */
 const EVENT_ID_BYTES = 17;
 
 /**
- * How an event arrived, and how old it was on arrival. `fetched` means by anti-entropy or
- * push/pull. `old` means that a join response included it as an event from before the join, so it
- * is logged for deduplication but not delivered.
+ * How an event arrived, and how old it was on arrival. The values of `way` are:
+ *
+ * - `gossip`: the event arrived by gossip, or this member sent it.
+ * - `fetched`: the event arrived by anti-entropy or push/pull.
+ * - `old`: a join response included the event, but it predates the join. It is logged for
+ *   deduplication and is not delivered.
  */
 export interface EventOrigin {
   readonly way: "gossip" | "fetched" | "old";
@@ -71,7 +79,10 @@ export class UserEvents {
    * shutdown reports them as unsent.
    */
   #sentAfterLeaveCount = 0;
-  /** The `copyHash` of each event that was delivered without an event ID before the restart. */
+  /**
+   * Hashes, loaded from the snapshot, of the events that were delivered without an event ID. They
+   * prevent a second delivery if the same event arrives with its ID after the restart.
+   */
   #savedCopyHashes = new Set<number>();
 
   constructor(context: SerfContext, pipeline: DeliveryPipeline) {
@@ -152,8 +163,8 @@ export class UserEvents {
     if (nowMs < firstSync.holdsUntilMs) return NOT_FORWARDED;
     const event = this.admit(message, { way: "gossip", ageMs: 0 }, nowMs);
     if (event === undefined) return NOT_FORWARDED;
-    // Forward a recent event even if it was already fetched, because this member's subtree of the
-    // broadcast tree still needs it.
+    // An event may arrive by anti-entropy just before it arrives by gossip. In that case, still
+    // forward the gossiped copy, because the members below this one in the broadcast tree need it.
     if (event.isForwarded || nowMs - event.receivedMs > TREE_LATENCY_MS) {
       return queues.noteDuplicate("event", queueKey(event));
     }
@@ -208,9 +219,10 @@ export class UserEvents {
       if (lamportTime < this.log.evictedBelow) return this.#rejectTooOld(message, way);
       event.isSkipped = way === "old";
       event.shouldDeliver = !event.isSkipped;
-      // Save the event's hash in the snapshot, so that it is not delivered again if it arrives with
-      // its event ID after a restart. Gossiped events do not need this, because only push/pull can
-      // strip an ID.
+      // A push/pull from a standard-gossip peer strips event IDs, so this event may later arrive
+      // again with its ID. Save the event's hash in the snapshot, so that the duplicate is
+      // recognised even after a restart. Gossip never strips IDs, so gossiped events do not need
+      // this.
       if (way === "fetched" && context.usesEventIds) {
         context.snapshot?.recordCopy(copyHash(event));
       }

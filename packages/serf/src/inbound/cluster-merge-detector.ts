@@ -18,8 +18,9 @@ const MIN_CLUSTER_SIZE = 2;
 export class ClusterMergeDetector {
   readonly #context: SerfContext;
   /**
-   * The clusters seen shortly after a restart. `own` is set on contact with the snapshot's cluster,
-   * and `foreign` lists the members of a different cluster.
+   * The clusters that this member has met shortly after a restart. `own` is set once it meets the
+   * cluster in its snapshot. `foreign` holds the member names of any other cluster that it meets.
+   * If both are set, this member has merged the two clusters.
    */
   #seenSinceRestart: { own?: true; foreign?: readonly string[] } | undefined = {};
 
@@ -59,10 +60,13 @@ export class ClusterMergeDetector {
   }
 
   /**
-   * Detects that this machine was moved to a new cluster with its old snapshot, and has joined both
-   * the old cluster and the new one. No other member can detect this merge, because each cluster
-   * sees only a single member join. A peer belongs to a different cluster if it shares no live
-   * member and no cluster ID with the snapshot.
+   * Detects a merge that this member causes by restarting with a snapshot from another cluster. For
+   * example, a machine is moved to a new cluster but keeps its snapshot, so it joins both the old
+   * and the new cluster. Only this member can detect the merge, because each cluster just sees one
+   * member join.
+   *
+   * A peer belongs to a different cluster if its state lists neither the snapshot's cluster ID nor
+   * any live member from the snapshot.
    */
   #observeRestarted(state: PushPullStateMessage, { alive, cluster, failed }: RecoveredState): void {
     const seen = this.#seenSinceRestart;

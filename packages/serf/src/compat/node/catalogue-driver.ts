@@ -1,6 +1,7 @@
 /**
- * The deprecated `CatalogueDriver`, kept for backward compatibility. It is a `CatalogueReader` for
- * callers that supply member updates but not the agent's startup status.
+ * The deprecated `CatalogueDriver`, kept for backward compatibility. It differs from
+ * `CatalogueReader` in that its callers do not say when a restarted agent has heard from its
+ * cluster. Missing members therefore expire from the start, instead of being retained until then.
  */
 import type { TaggedMember } from "@x/services/internal";
 import { CatalogueReader, type ReaderDuties, type ReaderOptions } from "@x/services/node/internal";

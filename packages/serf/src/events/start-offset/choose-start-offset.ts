@@ -39,7 +39,10 @@ export interface StartOffset {
    */
   readonly state: "following" | "resuming" | "unanswered";
   readonly number: number;
-  /** Whether an unknown number of events below the offset may have been lost. */
+  /**
+   * Whether the offset may skip events that this member should have delivered. Their number is
+   * unknown.
+   */
   readonly hasUncountedLoss?: boolean;
   /** The timestamp of the event just below the offset, if the offset was chosen by timestamp. */
   readonly skippedMs?: number | undefined;
@@ -58,11 +61,13 @@ export function startOffsetFromEvent(
   const { lamportTime, serial } = event;
   const isAlone = registry.size <= 1;
   if (serial?.number !== 1 || isAlone || lamportTime < joinTimes.firstNewTime) return undefined;
-  // Members that have met only standard-gossip peers share no cluster ID, so they rely on the
-  // Lamport time alone.
+  // The session may have started in another cluster, so check its cluster ID. This is impossible if
+  // the sender or this member has met only standard-gossip peers, because they then share no
+  // cluster ID. In that case, the Lamport time check above has to suffice.
   if (serial.originCluster !== undefined && !lineage.isNew) {
     const mergedMs = lineage.sinceMs(serial.originCluster);
-    // Lamport times from another cluster are not comparable until the merge has settled.
+    // Another cluster has its own Lamport clock, so its times do not prove that the event is new.
+    // Trust them only once that cluster has merged with this one and the settling period is over.
     if (mergedMs === undefined || (mergedMs > -Infinity && !joinTimes.isSettled)) return undefined;
   }
   return { state: "following", number: 1 };
@@ -81,9 +86,9 @@ export function startOffsetFromReport(
   const endedBeforeRestart = savedTime !== undefined && lastTime > 0n && lastTime <= savedTime;
   if (endedBeforeRestart) return { state: "following", number: end };
   if (endedBeforeJoin(report, joinTimes)) {
-    // The peer has no usable timestamps for this session, for example because it restarted. Keep
-    // requesting the offset if another peer may still have timestamps, because they are more
-    // reliable than Lamport times.
+    // By Lamport time, the session ended before this member joined. The peer has no usable
+    // timestamps to confirm that, for example because it restarted. Timestamps are more reliable,
+    // so keep requesting the offset if another peer may still have them.
     const mayOthersKnowBetter = begin < end && lastAgeMs <= SESSION_ACTIVE_MS;
     return mayOthersKnowBetter ? undefined : { state: "following", number: end };
   }
@@ -92,8 +97,9 @@ export function startOffsetFromReport(
 }
 
 /**
- * Returns the start offset to use when no peer has responded, which skips all known events. This
- * counts as a loss, unless the join response showed that every buffered event predates the join.
+ * Returns the start offset to use if no peer has responded in time. This offset skips all of the
+ * session's known events. Skipping buffered events counts as a loss, unless the join response
+ * showed that they all predate the join.
  *
  * @param waiting - the buffered events.
  */
@@ -106,9 +112,9 @@ export function startOffsetOnTimeout(
 }
 
 /**
- * Uses Lamport times to decide whether a session without usable timestamps ended before this member
- * joined. This applies to retired sessions, and to sessions that the peer restored from its
- * snapshot.
+ * Whether Lamport times show that a session's last event was sent before this member joined. This
+ * is a fallback for reports without usable timestamps: the session has been idle for over an hour,
+ * or the peer restored it from a snapshot. Returns false for all other reports.
  */
 export function endedBeforeJoin(report: SessionReport, joinTimes: JoinTimes): boolean {
   const { beganAgeMs, lastAgeMs, lastTime, originCluster } = report;

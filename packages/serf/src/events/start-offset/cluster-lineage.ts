@@ -26,7 +26,10 @@ export class ClusterLineage {
    * ID.
    */
   isNew: boolean;
-  /** The merge time for each cluster ID. The member's original cluster has `-Infinity`. */
+  /**
+   * For each cluster ID, when that cluster merged with this member's cluster. The time is
+   * `-Infinity` for this member's original cluster.
+   */
   #sinceMs: Map<number, number>;
 
   constructor(cluster: number, origin: "new" | "restored") {
@@ -35,7 +38,10 @@ export class ClusterLineage {
     this.#sinceMs = new Map([[cluster, -Infinity]]);
   }
 
-  /** Returns the time of the merge with a cluster, or `undefined` if the cluster is unknown. */
+  /**
+   * Returns when the given cluster merged with this member's cluster. The result is `-Infinity` for
+   * this member's original cluster, and `undefined` for an unknown cluster.
+   */
   sinceMs(cluster: number): number | undefined {
     return this.#sinceMs.get(cluster);
   }
@@ -59,8 +65,8 @@ export class ClusterLineage {
   }
 
   /**
-   * Builds the lineage to send to a peer. A response never sets `isNew`, so that a new requester
-   * always has a lineage to adopt.
+   * Builds the lineage to send to a peer. Only a request can set `isNew`. If two new members meet,
+   * the requester therefore adopts the responder's cluster ID.
    */
   report(role: "request" | "answer", nowMs: number): LineageReport {
     const clusters = [...this.#sinceMs].map(([cluster, ms]) => ({ cluster, ageMs: nowMs - ms }));
@@ -70,8 +76,10 @@ export class ClusterLineage {
   /**
    * Merges a peer's lineage, keeping the earliest known merge time for each cluster.
    *
-   * @param newMergerMs - the merge time to record if the lineages have no cluster in common.
-   * @param knownTogetherMs - a time at which both members are known to have shared a cluster.
+   * @param newMergerMs - when the two clusters merged. Used only if the lineages have no cluster in
+   *   common, which means that this merge is new.
+   * @param knownTogetherMs - a time at which both members are known to have been in the same
+   *   cluster. The merge is dated no later than this.
    */
   merge(
     other: LineageReport,
@@ -105,9 +113,9 @@ export class ClusterLineage {
   }
 
   /**
-   * Returns a function that gives, for a cluster ID, the merge time that the peer will have on
-   * record once it has merged this lineage into its own. A cluster that neither lineage contains is
-   * treated as the peer's current cluster.
+   * Predicts the merge times that a peer will record after it receives this lineage. The returned
+   * function takes a cluster ID, and returns when that cluster merged with the peer's cluster. An
+   * ID that is in neither lineage stands for the peer's current cluster.
    */
   sinceMsOf(other: LineageReport, nowMs: number): (cluster: number) => number {
     if (other.isNew) return () => -Infinity;

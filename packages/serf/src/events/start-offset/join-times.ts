@@ -17,8 +17,8 @@ import type { LineageReport } from "../../wire/session-codec.ts";
 import { judgeSettling, receivedAllSessions } from "./settling-rules.ts";
 
 /**
- * The maximum number of member names that are remembered from the member lists of standard-gossip
- * seeds.
+ * The maximum number of entries in `#listedBySeed`, which remembers the members that
+ * standard-gossip seeds have listed.
  */
 const SEED_MEMBER_LIMIT = 65_536;
 
@@ -33,9 +33,9 @@ export interface PeerInfo {
 
 export class JoinTimes {
   readonly #context: SerfContext;
-  /** The event clock when this member joined its original cluster. */
+  /** The Lamport time of the event clock when this member joined its original cluster. */
   #firstJoinLamportTime: LamportTime | undefined;
-  /** The event clock at the most recent join or cluster merge. */
+  /** The Lamport time of the event clock at the most recent join or cluster merge. */
   #latestJoinLamportTime: LamportTime = 0n;
   /**
    * Set only if this member started from a snapshot. Holds the startup time and the Lamport time of
@@ -85,7 +85,10 @@ export class JoinTimes {
       : this.#latestJoinLamportTime;
   }
 
-  /** The lowest Lamport time that proves an event to be newer than the latest join and restart. */
+  /**
+   * The lowest Lamport time at which an event counts as new. An event with a lower time may predate
+   * this member's latest join, or may have been delivered before a restart.
+   */
   get firstNewTime(): LamportTime {
     const savedTime = this.#restart?.savedTime ?? -1n;
     return savedTime < this.#latestJoinLamportTime ? this.#latestJoinLamportTime : savedTime + 1n;
@@ -105,22 +108,24 @@ export class JoinTimes {
     const { arrivalTime = savedTime, cluster } = this.#context.environment.recovered ?? {};
     this.#restart = { atMs: nowMs, savedTime };
     this.#latestJoinLamportTime = (cluster === undefined ? savedTime : arrivalTime) + 1n;
-    // A snapshot without a cluster ID may be empty, so it does not prove an earlier join.
+    // Only a saved cluster ID proves that this member joined a cluster before the restart. Without
+    // an ID, the snapshot may simply be empty.
     if (cluster !== undefined) this.#firstJoinLamportTime = this.#latestJoinLamportTime;
   }
 
   /**
-   * Returns the Lamport time up to which events count as old, for a session that has no position in
-   * the snapshot. This applies only to the two kinds of snapshot without a cluster ID:
+   * Returns the Lamport time up to which a session's events count as old after a restart. It is
+   * needed if the snapshot has no delivery position (next sequence number) for the session. The
+   * result is `undefined` if the snapshot has a cluster ID. Two kinds of snapshot have none:
    *
-   * - A snapshot from HashiCorp Serf or from our first releases has no positions. The Lamport time
-   *   of its last event is used.
-   * - A snapshot from a member that was still learning its cluster's sessions has a position for
-   *   every session that the member knew. The member delivered nothing from other sessions, so the
-   *   Lamport time of its join is used.
+   * - A snapshot from HashiCorp Serf, or from our first releases, has no delivery positions at all.
+   *   The result is the Lamport time of the snapshot's last event.
+   * - A snapshot written while this member was still learning its cluster's sessions has a position
+   *   for each session that it knew. It had delivered nothing from any other session, so the result
+   *   is the Lamport time of its join.
    *
    * @param beganMs - when the session started. The result is `undefined` for a session that started
-   * after the restart.
+   *   after the restart.
    */
   savedTimeFor(beganMs: number = -Infinity): LamportTime | undefined {
     const { arrivalTime, cluster, runs } = this.#context.environment.recovered ?? {};
@@ -149,7 +154,8 @@ export class JoinTimes {
   }
 
   /**
-   * Records a join at this Lamport time, and saves it so that a restart replays no earlier events.
+   * Records the Lamport time at which this member joined a cluster. The time is also saved in the
+   * snapshot, so that events from before the join are not delivered after a restart.
    */
   recordJoin(clockTime: LamportTime): void {
     const { snapshot } = this.#context;
@@ -159,9 +165,12 @@ export class JoinTimes {
   }
 
   /**
-   * Records the members that a standard-gossip seed lists. Such a seed sends no cluster ID, so a
-   * later contact with one of those members looks like a cluster merge. This record allows that
-   * merge to be backdated to `enteredMs`, the time at which this member joined the seed's cluster.
+   * Remembers the members that a standard-gossip seed has listed in its push/pull state.
+   *
+   * Such a seed sends no cluster ID. When this member later meets one of the listed members, their
+   * IDs may differ, which looks like a cluster merge. That merge is then backdated to `enteredMs`,
+   * when this member joined the seed's cluster. Otherwise, the events sent in between would be
+   * skipped.
    */
   noteStandardSeed({ leftMembers, statusTimes }: PushPullStateMessage, enteredMs: number): void {
     for (const [name] of statusTimes ?? []) {

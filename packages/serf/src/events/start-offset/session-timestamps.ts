@@ -17,7 +17,10 @@ export interface TimestampedEvent {
 /** The start offset that this member proposes to a peer. */
 export interface StartOffsetProposal {
   readonly begin: number;
-  /** Whether some evicted events below `begin` may have been sent after the peer joined. */
+  /**
+   * Whether `begin` may be too high. This is the case if the events just below it have been
+   * evicted, and may have been sent after the peer joined.
+   */
   readonly isUnsure: boolean;
   /**
    * The timestamp of the last event that the peer will skip, just before `begin`. `-Infinity` if
@@ -49,9 +52,11 @@ export class SessionTimestamps {
   }
 
   /**
-   * Records the arrival time and Lamport time of the session's newest event. The Lamport time is
-   * ignored unless it is below `clockTime`, the value of the local event clock. A higher time means
-   * that the clock has not accepted it.
+   * Records the arrival time and Lamport time of the session's newest event.
+   *
+   * @param clockTime - the value of the local event clock. The clock advances past every Lamport
+   *   time that it accepts. A `lastTime` at or above `clockTime` was therefore rejected, and is not
+   *   recorded.
    */
   noteLastEvent(lastMs: number, lastTime: LamportTime, clockTime: LamportTime): void {
     this.lastMs = lastMs;
@@ -70,10 +75,11 @@ export class SessionTimestamps {
   }
 
   /**
-   * Finds the first event that arrived after a peer joined.
+   * Computes a start offset for a peer: the sequence number of the first event that this member
+   * received after the peer joined.
    *
    * @param sinceMs - the peer's join time.
-   * @param window - the local delivery window.
+   * @param window - this member's delivery window for the session.
    */
   proposeStartOffset(
     sinceMs: number,
@@ -101,9 +107,9 @@ export class SessionTimestamps {
   ): boolean {
     // Other peers may still have the events that this member has evicted.
     if (isUnsure && nowMs - this.#lastEvictedMs < EVENT_RETENTION_MS) return true;
-    // The last event that the peer would skip may have been sent before its sender joined. For up
-    // to a minute, the sender may reset such an event's timestamp to its join time, and the peer
-    // should then receive the event. Only the sender knows whether that has happened.
+    // A sender that joins a cluster resets the timestamps of the events that it sent in the minute
+    // before. If the last event that the peer would skip is such an event, the reset may mean that
+    // the peer should receive it after all. Only the sender knows, so leave the decision to it.
     return (
       begin > 1 && Math.min(sinceMs, nowMs) < this.#beforeJoinMs(begin - 1) + EVENT_RETENTION_MS
     );

@@ -10,8 +10,9 @@ import type { LineageMergeResult } from "./cluster-lineage.ts";
 export const SETTLE_MS = 30_000;
 
 /**
- * Whether a new member has learned all of the cluster's sessions from one join response. The peer's
- * list counts as complete only if its cluster has not merged with another within `SETTLE_MS`.
+ * Whether a new member has learned all of the cluster's sessions from one join response. This is
+ * not assumed if the cluster merged with another in the last `SETTLE_MS`, because the responding
+ * peer may not know all the sessions itself yet.
  */
 export function receivedAllSessions(
   result: LineageMergeResult,
@@ -21,7 +22,12 @@ export function receivedAllSessions(
   return peer.clusters.every(({ ageMs }) => ageMs > SETTLE_MS);
 }
 
-/** Decides whether merging a peer's lineage restarts the settling period or finishes it. */
+/**
+ * Decides what happens to the settling period when a peer's lineage (its history of cluster IDs)
+ * arrives. In that period, this member is still learning the sessions of a newly discovered
+ * cluster. An unknown cluster restarts the period, unless the peer also listed all sessions.
+ * Otherwise, the period finishes if it has lasted longer than `SETTLE_MS`.
+ */
 export function judgeSettling(inputs: {
   readonly knewAllClusters: boolean;
   readonly hasAllSessions: boolean;
