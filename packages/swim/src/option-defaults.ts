@@ -16,14 +16,15 @@ type NumericOption = {
 }[keyof SwimOptions];
 
 /**
- * A member's options with all defaults applied. Some fields have an optional type for backward
- * compatibility, although `resolveSwimOptions` fills them in.
+ * A member's options with all defaults applied. For backward compatibility, the type still declares
+ * some fields as optional, even though `resolveSwimOptions` fills them in.
  */
 export type ResolvedSwimOptions = SwimOptions & Required<Pick<SwimOptions, "repeatedPingCount">>;
 
 /**
- * `[default, minimum, maximum]` for each numeric option. A default that depends on the profile is
- * an array in the order of `PROFILES`. `bindPort` defaults to the advertised port.
+ * `[default, minimum, maximum]` for each numeric option. A default that depends on the timing
+ * profile is written as `[lan, wan, local]`. The default listed for `bindPort` is a placeholder,
+ * which `resolveSwimOptions` replaces with the advertised port.
  */
 const NUMERIC_OPTIONS: Readonly<
   Record<NumericOption, readonly [number | readonly number[], min: number, max: number]>
@@ -221,8 +222,8 @@ function checkIdentity(options: SwimOptions): void {
   if (!Number.isInteger(port) || port < 1 || port > 65_535) {
     throw new RangeError(`advertiseEndpoint.port must be between 1 and 65535, got ${port}`);
   }
-  // Deviation: if its own address is not allowed, memberlist starts anyway. It is then missing from
-  // its own member table, and some calls crash.
+  // Deviation: a memberlist node starts even if its own address is outside the allowed networks.
+  // The node is then missing from its own member table, and some calls crash.
   if (!new NetworkList(options.allowedNetworks).allows(bytes)) {
     throw new RangeError(
       `advertiseEndpoint.address must be within allowedNetworks, got ${address}`,

@@ -12,15 +12,16 @@ import type { SwimEvent } from "./swim-event.ts";
 /** The delegate's decision on whether a user message should be forwarded. */
 export type NewsVerdict =
   /**
-   * The message is new, and the delegate has queued it for gossip. If SWIM forwards the received
-   * packet itself, it calls `countAsSent` once, so that the delegate can count that transmission.
+   * The message is new, and the delegate has queued it for gossip. SWIM may also forward the packet
+   * that the message arrived in. If so, SWIM calls `countAsSent` once, so that the delegate can
+   * count this as one transmission of the message.
    */
   | { readonly kind: "new"; countAsSent(): void }
   /** The delegate has already seen the message. */
   | { readonly kind: "duplicate" }
   /**
-   * The message must not be forwarded: it is invalid, stale, addressed only to this member, or can
-   * wait for a gossip round.
+   * SWIM must not forward the message. It may be invalid, stale or meant only for this member. The
+   * delegate also returns this verdict for a message that can wait for a gossip round.
    */
   | { readonly kind: "refused" };
 
@@ -42,17 +43,20 @@ export interface SwimDelegate {
   /** Called for each user message received over UDP or TCP. */
   handleUserMessage?(payload: Uint8Array, nowMs: number): void;
   /**
-   * If present, called instead of `handleUserMessage`, and returns whether the message is new, a
-   * duplicate or not to be forwarded. The verdict lets SWIM forward a gossip packet unchanged, and
-   * only to this member's part of the broadcast tree. SWIM schedules the gossip for a new message,
-   * so do not call `requestGossip` for it.
+   * Handles a received user message, and returns a verdict: new, duplicate or not to be forwarded.
+   * If this hook is present, `handleUserMessage` is not called.
+   *
+   * SWIM uses the verdicts to decide whether to forward the received packet, unchanged, down the
+   * broadcast tree. SWIM also schedules the gossip for a new message, so do not call
+   * `requestGossip` for it.
    */
   judgeUserMessage?(payload: Uint8Array, nowMs: number): NewsVerdict;
   /**
-   * Called before the other hooks for a user message received over TCP (`Swim.askReliable`).
+   * Lets the delegate respond to a user message received over TCP, such as a request that a peer
+   * sent with `Swim.askReliable`.
    *
-   * @returns a reply to send on the same connection, or `undefined` to process the message
-   *   normally.
+   * @returns the response to send on the same connection, or `undefined` to pass the message on to
+   *   `judgeUserMessage` or `handleUserMessage`.
    * @internal
    */
   replyToUserMessage?(payload: Uint8Array, nowMs: number): Uint8Array | undefined;
@@ -75,8 +79,9 @@ export interface SwimDelegate {
    */
   hasBroadcasts?(): boolean;
   /**
-   * Whether the delegate has queued a message that anti-entropy cannot recover if gossip misses a
-   * member. If so, periodic gossip rounds run even while the broadcast tree is delivering events.
+   * Whether periodic gossip rounds must keep running. SWIM may otherwise skip rounds while the
+   * broadcast tree is delivering events. Return true while a message is queued that anti-entropy
+   * cannot recover, such as a Serf query.
    *
    * @internal
    */
@@ -87,9 +92,9 @@ export interface SwimDelegate {
    */
   hasFreshBroadcasts?(): boolean;
   /**
-   * Like `takeBroadcasts`, but returns only messages that neither this hook nor `takeBroadcasts`
-   * has returned before, which keeps eager gossip packets small. It need not return all of them,
-   * because `takeBroadcasts` can send the rest.
+   * Like `takeBroadcasts`, but returns only messages that have never been sent. Leaving out
+   * retransmissions keeps eager gossip packets small. The hook may omit some unsent messages,
+   * because `takeBroadcasts` can return them later.
    *
    * @param copies - the number of transmissions to count for each returned message.
    */
@@ -97,8 +102,9 @@ export interface SwimDelegate {
   /**
    * Returns the application state to send in a push/pull.
    *
-   * @param partnerName - the peer's name, or an empty string if only its address is known. It is
-   *   `undefined` when responding, because requests do not identify their sender.
+   * @param partnerName - the name of the other member, or an empty string if only its address is
+   *   known. If the other member started the push/pull, the name is `undefined`, because a request
+   *   does not identify its sender.
    */
   localState?(isJoin: boolean, partnerName?: string): Uint8Array;
   /** Called with the state that the other side sent in a push/pull, unless it is empty. */
@@ -121,9 +127,9 @@ export interface SwimDelegate {
   /** Returns the payload to attach to the ack of a direct UDP ping. */
   ackPayload?(): Uint8Array | undefined;
   /**
-   * Returns a user message to piggyback on the ack to a member that uses eager gossip
-   * (`gossip/eager-peers.ts`). It is never sent to HashiCorp memberlist peers, and is omitted if
-   * it does not fit in the packet.
+   * Returns a user message to piggyback on an ack. It is called only for acks to members that use
+   * eager gossip (`gossip/eager-peers.ts`), so HashiCorp memberlist peers never receive the
+   * message. The message is left out if it does not fit in the packet.
    */
   messageForPromptMember?(nowMs: number): Uint8Array | undefined;
   /** Called with the RTT and ack payload when a direct UDP ping succeeds. */

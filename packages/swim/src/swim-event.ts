@@ -9,8 +9,8 @@ export type SwimEvent =
       readonly kind: "member-left";
       readonly member: Member;
       /**
-       * The minimum suspicion timeout of the member that declared the failure. Present only if that
-       * timeout differs from the default for its timing profile.
+       * The shortest time, in milliseconds, that the member who declared the failure gives a
+       * suspect to refute. It is absent if that member uses the default for its timing profile.
        *
        * @internal
        */

@@ -26,21 +26,25 @@ export interface SwimOptions {
   /** The endpoint that peers use to reach this member, with a port from 1 to 65535. */
   readonly advertiseEndpoint: Endpoint;
   /**
-   * Initially advertise an IPv4 address in its 16-byte IPv4-mapped form, as memberlist does when it
-   * picks the address itself. If the cluster already has this member's address in either the 4-byte
-   * or the 16-byte form, the member keeps that form. Default false. With `startSwim`, the default
-   * depends on `bind` and `advertise` instead.
+   * Advertise an IPv4 address in its 16-byte IPv4-mapped form (`::ffff:10.0.0.1`) instead of as 4
+   * bytes. memberlist does this when it picks its own address. The option sets only the initial
+   * form: if the cluster already knows this member's address in the other form, the member switches
+   * to that form.
+   *
+   * Default false. With `startSwim`, the default depends on `bind` and `advertise` instead.
    */
   readonly mappedAddress?: boolean;
   /**
-   * The local listening port, which is also assumed for a peer that advertises port 0. Default: the
-   * advertised port.
+   * The port on which this member listens. If a peer advertises port 0, this port is used to
+   * contact that peer. Default: the port of `advertiseEndpoint`.
    */
   readonly bindPort: number;
   /**
-   * Include the advertised endpoint in pings as the reply address. Turning this off saves 30 bytes
-   * per ping, and receivers then reply to the datagram's source address, as memberlist did before
-   * 0.2.0. Default true. With `startSwim`, the default depends on `bind` and `advertise` instead.
+   * Put the advertised endpoint in each ping, as the address to reply to. If this is off, pings are
+   * 30 bytes shorter, and receivers reply to the datagram's source address, as memberlist did
+   * before 0.2.0.
+   *
+   * Default true. With `startSwim`, the default depends on `bind` and `advertise` instead.
    */
   readonly nameSource: boolean;
   /** Up to 512 bytes of opaque metadata, gossiped to all members. Default: empty. */
@@ -81,22 +85,22 @@ export interface SwimOptions {
    */
   readonly repeatedPingCount?: number;
   /**
-   * Ignore acks from addresses that were not pinged. When this is off, such acks produce a
-   * diagnostic report but are accepted, because a member that is multi-homed or behind NAT may
-   * reply from a different address. Default false.
+   * Ignore an ack that comes from an address other than the one that was pinged. If this is off,
+   * the ack is accepted and a diagnostic report is emitted. Default false, because a member that is
+   * multi-homed or behind NAT may reply from a different address.
    */
   readonly strictAnswerSource: boolean;
   /** Disable the fallback TCP ping to members that do not respond over UDP. Default false. */
   readonly disableStreamPings: boolean;
   /**
-   * Disable the fallback TCP ping to each member for whose name this function returns true.
-   * Default: none.
+   * Disables the fallback TCP ping for individual members. The function receives a member's name,
+   * and returns true to skip the TCP ping to that member. Default: none.
    */
   readonly disableStreamPingsFor?: (name: string) => boolean;
   /**
-   * The maximum factor by which a member that appears to be overloaded lengthens its own probe
-   * interval, from 1 to 256. The factor is Lifeguard's local health score plus one, so 1 keeps the
-   * score at 0 and disables the mechanism. Default 8.
+   * Limits how far a member slows down its own probing when it appears to be overloaded. The member
+   * multiplies its probe interval by its Lifeguard health score plus one, up to this value. The
+   * range is 1 to 256. A value of 1 keeps the score at 0, which disables the slowdown. Default 8.
    */
   readonly awarenessMaxMultiplier: number;
 
@@ -107,8 +111,8 @@ export interface SwimOptions {
    */
   readonly suspicionMultiplier: number;
   /**
-   * The suspicion timeout is multiplied by this factor if no other member confirms the suspicion.
-   * The range is 1 to 1000. Default 6.
+   * The ratio of the longest suspicion timeout to the shortest, from 1 to 1000. A suspicion starts
+   * with the longest timeout, which shrinks as other members confirm the suspicion. Default 6.
    */
   readonly suspicionMaxTimeoutMultiplier: number;
 
@@ -149,9 +153,9 @@ export interface SwimOptions {
    */
   readonly checkSuspects: boolean;
   /**
-   * Halve the timeout of a confirmed suspicion when the suspect refuses a TCP connection. A refused
-   * connection usually means that the process is gone. Turn this off if a firewall sometimes
-   * rejects connections to live members. Default true.
+   * Treat a refused TCP connection as evidence that a suspected member's process has exited. If
+   * enough other members also confirm the suspicion, the suspicion timeout is halved. Turn this off
+   * if a firewall sometimes rejects connections to live members. Default true.
    */
   readonly believeRefusals: boolean;
   /**
@@ -167,16 +171,18 @@ export interface SwimOptions {
    */
   readonly pushPullIntervalMs: number;
   /**
-   * The timeout in milliseconds for opening a TCP connection, and for each direction of an
-   * exchange. Default 10,000 (`wan`: 30,000, `local`: 1,000).
+   * The TCP timeout in milliseconds. It applies separately to connecting, to receiving a request
+   * and to waiting for a response. Default 10,000 (`wan`: 30,000, `local`: 1,000).
    */
   readonly streamTimeoutMs: number;
   /** The number of addresses that `join` contacts concurrently, from 1 to 255. Default 8. */
   readonly joinParallelism: number;
   /**
-   * The maximum number of failed members that this member still tries to reconnect to after
-   * removing them from its member table, from 0 to 65,536. Default 256. Serf has its own reconnect
-   * policy, and sets this to 0 unless one of the `lostMember` options is given.
+   * The maximum number of lost members to keep trying to reconnect to, from 0 to 65,536. A lost
+   * member is one that failed and was then removed from the member table. Default 256.
+   *
+   * Serf has its own reconnect policy, so it sets this limit to 0 unless you pass one of the
+   * `lostMember…` options.
    */
   readonly lostMemberLimit: number;
   /**
@@ -185,22 +191,26 @@ export interface SwimOptions {
    */
   readonly lostMemberRetryMs: number;
   /**
-   * How many milliseconds after a member's failure to stop trying to reconnect, because its address
-   * may have been reassigned. Default 24 hours.
+   * How long to keep trying to reconnect to a failed member, in milliseconds since the failure. The
+   * attempts then stop, because the member's address may have been reassigned to another cluster.
+   * Default 24 hours.
    */
   readonly lostMemberTimeoutMs?: number;
 
   /**
-   * How many milliseconds a reaped member's incarnation is remembered, so that stale alive messages
-   * cannot resurrect the member. Default 24 hours. With 0, any alive message resurrects the member,
-   * as in memberlist. If you build the options without `resolveSwimOptions`, an omitted value means
-   * 0.
+   * How long to remember a member's last incarnation after reaping the member, in milliseconds.
+   * During this time, a stale alive message cannot add the member back. With 0, any alive message
+   * adds the member back, as in memberlist.
+   *
+   * Default 24 hours. If you build the options without `resolveSwimOptions`, the default is 0.
    */
   readonly deathMemoryMs?: number;
   /**
-   * How many milliseconds a member must be dead before a member at another address can take over
-   * its name, even without a higher incarnation. 0 disables this kind of takeover, but does not
-   * affect `acceptNewAddress`. Default 0.
+   * Lets a member at another address take over a dead member's name after this many milliseconds,
+   * whatever its incarnation. 0 disables such takeovers. Default 0.
+   *
+   * This is independent of `acceptNewAddress`, which lets a member with a higher incarnation take
+   * over the name immediately.
    */
   readonly deadReclaimMs: number;
   /**
@@ -224,7 +234,10 @@ export interface SwimOptions {
    * Default `""`.
    */
   readonly label: string;
-  /** Accept packets without the label. Use this when a proxy strips the label. Default false. */
+  /**
+   * Expect inbound traffic to have no label, and reject traffic that has one. Use this when a proxy
+   * checks and strips the label. Default false.
+   */
   readonly skipInboundLabelCheck: boolean;
   /** The AES-GCM encryption keys. Traffic is unencrypted if there is no key. */
   readonly keyring?: Keyring;
@@ -247,8 +260,9 @@ export interface SwimOptions {
    */
   readonly datagramBytes: number;
   /**
-   * The maximum number of received messages waiting to be processed, from 1 to 1,048,576. The limit
-   * applies separately to alive messages and to all other queued messages. Default 1,024.
+   * The capacity of each queue of received messages that are waiting to be processed, from 1 to
+   * 1,048,576 messages. There are two queues: one for alive messages, and one for suspect, dead and
+   * user messages. Default 1,024.
    */
   readonly inboundQueueLimit: number;
   /**
@@ -276,14 +290,15 @@ export interface SwimOptions {
    */
   readonly inboundStreamPerSourceLimit: number;
   /**
-   * The memory limit across all open inbound connections, from 1 to 1,099,511,627,776 bytes. It
-   * counts received and decompressed bytes, and protects against slow or malicious senders. Default
-   * 268,435,456.
+   * The maximum number of bytes that all inbound connections may buffer together, from 1 to
+   * 1,099,511,627,776 (1 TiB). Both received bytes and decompressed bytes count. This stops slow or
+   * malicious senders from exhausting memory. Default 268,435,456 (256 MiB).
    */
   readonly inboundStreamBytesLimit: number;
   /**
-   * The maximum number of remote states waiting to be merged, from 1 to 65,536. Push/pull requests
-   * beyond this limit get no response. Default 127.
+   * The maximum number of received push/pull messages that may wait to be merged into the member
+   * table, from 1 to 65,536. At this limit, further push/pull requests get no response. Default
+   * 127.
    */
   readonly pushPullServeLimit: number;
   /**
@@ -297,11 +312,13 @@ export interface SwimOptions {
    */
   readonly strangerAnswersPerSecond: number;
   /**
-   * How far the incarnation in a suspect or dead message may exceed the known incarnation, from 1
-   * to 4,294,967,295. A member increments its incarnation on each refutation or metadata change.
-   * The limit does not apply to messages about the local member whose incarnation is below 2³¹.
-   * Those are always refuted, because a restarted member does not know its previous incarnation.
-   * Default 1,048,576.
+   * Protects against forged suspect and dead messages. Such a message is rejected if its
+   * incarnation exceeds the member's known incarnation by more than this limit. Real incarnations
+   * grow slowly, by one per refutation or metadata change. The range is 1 to 4,294,967,295. Default
+   * 1,048,576.
+   *
+   * A restarted member does not know its previous incarnation. It therefore refutes messages about
+   * itself regardless of this limit, provided that their incarnation is below 2³¹.
    */
   readonly incarnationJumpLimit: number;
   /**

@@ -15,8 +15,8 @@ export type ClaimRefusal =
   /** Invalid protocol versions: a minimum or maximum of 0, or a minimum above the maximum. */
   | "invalid-versions"
   /**
-   * A new member has no protocol versions. HashiCorp memberlist would reject any push/pull that
-   * contains its record.
+   * A previously unknown member announced no protocol versions. It is not added, because HashiCorp
+   * memberlist would reject any push/pull that lists such a member.
    */
   | "missing-versions"
   /** The incarnation is 0, which a correct member never sends. */
@@ -67,12 +67,18 @@ export type SwimReport = Readonly<
   | { kind: "udp-unreachable"; name: string; endpoint: Endpoint }
   /** A suspect did not refute in time and is declared dead. */
   | { kind: "suspicion-timed-out"; name: string; confirmationCount: number }
-  /** The local member is refuting a message about itself. `from` is empty for an alive message. */
+  /**
+   * The local member is refuting a claim about itself. `from` names the accuser. It is empty for an
+   * alive claim, which has no accuser.
+   */
   | { kind: "refuting"; claim: "suspect" | "dead" | "alive"; from: string; incarnation: number }
   /** A suspect or dead message carries the maximum incarnation, so this member cannot refute it. */
   | { kind: "incarnation-exhausted" }
   | { kind: "health-changed"; score: number; previous: number }
-  /** In a probe, some relays sent neither an ack nor a nack. */
+  /**
+   * A probe failed, and some of the members that were asked to ping the target indirectly sent
+   * neither an ack nor a nack.
+   */
   | { kind: "nacks-missing"; name: string; missingCount: number }
   /** The local member started a push/pull. `name` is empty if only the address is known. */
   | {
@@ -154,7 +160,7 @@ export type SwimReport = Readonly<
       name: string;
       existing: Endpoint;
       other: Endpoint;
-      /** The state of the existing member. */
+      /** The state of the member that already has the name. */
       state: MemberState;
     }
   /** A dead or left member's name now belongs to another address. */

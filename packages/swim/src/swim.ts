@@ -223,7 +223,8 @@ export class Swim implements ProtocolCore<SwimEvent, SwimReport> {
   }
 
   /**
-   * Sends delegate state to one member immediately, in a push/pull that has no member records.
+   * Sends application state to one member immediately. The state travels in a push/pull request
+   * that has no member records, and the response is discarded.
    *
    * @throws {SwimError} `name-required`.
    */
@@ -248,25 +249,26 @@ export class Swim implements ProtocolCore<SwimEvent, SwimReport> {
   }
 
   /**
-   * Signals that the delegate has `count` new broadcasts. With eager gossip they are sent
-   * immediately, unless `canWait` is set. Otherwise they wait for the next gossip round.
+   * Signals that the delegate has `count` new broadcasts. They are sent immediately if eager gossip
+   * is on and `canWait` is false. Otherwise they wait for the next gossip round.
    */
   requestGossip(nowMs: number, canWait: boolean = false, count: number = 1): void {
     if (this.#phase === "running") this.#dissemination.requestGossip(canWait ? 0 : count, nowMs);
   }
 
   /**
-   * Requests an extra push/pull because the delegate has missed an update. At most three extra
-   * push/pulls run per periodic push/pull interval. Does nothing unless `eagerGossip` and periodic
-   * push/pulls are enabled.
+   * Requests an extra push/pull, to recover an update that the delegate has missed. At most three
+   * extra push/pulls run in each interval between periodic push/pulls. Does nothing if
+   * `eagerGossip` is off or `pushPullIntervalMs` is 0.
    */
   requestRepair(nowMs: number): void {
     if (this.#phase === "running") this.#pushPull.repairSoon(nowMs);
   }
 
   /**
-   * Stops gossiping to a dead member that was deliberately removed, because its address may be
-   * reassigned to another cluster.
+   * Stops gossiping to a dead member that is not expected to return. Dead members normally keep
+   * receiving gossip for a while, so that they can refute. However, the address of a deliberately
+   * removed member may be reassigned to another cluster.
    *
    * @internal
    */
@@ -326,8 +328,8 @@ export class Swim implements ProtocolCore<SwimEvent, SwimReport> {
   }
 
   /**
-   * The number of known members, including those that are dead or have left. This is `n` in the
-   * protocol's formulas.
+   * The number of known members, including those that are dead or have left. This is the cluster
+   * size by which the protocol scales values such as the suspicion timeout.
    */
   get estimatedSize(): number {
     return this.#context.table.size;
@@ -336,7 +338,7 @@ export class Swim implements ProtocolCore<SwimEvent, SwimReport> {
   /** The size in bytes of the largest delegate broadcast that fits in a compound packet. */
   get broadcastBytesLimit(): number {
     const { options, settings } = this.#context;
-    // The extra byte is the user message's type prefix.
+    // Subtract one more byte for the type byte that starts a user message.
     return options.datagramBytes - packetOverheadBytes(settings) - compoundPartOverheadBytes - 1;
   }
 
@@ -350,7 +352,7 @@ export class Swim implements ProtocolCore<SwimEvent, SwimReport> {
     return this.#context.health.score;
   }
 
-  /** @internal */
+  /** The options that determine how quickly this member detects a failure. @internal */
   get detectionTiming(): DetectionTiming {
     return this.#context.options;
   }

@@ -1,10 +1,10 @@
 /**
- * Limits the concurrency of reliable user messages, each of which needs its own TCP connection.
- * Without a limit, a burst could exhaust the sockets and delay our acks.
+ * Limits how many user messages are sent over TCP at once. Each message needs its own connection,
+ * so an unlimited burst could use up this member's sockets and delay its acks.
  *
- * The receiver's kernel accepts connections faster than the application reads them, and a full
- * listen backlog would lock out other members. While more messages are queued, a connection
- * therefore holds its slot until the receiver has read the message and closed the connection.
+ * The queue also applies backpressure. If more messages are waiting for the same receiver, a send
+ * finishes only when the receiver has read the message and closed the connection. Otherwise a burst
+ * could fill the receiver's listen backlog, and other members would be unable to connect.
  *
  * Deviation: memberlist's `SendReliable` opens a connection immediately for every call.
  */
@@ -17,8 +17,8 @@ import type { StreamTable } from "./stream-table.ts";
 /** The maximum total size of queued and in-flight messages. Further sends fail immediately. */
 export const RELIABLE_BYTES_LIMIT: number = 64 * 1_048_576;
 /**
- * The bytes that each message counts towards `RELIABLE_BYTES_LIMIT` in addition to its payload.
- * This also caps the queue at 65,536 messages.
+ * A fixed overhead that is added to each message's size when enforcing `RELIABLE_BYTES_LIMIT`. As a
+ * result, the queue holds at most 65,536 messages, however small they are.
  */
 const MESSAGE_OVERHEAD_BYTES = 1_024;
 /** The limits on concurrent connections, per recipient and in total. */
@@ -140,7 +140,11 @@ export class ReliableQueue {
   }
 }
 
-/** Maps an exchange failure to a send failure. A close without a reply counts as success. */
+/**
+ * Converts the failure of a TCP exchange to the error that the sender sees. Returns `undefined`
+ * (success) if the receiver closed the connection without replying, as it normally does after
+ * reading a user message.
+ */
 function failureOf({ code, message }: ExchangeFailure): StreamFailure | undefined {
   if (code === "closed") return undefined;
   const isStreamFailureCode =

@@ -19,7 +19,10 @@ import {
 
 export interface ExchangeFailure {
   readonly code: ExchangeFailureCode;
-  /** The reason why either side rejected the other's data, if known. */
+  /**
+   * The decoding error, if known. Either this member could not decode the peer's reply, or the peer
+   * could not decode the request.
+   */
   readonly wireCode?: WireErrorCode;
   /** A human-readable description. */
   readonly message: string;
@@ -135,12 +138,16 @@ export class StreamExchange implements StreamSession {
   }
 }
 
-/** If a push/pull has more members than this, we yield to the driver before encoding it. */
+/**
+ * Encoding a push/pull with more members than this is deferred, so that pings that have arrived in
+ * the meantime are acked first.
+ */
 const LARGE_STATE_MEMBERS = 2_000;
 /**
- * If a push/pull has more delegate state than this, we yield to the driver before encoding it. This
- * is roughly the size of Serf's state at `LARGE_STATE_MEMBERS` members. A separate threshold is
- * needed because a catch-up request carries the delegate state without the member list.
+ * Encoding a push/pull with more delegate state than this is deferred, so that pings that have
+ * arrived in the meantime are acked first. The value is roughly the size of Serf's state in a
+ * cluster of `LARGE_STATE_MEMBERS` members. Counting member records is not enough, because some
+ * push/pulls carry the delegate state without the member list.
  */
 const LARGE_USER_STATE_BYTES = 50_000;
 /** User messages above this size are sent uncompressed, to save CPU time. */
@@ -151,9 +158,10 @@ const MEMBER_BYTES = 128;
 const SEGMENT_BYTES = 1_200;
 
 /**
- * Whether it is worth compressing a message.
+ * Whether it is worth compressing a message. It is not worth it for a large user message, which
+ * costs too much CPU time, or for a push/pull that already fits in one TCP segment.
  *
- * Deviation: memberlist compresses every TCP message, even if it already fits in one segment.
+ * Deviation: memberlist compresses every TCP message.
  */
 export function isWorthCompressing(message: StreamMessage): boolean {
   if (message.kind === "user") return message.payload.length <= LARGE_MESSAGE_BYTES;

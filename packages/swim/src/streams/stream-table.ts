@@ -17,13 +17,16 @@ export interface StreamSession {
   handleFailed(failure: StreamFailure, nowMs: number): void;
 }
 
-/** The session of a connection that another member opened. */
+/** Handles the events of a connection that another member opened. */
 export interface AcceptedSession extends StreamSession {
-  /** The memory used by decrypted and decompressed data, in addition to the received bytes. */
+  /**
+   * The number of bytes that decrypting and decompressing the request has produced. They occupy
+   * memory in addition to the received bytes.
+   */
   readonly expandedBytes: number;
 }
 
-/** Creates the session of an accepted connection. */
+/** Creates the event handler for a new inbound connection. */
 export type AcceptSession = (
   streamId: StreamId,
   remote: Endpoint,
@@ -34,7 +37,10 @@ interface AcceptedStream {
   readonly remote: Endpoint;
   readonly session: AcceptedSession;
   arrivedBytes: number;
-  /** This connection's contribution to `StreamTable.#heldBytes`. */
+  /**
+   * The bytes that this connection counts towards `inboundStreamBytesLimit`: those received, plus
+   * those produced by decryption and decompression.
+   */
   heldBytes: number;
 }
 
@@ -158,8 +164,9 @@ export class StreamTable {
   }
 
   /**
-   * Rejects an inbound stream ID that could collide with another stream. Odd IDs above the outbound
-   * counter are tolerated, since they are not in use yet.
+   * Throws if the ID of a new inbound stream could collide with another stream's ID. Inbound IDs
+   * should be even, because odd IDs are for outbound streams. An odd ID is nevertheless tolerated
+   * if it is above `#nextStreamId`, because no outbound stream has used it yet.
    */
   #checkAcceptedId(streamId: StreamId): void {
     const isOurs = streamId % 2 === 1 && streamId <= this.#nextStreamId;

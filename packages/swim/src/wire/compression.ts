@@ -42,8 +42,8 @@ export function compressEnvelope(bytes: Uint8Array): Uint8Array {
 const MIN_COMPRESSIBLE_BYTES = 96;
 
 /**
- * Compresses a message if that makes it smaller. It does not even try for short messages and acks,
- * which saves an idle member about 5% of its CPU time.
+ * Compresses a message if that makes it smaller. Short messages and acks are never compressed.
+ * Skipping them saves an idle member about 5% of its CPU time.
  */
 export function compressIfShorter(bytes: Uint8Array): Uint8Array {
   if (bytes.length < MIN_COMPRESSIBLE_BYTES || bytes[0] === MessageType.ack) return bytes;
@@ -69,7 +69,8 @@ export class CompressEnvelope {
   readonly #decompression: LzwDecompression;
 
   /**
-   * @param bytes - must not be modified until decompression has finished.
+   * @param bytes - the encoded envelope, which must not be modified until decompression has
+   *   finished.
    * @throws {WireError} if the envelope is malformed or uses an unknown algorithm.
    */
   constructor(bytes: Uint8Array, maxBytes: number) {

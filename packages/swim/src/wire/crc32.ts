@@ -11,8 +11,9 @@
 export type Crc32 = (bytes: Uint8Array) => number;
 
 /**
- * The CRC lookup table, built on first use. Building it triggers V8's optimising compiler, which
- * would add 3.5 MiB to the memory use of an agent that never needs the table.
+ * The CRC lookup table. It is built on first use, because the loop that builds it triggers V8's
+ * optimising compiler, which takes 3.5 MiB of memory. An agent that never uses the table avoids
+ * that cost.
  */
 let remainders: Int32Array | undefined;
 

@@ -3,9 +3,9 @@
  * 12-byte nonce, the ciphertext and a 16-byte tag.
  *
  * Version 0 pads the plaintext to 16-byte blocks, and version 1 uses no padding. The version byte
- * is not authenticated, so a packet still decrypts if an attacker changes it from 1 to 0. The end
- * of the plaintext would then be stripped as padding, so every padding byte is validated to detect
- * the change.
+ * is not authenticated. If an attacker changes the version from 1 to 0, the packet still decrypts,
+ * and the end of the plaintext is mistaken for padding. To detect such tampering, the receiver
+ * validates every padding byte.
  *
  * Source: wire specification §4.1, §13.
  */

@@ -1,9 +1,10 @@
 /**
  * Converts IP addresses between wire bytes and strings.
  *
- * When bound to 0.0.0.0, memberlist advertises its IPv4 address in the 16-byte IPv4-mapped form. It
- * also compares addresses byte for byte, so we store received addresses unchanged. We normalise an
- * address only to display, contact or compare it.
+ * When bound to 0.0.0.0, memberlist advertises its IPv4 address in the 16-byte IPv4-mapped form.
+ * memberlist compares addresses byte for byte, so it treats the 4-byte and 16-byte forms as
+ * different addresses. We therefore store each address exactly as received, and normalise it only
+ * to display, contact or compare it.
  *
  * Source: wire specification §9, §13.
  */

@@ -6,9 +6,9 @@
  * table entries. The code width depends only on the number of data codes since the last clear, so
  * the decoder can derive it.
  *
- * The encoder and decoder call their inner loop once for each short block of equal-width codes,
- * instead of once for the whole input. If the first call to a function loops for a long time, V8
- * optimises the loop for that call alone, and later calls take 50% longer.
+ * The encoder and decoder work in short blocks, with one function call per block. All codes in a
+ * block have the same width. A single loop over the whole input would be slower: V8 would optimise
+ * the loop for the first, long call alone, and later calls would take 50% longer.
  *
  * Source: wire specification §7; T. Welch, "A technique for high-performance data compression",
  * IEEE Computer 17 (6), 1984.
@@ -26,7 +26,7 @@ const MAX_CODE_BITS = 12;
 /** The encoder clears the table after this many data codes. Source: wire specification §7. */
 const CODES_PER_TABLE = 3838;
 
-/** The number of uncompressed bytes processed per block. */
+/** The number of uncompressed bytes after which `#writeBlock` and `#readBlock` return. */
 const BLOCK_BYTES = 1_024;
 
 /**
@@ -50,19 +50,20 @@ export function compressLzw(bytes: Uint8Array): Uint8Array {
 }
 
 /**
- * The first level of the encoder's dictionary, which maps a prefix code and the next byte to a new
- * code. This array is indexed by prefix code, and holds only the first byte that was seen after
- * each prefix. An element packs that byte (8 bits) with the resulting code (12 bits), or is −1 if
- * unused. It serves two thirds of the lookups, in a quarter of the memory of the second level,
- * `slots`.
+ * The fast path of the encoder's dictionary. The dictionary maps a prefix code plus the next byte
+ * to a new code. This array is indexed by prefix code, and holds only the first mapping added for
+ * each prefix. Later mappings go into the hash table `slots`.
+ *
+ * An element packs the next byte (8 bits) and the new code (12 bits), or is −1 if unused. The array
+ * serves two thirds of all lookups, and is a quarter of the size of `slots`.
  */
 const firstFollowers = new Int32Array(LAST_ENTRY + 1);
 
 /**
- * The second level of the encoder's dictionary: an open-addressing hash table for the entries that
- * are not in `firstFollowers`. Each slot packs a prefix code (12 bits), the next byte (8 bits) and
- * the resulting code (12 bits), or is 0 if free. Short inputs use only part of the table, because
- * clearing all of it is slow.
+ * The part of the encoder's dictionary that does not fit in `firstFollowers`, as an open-addressing
+ * hash table. Each slot maps a prefix code (12 bits) and the next byte (8 bits) to a new code (12
+ * bits). A free slot is 0. Short inputs use only part of the table, because clearing all of it is
+ * slow.
  */
 const slots = new Int32Array(16_384);
 
@@ -77,7 +78,7 @@ class LzwCompression {
   readonly #slotBits: number;
   /** The offset of the next input byte. */
   #at = 1;
-  /** The code of the input that has been matched so far but not yet written. */
+  /** The dictionary code for the input bytes that have been read but not yet encoded. */
   #prefix: number;
   #entry = FIRST_ENTRY;
   #width = MIN_CODE_BITS;
@@ -89,7 +90,8 @@ class LzwCompression {
   constructor(bytes: Uint8Array) {
     const length = bytes.length;
     this.#bytes = bytes;
-    // The worst case is one 12-bit code per input byte, plus a clear code every 3838 codes.
+    // Size the output for the worst case: one 12-bit code per input byte, plus a code that clears
+    // the table after every `CODES_PER_TABLE` codes.
     this.#output = sharedScratchBuffer(Math.ceil(length * 1.5) + (length >>> 9) + 16).bytes;
     this.#slotBits = Math.min(14, 34 - Math.clz32(length));
     this.#prefix = bytes[0] ?? 0;
@@ -114,7 +116,8 @@ class LzwCompression {
   }
 
   /**
-   * Encodes at the current code width, stopping at input offset `until` or table entry `switchAt`.
+   * Encodes input at the current code width. Stops when the input offset reaches `until`, or when
+   * the next table entry would be number `switchAt`.
    */
   #writeBlock(until: number, switchAt: number): void {
     const bytes = this.#bytes;
@@ -152,7 +155,8 @@ class LzwCompression {
         }
         slots[slot] = (key << 12) | entry;
       }
-      // Up to 7 pending bits plus a code of up to 12 bits complete at most two bytes.
+      // Write the code. Together with up to 7 pending bits, a 12-bit code fills at most two whole
+      // bytes, so always store two bytes instead of looping.
       bits |= prefix << bitCount;
       bitCount += width;
       output[written] = bits;
@@ -205,8 +209,8 @@ class LzwCompression {
 }
 
 /**
- * An entry number that the table never reaches. The decoder uses it as the point at which 12-bit
- * codes would widen, so they never do.
+ * A sentinel entry number that the table never reaches. The decoder widens its codes when the table
+ * reaches a given entry, and uses this sentinel to stop them from growing beyond 12 bits.
  */
 const NO_ENTRY = 0x7fff_ffff;
 /**
@@ -218,9 +222,9 @@ const OVERRUN_BYTES = 4_096;
 /** The decoder's working memory. */
 interface DecoderMemory {
   /**
-   * The output offset at which each table entry's string starts. The string for entry n runs from
-   * `starts[n]` to `starts[n + 1]` inclusive. Two extra elements absorb writes once the table is
-   * full.
+   * For each table entry, the offset in the output at which the entry's string starts. The string
+   * of entry n runs from `starts[n]` to `starts[n + 1]` inclusive. The array has two spare
+   * elements, so that the decoder can keep writing to it when the table is full.
    */
   readonly starts: Int32Array;
   readonly allocate: (size: number) => ScratchBuffer;
@@ -247,8 +251,8 @@ export function decompressLzw(bytes: Uint8Array, maxBytes: number): Uint8Array {
 /**
  * An incremental LZW decoder. It decodes a megabyte in about 2 ms.
  *
- * The table stores output offsets instead of strings. Each entry is an earlier code's string plus
- * the byte that followed it, so its bytes are already contiguous in the output.
+ * Every string in an LZW table has already appeared in the output. This decoder's table therefore
+ * stores offsets into the output instead of the strings themselves.
  */
 export class LzwDecompression {
   readonly #input: DataView;
@@ -291,7 +295,8 @@ export class LzwDecompression {
    * @throws {WireError} the same errors as `decompressLzw`. The decoder is unusable afterwards.
    */
   advance(moreBytes: number): boolean {
-    // Allow one byte beyond the limit, so that output of exactly `maxBytes` can reach its end code.
+    // Pause at `maxBytes + 1` rather than `maxBytes`. Otherwise, for output of exactly `maxBytes`,
+    // the loop would stop before it reads the end code.
     const pauseAt = Math.min(this.#written + moreBytes, this.#maxBytes + 1);
     while (this.#written < pauseAt) {
       const until = Math.min(this.#written + BLOCK_BYTES, pauseAt);
@@ -315,8 +320,8 @@ export class LzwDecompression {
   }
 
   /**
-   * Doubles the output buffer if the next block would not fit, up to `maxBytes` plus
-   * `OVERRUN_BYTES`.
+   * Grows the output buffer if it cannot hold `until` bytes plus `OVERRUN_BYTES`. The new buffer
+   * has room for twice `until`, unless `maxBytes` makes that unnecessary.
    */
   #makeRoom(until: number): void {
     const previous = this.#output.bytes;
@@ -327,8 +332,9 @@ export class LzwDecompression {
   }
 
   /**
-   * Decodes at the current code width, stopping at output offset `until`, table entry `switchAt` or
-   * a control code. Returns the last code read.
+   * Decodes input at the current code width, and returns the last code read. Stops when the output
+   * offset reaches `until`, when the next table entry would be number `switchAt`, or at a clear
+   * code or end code.
    */
   #readBlock(until: number, switchAt: number): number {
     const input = this.#input;
@@ -362,9 +368,9 @@ export class LzwDecompression {
         }
         let from = starts[code] ?? 0;
         const end = written + (starts[code + 1] ?? 0) - from + 1;
-        // Write the first byte on its own, because it may also be the last byte of the source
-        // string (LZW's KwKwK case). Then copy eight bytes at a time. Any overshoot is overwritten
-        // later.
+        // Copy the entry's string from earlier in the output. The last byte of the source can be
+        // the first byte of the destination (LZW's KwKwK case), so write that byte first. Then copy
+        // eight bytes at a time. Any bytes copied past `end` are overwritten later.
         output[written] = output[from] ?? 0;
         for (let to = written; to < end; to += 8, from += 8) {
           view.setInt32(to, view.getInt32(from, true), true);

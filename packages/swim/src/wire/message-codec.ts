@@ -37,8 +37,8 @@ export const rawBytes: Format<Uint8Array> = {
 let recentVersions: Uint8Array = new Uint8Array(0);
 
 /**
- * The format of a member's protocol version list. Most members have the same versions, so decoding
- * saves memory by reusing the previously decoded array if it is equal.
+ * The format of a member's protocol version list. Most members have the same versions. To save
+ * memory, a list that equals the previously decoded list shares its array.
  */
 export const versions: Format<Uint8Array> = {
   write: (target, value) => rawBytes.write(target, value),

@@ -61,7 +61,7 @@ export interface IndirectPingMessage extends SourceFields {
 export interface AckMessage {
   readonly kind: "ack";
   readonly sequenceNumber: number;
-  /** Optional application data, or an empty array. */
+  /** The application data attached to the ack, or an empty array if there is none. */
   readonly payload: Uint8Array;
 }
 
@@ -88,8 +88,8 @@ export interface DeadMessage {
   /** The name of the member that declared the failure. It equals `node` for a graceful leave. */
   readonly from: string;
   /**
-   * The minimum suspicion timeout, in milliseconds, of the member that declared the failure. It is
-   * present only if it differs from the default of that member's timing profile.
+   * The shortest time, in milliseconds, that the member `from` gives a suspect to refute. It is
+   * absent if that member uses the default for its timing profile.
    *
    * Deviation: memberlist has no such field and ignores it.
    */

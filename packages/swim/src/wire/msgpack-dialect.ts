@@ -80,18 +80,19 @@ export const MAX_RECORD_KEYS = 64;
 export function encodeKey(name: string): Uint8Array {
   const length = nameByteLength(name);
   if (length > 31) throw new RangeError(`a field name must be at most 31 bytes, got ${length}`);
-  // Allocate only one array, since this runs about 100 times at startup, before V8 optimises it.
+  // Write the name straight into the result, without a temporary array. This function runs about
+  // 100 times during startup, when V8 has not optimised it yet.
   const bytes = new Uint8Array(1 + length);
   bytes[0] = prefix.fixraw | length;
   writeName(name, bytes, 1);
   return bytes;
 }
 
-/** A record's fields, sorted into wire order. */
+/** A record's field names, in the order in which they are written. */
 export interface SortedFields {
   /** The encoded keys, in ascending byte order. */
   readonly keys: readonly Uint8Array[];
-  /** The index of each key in `MsgpackFields.names`. */
+  /** For each element of `keys`, the index of that field in `MsgpackFields.names`. */
   readonly indexes: readonly number[];
 }
 

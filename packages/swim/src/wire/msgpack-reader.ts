@@ -138,8 +138,9 @@ export class MsgpackReader {
   /**
    * Like `readRaw`, but returns a copy so that the result does not retain the whole packet.
    *
-   * @param likely - an array to reuse if its contents match. This saves memory, because many
-   *   members advertise identical values and even a 6-byte typed array occupies about 200 bytes.
+   * @param likely - the expected value. If the bytes read are equal to it, this array is returned
+   *   instead of a new copy. Many members advertise identical values, and each copy is costly: even
+   *   a 6-byte typed array occupies about 200 bytes.
    */
   readRawCopy(likely: Uint8Array = NO_BYTES): Uint8Array {
     const first = this.#peek();
@@ -160,7 +161,10 @@ export class MsgpackReader {
     return copy;
   }
 
-  /** Reads a string losslessly (see `decodeName`). Nil is read as an empty string. */
+  /**
+   * Reads a string, preserving any bytes that are not valid UTF-8 (see `decodeName`). Nil is read
+   * as an empty string.
+   */
   readString(maxBytes: number = Infinity): string {
     const length = this.#readRawHeader(this.#peek(), maxBytes);
     this.#at += length;
@@ -195,7 +199,8 @@ export class MsgpackReader {
   /** Reads an integer from `min` to `max`, which must both be safe integers. Nil is read as 0. */
   readSigned(min: number, max: number): number {
     const value = this.#readInteger();
-    // Only unsafe integers are read as bigints, so a bigint is always out of range.
+    // `#readInteger` returns a bigint only for a value beyond the safe integer range. Such a value
+    // cannot lie between `min` and `max`.
     if (typeof value === "bigint" || value < min || value > max) throw outOfRange();
     return value;
   }

@@ -11,13 +11,14 @@ import { MAX_DEPTH, prefix } from "./msgpack-dialect.ts";
 /** Incrementally scans a single msgpack value. @internal */
 export class MsgpackScanner {
   /**
-   * A stack with the number of values remaining in each open array or map. Map keys count as
-   * values.
+   * A stack with one entry for each array or map that the scanner is inside. An entry is the number
+   * of items still to be scanned, and a map has two items per key-value pair. The bottom entry
+   * stands for the top-level value.
    */
   readonly #missing: number[] = [1];
   /**
-   * The height of the `#missing` stack. It is used instead of the array's length, because resizing
-   * an array is slow in V8.
+   * The number of entries in use on the `#missing` stack. Tracking it separately avoids resizing
+   * the array, which is slow in V8.
    */
   #depth = 1;
   /** The number of bytes remaining in the current string, number or extension. */
@@ -101,11 +102,13 @@ function isContainer(first: number): boolean {
 /** A sentinel in `VALUE_BYTES` for the type byte 0xc1, which msgpack leaves undefined. */
 const UNDEFINED_VALUE = 255;
 
-/** The width of the length field, indexed by type byte. */
+/**
+ * For each msgpack type byte, the size of the length field that follows it, or 0 if there is none.
+ */
 const SIZE_BYTES = new Uint8Array(256);
 /**
- * The fixed part of a value's size after its header, indexed by type byte. It is added to the
- * value's length field, if there is one.
+ * For each msgpack type byte, the number of content bytes that the type implies, such as 4 for a
+ * uint32. If the type also has a length field, the content size is the sum of the two.
  */
 const VALUE_BYTES = new Uint8Array(256);
 

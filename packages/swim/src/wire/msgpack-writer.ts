@@ -13,7 +13,10 @@ import { nameByteLength, writeName } from "./utf8.ts";
  */
 const SLAB_BYTES = 8192;
 
-/** Messages larger than this are copied out of the slab. */
+/**
+ * A finished message larger than this gets its own array, instead of being returned as a view of
+ * the shared buffer.
+ */
 const MAX_SHARED_BYTES = 2048;
 
 const float = new DataView(new ArrayBuffer(8));
@@ -109,7 +112,10 @@ export class MsgpackWriter {
     this.#put(bytes);
   }
 
-  /** Writes a string losslessly (see `encodeName`) as the legacy raw type, never as str8. */
+  /**
+   * Writes a string as msgpack's legacy raw type, never as str8. The string is encoded as by
+   * `encodeName`, which restores any bytes that were not valid UTF-8.
+   */
   writeString(text: string): void {
     const length = text.length;
     if (length < 32) {
@@ -282,8 +288,8 @@ export class MsgpackWriter {
 
   #put64(first: number, high: number, low: number): void {
     this.#put32(first, high);
-    // `#put32` always writes a prefix byte. To append only the low word, step back one byte and
-    // pass the byte that is already there as the prefix.
+    // `#put32` writes a type byte before the value, but the low 32 bits must not have one. So step
+    // back one byte, and pass the byte that is already there as the type byte.
     const last = this.#bytes[this.#at - 1] ?? 0;
     this.#at -= 1;
     this.#put32(last, low);

@@ -95,8 +95,9 @@ const CHECKSUM_HEADER_BYTES = 5;
 const MAX_EXPANSION_RATIO = 2560;
 
 /**
- * Returns the maximum packet overhead in bytes: the label, encryption, checksum and the first two
- * bytes of a compound message. Each part needs `compoundPartOverheadBytes` more.
+ * Returns the maximum fixed overhead of a packet in bytes. This covers the label, encryption, the
+ * checksum and the two-byte header of a compound message. Each message in the packet adds a further
+ * `compoundPartOverheadBytes`.
  *
  * Deviation: memberlist does not account for the checksum or the first part's two-byte length, so
  * its packets can exceed the size limit by 7 bytes.
@@ -258,11 +259,12 @@ function decrypt(bytes: Uint8Array, settings: PacketSettings): Uint8Array {
   try {
     return open(bytes, keyring, settings.label, requiredAead(settings));
   } catch (error) {
-    // A leading 0 or 1 may be either an encryption version or a message type, so a plaintext packet
-    // can only be recognised by a failure to decrypt it.
+    // The packet may be plaintext. Its first byte cannot show this, because 0 and 1 are both
+    // encryption versions and message types. The only test is to try decrypting it.
     if (!(error instanceof WireError)) throw error;
     if (!settings.verifyIncoming) return bytes;
-    // Use a single error code, because a plaintext packet can fail decryption in several ways.
+    // Depending on its contents, a plaintext packet makes `open` throw different errors. Report all
+    // of them under one code.
     throw new WireError("undecryptable", error.message);
   }
 }
@@ -293,7 +295,8 @@ class PacketWalk {
   }
 
   /**
-   * Decodes one message or envelope, and passes the results to the sink.
+   * Decodes one part of a datagram and passes its messages to the sink. The part may be a plain,
+   * compound or compressed message.
    *
    * @returns false if the datagram has too many parts, in which case the caller must stop.
    */
@@ -372,9 +375,9 @@ class PacketWalk {
 
   #expand(part: Uint8Array): Uint8Array {
     const rest = this.#limits.datagramExpandedBytes - this.#expandedBytes;
-    // Charge the worst-case size to the datagram's decompression budget first, and refund the
-    // difference on success. Invalid envelopes must use up the budget too, because one that fails
-    // at its very end costs as much CPU time as a valid one.
+    // Count the worst-case output size against `datagramExpandedBytes` first, and correct the count
+    // if decompression succeeds. This way, invalid data counts towards the limit too. It has to,
+    // because data that is invalid only at the very end costs as much CPU time as valid data.
     this.#expandedBytes += Math.min(rest, MAX_EXPANSION_RATIO * part.length);
     const expanded = openCompressEnvelope(part, rest);
     this.#expandedBytes = this.#limits.datagramExpandedBytes - rest + expanded.length;

@@ -34,11 +34,11 @@ const member = record<PushPullNode>({
 /**
  * Encodes a push/pull message.
  *
- * memberlist declares lengths and states as signed integers, and encodes them as signed or unsigned
- * depending on its version. All versions read both encodings, so we write the unsigned encoding,
- * which is never longer.
+ * Lengths and member states are signed integers in memberlist. Some memberlist versions write them
+ * with msgpack's signed types and others with its unsigned types, but all versions read both. We
+ * write the unsigned types, which never take more bytes.
  *
- * @returns the encoded bytes, which may be a view of the writer's slab but are never overwritten.
+ * @returns the encoded bytes. They may be a view of the writer's buffer, but are never overwritten.
  */
 export function encodePushPull(message: PushPullMessage, writer: MsgpackWriter): Uint8Array {
   const { encodedNodes, isJoin, nodes, userState } = message;

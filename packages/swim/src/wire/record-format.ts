@@ -186,7 +186,8 @@ export function record<Value extends object>(
 ): Format<Value> {
   const { kind, ...fields } = description as { readonly kind?: string };
   const start = kind === undefined ? () => ({}) : () => ({ kind });
-  // The cast is safe because `read` fills in the remaining fields.
+  // `start` creates an incomplete `Value`. The cast is safe because `RecordFormat.read` adds the
+  // remaining fields.
   return new RecordFormat(start as () => Value, fields as Fields<Value>);
 }
 
@@ -234,7 +235,8 @@ export class RecordFormat<Value extends object> implements Format<Value> {
     reader.readRecord(this.#fields, (index) => {
       items[index] = formats[index]?.read(reader);
     });
-    // Assign the properties in a second pass, so that their order does not depend on the input.
+    // Assign the properties only after reading all fields, so that the object's property order does
+    // not depend on the key order in the input.
     const value = this.#start() as Record<string, unknown>;
     for (let index = 0; index < formats.length; index += 1) {
       const name = this.#names[index] as string;
@@ -260,9 +262,10 @@ const MAX_INT64 = 2n ** 63n - 1n;
 /**
  * Writes non-negative integers as unsigned msgpack types, and negative integers as signed types.
  *
- * Deviation: HashiCorp's unreleased sources use a codec version that writes values of 128 and above
- * as signed types. We match HashiCorp's releases instead, and our tests reproduce bytes recorded
- * from those releases. All versions read both encodings.
+ * Deviation: HashiCorp's unreleased source code uses a version of the msgpack library that writes
+ * values of 128 and above as signed types. This function matches HashiCorp's released versions
+ * instead, and our tests compare its output with bytes recorded from them. All versions read both
+ * encodings.
  */
 function writeSigned(writer: MsgpackWriter, value: number | bigint): void {
   if (value > MAX_INT64) throw new RangeError(`${value} does not fit a signed 64-bit field`);

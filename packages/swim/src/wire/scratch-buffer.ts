@@ -16,7 +16,8 @@ let shared = newScratchBuffer(65_536);
 const SHARED_LIMIT_BYTES = 262_144;
 
 /**
- * Returns a buffer of at least `size` bytes, growing the shared buffer up to `SHARED_LIMIT_BYTES`.
+ * Returns the shared buffer, enlarged to `size` bytes if necessary. If `size` exceeds
+ * `SHARED_LIMIT_BYTES`, returns a new, unshared buffer instead.
  */
 export function sharedScratchBuffer(size: number): ScratchBuffer {
   if (size <= shared.bytes.length) return shared;

@@ -3,9 +3,9 @@
  * compression, encryption frame and label.
  *
  * `encodeStream` adds the layers and `StreamReader` removes them, like memberlist's
- * `rawSendMsgStream` and `readStream`. A connection carries one message in each direction. There is
- * no length prefix, and the dialler keeps the connection open after writing, so the reader must
- * parse the message to find its end.
+ * `rawSendMsgStream` and `readStream`. A connection carries one message in each direction. The
+ * reader must parse a message to find its end, because there is no length prefix, and the sender of
+ * a request keeps the connection open for the response.
  *
  * Source: wire specification §2, §3, §4.3, §7, §11, §13.
  */
@@ -30,8 +30,9 @@ import { encodeName } from "./utf8.ts";
 const FRAME_HEADER_BYTES = 5;
 
 /**
- * Converts the `maxNodes` work budget from member records to decompressed bytes. Decompressing this
- * many bytes takes about as long as decoding one member record.
+ * The number of bytes that can be decompressed in about the time that it takes to decode one member
+ * record. Callers limit the work per call in member records (`maxNodes`), and this factor converts
+ * that limit to bytes.
  */
 const EXPANDED_BYTES_PER_NODE = 512;
 
@@ -180,7 +181,7 @@ export class StreamReader {
   #phase: Phase;
   /** The number of compression envelope bytes scanned so far, including the type byte. */
   #scannedBytes = 1;
-  /** The compress envelope that is being decompressed. */
+  /** The decompressor, while a compressed message is being decompressed. */
   #envelope: CompressEnvelope | undefined;
   /**
    * Whether the reader accepts no more input. This is the case once a complete encryption frame or
@@ -243,7 +244,8 @@ export class StreamReader {
    * Signals that the peer has finished writing.
    *
    * @throws {WireError} `truncated` if the message is incomplete, or `empty` if no bytes arrived.
-   *   If `hasMore` is true, the error is deferred to `advance`.
+   *   If buffered input is still waiting to be decoded (`hasMore`), a later `advance` throws the
+   *   error instead.
    */
   end(): void {
     if (this.#failure !== undefined) throw this.#failure;
@@ -274,8 +276,9 @@ export class StreamReader {
   }
 
   /**
-   * Whether to send the peer an error response before closing the connection. This is true only if
-   * a request had the correct label but failed in its encryption or compression layer.
+   * Whether to send the peer an error response before closing the connection. This is true only for
+   * a request that had the correct label, but was rejected at the decryption or decompression
+   * stage.
    *
    * Source: wire specification §11.4.
    */
@@ -386,7 +389,7 @@ export class StreamReader {
     return true;
   }
 
-  /** Replaces the buffered input with an envelope's contents, and marks the input as complete. */
+  /** Replaces the buffered encrypted frame with its plaintext, and stops accepting input. */
   #replaceInput(content: Uint8Array): void {
     this.#buffer.replace(content);
     this.#isFullyRead = true;

@@ -28,8 +28,9 @@ export function nameByteLength(text: string): number {
 }
 
 /**
- * Encodes a name as UTF-8. The lone surrogates U+DC80…U+DCFF become the bytes 0x80…0xff. Other lone
- * surrogates, which `decodeName` never produces, become U+FFFD.
+ * Encodes a name as UTF-8, reversing `decodeName`. That function represents invalid UTF-8 bytes as
+ * the lone surrogates U+DC80…U+DCFF, so these are turned back into the bytes 0x80…0xff. Any other
+ * lone surrogate becomes U+FFFD.
  *
  * @example
  * [...encodeName("a\udcff")]; // => [97, 255]

@@ -21,9 +21,9 @@ export interface WireLimits {
    */
   readonly nestingDepth: number;
   /**
-   * The maximum number of messages read from a datagram, across all nesting levels. Compound and
-   * compressed messages count as well as the messages inside them. Default 4,096. memberlist has no
-   * limit.
+   * The maximum number of messages read from one datagram, including nested messages. A compound or
+   * compressed message counts as one, in addition to the messages inside it. Default 4,096.
+   * memberlist has no limit.
    */
   readonly partsPerDatagram: number;
   /**
@@ -32,9 +32,9 @@ export interface WireLimits {
    */
   readonly frameBytes: number;
   /**
-   * The maximum size in bytes of one msgpack record on a stream, such as a header or a member. It
-   * does not apply to the record that wraps a compressed message. Default 64 KiB. memberlist has no
-   * limit.
+   * The maximum size in bytes of one msgpack record on a stream, such as a push/pull header or one
+   * member's record. A compressed message is also a record, but `frameBytes` limits its size
+   * instead. Default 64 KiB. memberlist has no limit.
    */
   readonly recordBytes: number;
   /**

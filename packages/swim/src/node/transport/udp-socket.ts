@@ -14,7 +14,7 @@ import type { Datagram, DatagramFailure, Endpoint } from "../../core/protocol-co
 export interface UdpSocketOptions {
   /** An IP address, with an optional `%zone` suffix. */
   readonly bindAddress: string;
-  /** Port 0 lets the operating system pick a free port. */
+  /** The port to bind, or 0 to let the operating system pick a free port. */
   readonly bindPort: number;
   /** Disables dual-stack mode, so that binding `::` does not also bind IPv4. Default false. */
   readonly isIpv6Only?: boolean;
@@ -111,8 +111,9 @@ export class UdpSocket {
   /**
    * Sends a datagram. Failures are reported to the handler asynchronously.
    *
-   * @param isCopy - true for a redundant copy of an update, whose send errors need not be reported.
-   *   It is sent without a completion callback, which saves an extra tick.
+   * @param isCopy - true if the datagram is a redundant copy of an update, so that a failure to
+   *   send it need not be reported. Such a datagram is sent without a completion callback, which
+   *   saves Node a `process.nextTick`.
    */
   send(target: Endpoint, bytes: Uint8Array, isCopy: boolean = false): void {
     if (this.#isClosed) return;
