@@ -67,8 +67,8 @@ export class InternalQueries {
 
   #respondToConflict(query: DeliveredQuery, nowMs: number): void {
     const disputed = decodeName(query.payload);
-    // Do not vote on this member's own name. The two members that claim a name take no part in the
-    // vote.
+    // A `_serf_conflict` query is a vote on which of two members may keep a name that both claim.
+    // Those two members do not vote.
     if (disputed === this.#context.name) return;
     this.#context.report({ kind: "conflict-query-received", name: disputed });
     const entry = this.#context.registry.find(disputed);

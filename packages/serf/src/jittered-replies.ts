@@ -9,7 +9,10 @@ export const JITTERED_REPLY_LIMIT = 1_024;
 
 type Send = (nowMs: number) => void;
 
-/** Sends each reply after its delay, or earlier if this member leaves or shuts down. */
+/**
+ * Holds delayed query acks and responses. Each is sent after its delay, or earlier if this member
+ * leaves or shuts down.
+ */
 export class JitteredReplies {
   readonly #timers: TimerTable;
   /** The replies whose delay has not yet elapsed, oldest first. */

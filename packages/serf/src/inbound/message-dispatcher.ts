@@ -89,8 +89,9 @@ export class MessageDispatcher {
     const { queues, registry } = this.#context;
     if (membership.handleJoinIntent(join, nowMs))
       membership.forwardJoinIntent(join, unshareBytes(bytes));
-    // Count the message as a duplicate only if this join is still the member's latest intent. The
-    // member may have left since it joined.
+    // Receiving a duplicate saves a retransmission of the intent that is queued for that member.
+    // Count it only if this join is still the member's latest intent. Otherwise, the queued intent
+    // may be a later leave, which still needs all its retransmissions.
     else if (registry.find(join.node)?.statusTime === join.lamportTime)
       queues.noteDuplicateJoin(join);
   }

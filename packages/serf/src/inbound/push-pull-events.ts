@@ -1,13 +1,17 @@
 /**
- * Exchanges user events by push/pull, which also works when UDP is blocked. A state contains the
- * events of the last 512 Lamport times. Our members add an anti-entropy digest, cluster IDs and
- * session reports (the `standing` field), which tell a new member where to start delivering each
- * sender's events. Event IDs are checked in the same way as for gossip.
+ * Exchanges user events by push/pull, which also works when UDP is blocked. A push/pull state
+ * contains the events of the last 512 Lamport times. Event IDs are checked in the same way as for
+ * gossip.
+ *
+ * Our members add a `standing` field to the state. It holds an anti-entropy digest, cluster IDs and
+ * session reports. The session reports tell a new member where to start delivering each sender's
+ * events.
  *
  * Deviation: HashiCorp Serf sends its last 512 events to every peer, regardless of age. Here only a
- * join response includes them all, to allow a replay. Other states include only events received
- * while the peer was known, so merging clusters do not replay each other's history. Events that
- * this member skipped are never sent.
+ * join response includes them all, so that the joining member can replay them. Any other state
+ * includes only the events received since this member learned of the peer. Merging clusters
+ * therefore do not replay each other's history. Events that this member skipped as old are never
+ * sent.
  *
  * Source: Serf specification §8.4, §8.5.
  */
@@ -32,7 +36,7 @@ export const STATE_BYTES_LIMIT: number = 8 * 1_048_576;
 /** Events are merged in slices of this size, so that the member can handle packets in between. */
 export const SLICE_BYTES = 262_144;
 /**
- * The policies for old events which indicate that this member has called `join` to enter another
+ * The `OldEventPolicy` values that are chosen when this member has called `join` to enter another
  * cluster.
  */
 const LOCAL_JOIN_MODES = new Set<OldEventPolicy>(["replay", "skip-all", "skip-listed"]);
@@ -77,9 +81,9 @@ export class PushPullEvents {
       partnerName === undefined
         ? registry.lastAddedMs
         : (registry.find(partnerName)?.firstSeenMs ?? nowMs);
-    // Except in a join response, omit events from before this member's first push/pull. Their age
-    // is unknown, or they are local events meant only for the first cluster that this member
-    // joined.
+    // Only a join response includes the events that this member received up to its first push/pull.
+    // Events that came with that push/pull are of unknown age. Events that this member sent earlier
+    // are meant only for the first cluster that this member joined.
     const firstMs = isJoinResponse ? undefined : firstSync.atMs;
     const events = this.#slots(
       firstMs === undefined ? undefined : Math.max(firstMs, metMs - JOIN_PROPAGATION_MS),
@@ -100,7 +104,8 @@ export class PushPullEvents {
     const standing = this.#context.usesEventIds ? state.standing : undefined;
     const isReturn = events.joinTimes.recogniseSnapshotCluster(state);
     let { oldEvents = "deliver" } = mergeContext;
-    // When rejoining the cluster in the snapshot, do not skip the events sent during the downtime.
+    // A restarted member that rejoins the cluster recorded in its snapshot is not a new member. It
+    // must not skip the events that were sent while it was down.
     if (isReturn && oldEvents === "skip-all") oldEvents = isFirst ? "deliver" : "leave-out";
     if (clockTime !== undefined && oldEvents === "skip-all") events.raiseMinimumTime(clockTime);
     else if (clockTime !== undefined && isFirst) {
@@ -115,7 +120,9 @@ export class PushPullEvents {
     const isArrival = !isReturn && (isFirst || mergeResult === "merged");
     if (isArrival && clockTime !== undefined) events.joinTimes.recordJoin(clockTime);
     if (standing === undefined) return this.#queue(messagesOf(state.events), oldEvents, nowMs);
-    // Session reports are present only in a join response.
+    // The peer's session reports (`standing.runs`) say where to start delivering each sender's
+    // events. Only a join response has them. Use them only if this member is entering the peer's
+    // cluster, either as a new member or through a cluster merge.
     const isEntering = isArrival && (mergeResult === "adopted" || mergeResult === "merged");
     const runs = isEntering ? standing.runs : undefined;
     const messages = messagesOf(state.events);
@@ -124,8 +131,8 @@ export class PushPullEvents {
       this.#queueAs({ way: "fetched", ageMs: Infinity }, messages, nowMs);
     } else {
       if (runs !== undefined && mergeResult === "adopted") this.#applyStartOffsets(runs, [], nowMs);
-      // A join response contains events of any age. Leave those with event IDs to anti-entropy,
-      // which fetches only the events that were sent after this member joined.
+      // The state sent in a join can contain events of any age, so merge only its events without an
+      // event ID. Anti-entropy fetches the rest, but only those sent after this member joined.
       const shouldMerge = ({ ageMs = 0, serial }: StateEvent): boolean =>
         serial === undefined || (mergeContext.oldEvents === undefined && ageMs <= FETCH_HORIZON_MS);
       this.#queue(
@@ -144,13 +151,14 @@ export class PushPullEvents {
     const { joinTimes, localSession, runs } = this.#events;
     if (state.standing === undefined && lineage.isNew) {
       joinTimes.noteStandardSeed(state, joinTimes.atMs);
-      // Start piggybacking digests, so that peers with anti-entropy support discover this member.
+      // This peer sent no anti-entropy digest, but other members may support anti-entropy. Setting
+      // `changedMs` adds digests to this member's acks, so those members learn that it does too.
       runs.changedMs = nowMs;
     }
     const isOwnCluster = oldEvents === undefined || firstSync.isAwaited || this.#listsSelf(state);
     if (isOwnCluster) localSession.restampAll(nowMs);
-    // An unrelated member is joining this member. Treat that as a cluster merge, so that the events
-    // that this member sent earlier are not delivered to the newcomer.
+    // The first contact is an inbound join from an unrelated peer, and this member has already sent
+    // events. Treat the join as a cluster merge, so that the peer does not deliver those events.
     else if (localSession.session !== undefined) {
       lineage.isNew = false;
       localSession.confirmAll();
@@ -180,8 +188,9 @@ export class PushPullEvents {
   }
 
   /**
-   * Applies the start offsets (the first sequence number to deliver in each session) from a join
-   * response. A session with events in `replayed` starts at the first of those events instead.
+   * Applies the start offsets from a join response. A start offset is the first sequence number to
+   * deliver from a sender session. If `replayed` has events from a session, delivery starts at the
+   * first of those events instead.
    */
   #applyStartOffsets(
     runs: readonly SessionReport[],
@@ -200,7 +209,10 @@ export class PushPullEvents {
     }
   }
 
-  /** Whether a retired session contains events that this member should have delivered. */
+  /**
+   * Whether a peer's report of a retired (no longer active) sender session shows that this member
+   * has missed events that it should have delivered.
+   */
   #hasMissedEvents(report: SessionReport, nowMs: number): boolean {
     const { joinTimes, runs } = this.#events;
     const known = runs.find(report.id);
@@ -212,7 +224,10 @@ export class PushPullEvents {
     );
   }
 
-  /** Queues events for merging. Events that the policy skips are logged only for deduplication. */
+  /**
+   * Queues events for merging. With the `skip-all` and `skip-listed` policies, the events are not
+   * delivered. They are only recorded, so that later copies are recognised as duplicates.
+   */
   #queue(messages: readonly StateEvent[], oldEvents: OldEventPolicy, nowMs: number): void {
     if (oldEvents === "leave-out") return;
     const isOld = oldEvents === "skip-all" || oldEvents === "skip-listed";
@@ -279,7 +294,8 @@ function listed(event: LoggedEvent, nowMs: number): RecentUserEvent {
 }
 
 /**
- * Lists a state's events, oldest first. HashiCorp Serf omits `coalesce`, so it defaults to false.
+ * Lists the events in a push/pull state, oldest first. A state from HashiCorp Serf lacks the
+ * events' `coalesce` flag, so the flag defaults to false.
  */
 function messagesOf(slots: EventPart["events"] = []): readonly StateEvent[] {
   return slots

@@ -26,17 +26,17 @@ interface WaitingJoins {
 }
 
 /**
- * The number of sent states that are remembered in order to detect a push/pull with this member
- * itself. Several seed addresses may resolve to this member, and each such push/pull produces two
- * states.
+ * How many sent push/pull states are kept, so that this member can recognise its own state if it
+ * connects to itself. That happens once for each seed address that resolves to this member, and
+ * each time it sends two states: the request and the response.
  */
 const SENT_LIMIT = 16;
 
 /** Intents are merged in slices of this size, so that the member can handle packets in between. */
 const INTENT_SLICE = 1_024;
 /**
- * If more intents than this are waiting, they are merged in one go instead of in slices, which
- * bounds the backlog.
+ * The maximum backlog of join intents from push/pull states. Above this limit, intents are merged
+ * all at once instead of in slices.
  */
 const WAITING_INTENTS_LIMIT = pushPullStateLimits.memberCount;
 
@@ -44,8 +44,8 @@ const WAITING_INTENTS_LIMIT = pushPullStateLimits.memberCount;
 export class PushPullState {
   #waitingIntents = 0;
   /**
-   * The most recently sent states, kept until the first sync to detect a push/pull with this member
-   * itself.
+   * The most recently sent push/pull states. Receiving one of them means that this member has
+   * connected to itself. Set to `undefined` after the first push/pull with a real peer.
    */
   #sentStates: readonly Uint8Array[] | undefined = [];
   readonly #context: SerfContext;
@@ -107,12 +107,13 @@ export class PushPullState {
     const { firstSync, registry } = this.#context;
     const isClockPlausible = this.#witnessClocks(state, joins === false ? "state" : "join");
     this.#mergeIntents(state, nowMs);
-    // A state without members only transports large events, so it does not count as a sync.
+    // Push/pull is also used to transport large events. Such a state lists no members, so it does
+    // not count as a sync with the cluster.
     const isSync = registry.size > 1 && (state.statusTimes?.size ?? 0) > 0;
     const mergeContext = {
       oldEvents: joins === false ? undefined : joins.takeOldEvents(state.statusTimes ?? []),
-      // Ignore an implausible event clock. It could otherwise become the minimum Lamport time for
-      // delivery, which would block all events without an event ID.
+      // Ignore an implausibly high event clock. The peer's clock can become the minimum Lamport
+      // time that this member delivers, so a huge value would block all events without an event ID.
       clockTime: isClockPlausible ? state.eventLamportTime : undefined,
       isFirst: isSync && firstSync.atMs === undefined,
     };
@@ -183,10 +184,12 @@ export class PushPullState {
 }
 
 /**
- * Returns the Lamport time at which to list a member in a push/pull state. A `leaving` member is
- * listed with the time just before its leave intent, because a state cannot express `leaving`. A
- * peer would otherwise take the leave's time for a join, ignore the real leave intent as stale, and
- * report the member as failed.
+ * Returns the Lamport time to list for a member in a push/pull state. For a `leaving` member, this
+ * is one less than the time of its leave intent.
+ *
+ * A state cannot express `leaving`, so peers read the listed time as a join intent. If the time of
+ * the leave were listed, a peer would ignore the real leave intent as stale. It would then report
+ * the member as failed instead of left.
  *
  * Deviation: HashiCorp Serf lists the time of the leave.
  */

@@ -87,8 +87,8 @@ export function createSwimDelegate(options: SerfOptions, parts: () => DelegatePa
     ackPayload: () => parts().coordinates?.ackPayload(),
     handlePingCompleted: (member, rttMs, payload, nowMs) =>
       enter(nowMs)?.coordinates?.handlePing(member, rttMs, payload, nowMs),
-    // Install the veto hooks only when needed, because their presence changes how SWIM handles
-    // members.
+    // Install the veto hooks only if `vetoMembers` is set. Without them, SWIM does not have to
+    // build a member object for each member in an alive message or a join.
     ...(options.vetoMembers && {
       vetoMerge: (members: readonly SwimMember[]) => veto(options, members),
       vetoAlive: (member: SwimMember) => veto(options, [member]),

@@ -22,17 +22,21 @@ export type OldEventPolicy =
   | "deliver"
   /** For a join whose caller has asked for past events: deliver them, however old they are. */
   | "replay"
-  /** For a new member: never deliver an event that predates this state. */
+  /**
+   * For a new member: never deliver an event that was sent before the join, even if it arrives
+   * later by gossip.
+   */
   | "skip-all"
   /**
-   * For a cluster merge: skip only the events in this state, since the two clusters' Lamport times
-   * are not comparable.
+   * For a cluster merge: skip only the events listed in the push/pull state. Other old events
+   * cannot be recognised by their Lamport time, because the two clusters' clocks are unrelated.
    */
   | "skip-listed"
   /**
-   * For a rejoin of the same cluster: ignore the events in this state, because they may be the
-   * history of another cluster that has merged with this one in the meantime. Anti-entropy or a
-   * later push/pull recovers the events that this member missed.
+   * For a member that rejoins its own cluster: neither deliver nor record the events in the
+   * push/pull state. Another cluster may have merged in while this member was away, and the events
+   * may be that cluster's history. The events that this member really missed arrive by anti-entropy
+   * or a later push/pull.
    */
   | "leave-out";
 
@@ -52,8 +56,8 @@ export class JoinQueue {
   /** Whether any join has reached a peer. */
   #hasJoined = false;
   /**
-   * Whether a join with `ignoreOldEvents` found no peer. If so, the option stays in effect until
-   * the first push/pull with a peer, even if that peer initiates the join.
+   * Whether the last join set `ignoreOldEvents` but reached no peer. If so, old events are still
+   * ignored at the first push/pull with a peer, even if it is the peer that joins this member.
    */
   #stillIgnoresOldEvents = false;
 
@@ -65,8 +69,8 @@ export class JoinQueue {
   }
 
   /**
-   * Chooses the policy for the events in a join's push/pull state. Call it after merging the
-   * members.
+   * Chooses the policy for the events in a join's push/pull state. Call it after the members in
+   * that state have been added to the registry.
    *
    * Deviation: HashiCorp Serf skips all older events at every join, so a member that rejoins its
    * cluster loses events that it missed or that are still in flight.

@@ -37,12 +37,12 @@ export function failedMemberSource(
 }
 
 /**
- * Returns a reconnect source that makes extra attempts while failed members outnumber live ones,
- * and favours recent failures. The k-th most recent failure is chosen with probability 1/(k·(k+1)).
+ * Returns a reconnect source that favours recently failed members. It is active only while failed
+ * members outnumber live ones. The k-th most recent failure is chosen with probability 1/(k·(k+1)).
  *
- * With `failedMemberSource` alone, a member makes at most one attempt per round and picks the
- * target uniformly at random. Among hundreds of dead members, it would need an hour to find one
- * that is only partitioned.
+ * It runs in addition to `failedMemberSource`, with which each member tries at most one target per
+ * round, chosen uniformly at random. Among hundreds of dead members, that alone would take an hour
+ * to find a member that is only partitioned.
  *
  * Deviation: HashiCorp Serf makes only the uniform attempt.
  */

@@ -1,9 +1,9 @@
 /**
  * A probabilistic reconnect loop, which heals partitions by contacting known addresses.
  *
- * All members of a cluster have the same unreachable addresses. In each round, only a few randomly
- * chosen members contact one address each, so the number of attempts does not grow with the
- * cluster.
+ * Every member runs this loop, usually for the same unreachable addresses. In each round, a member
+ * decides at random whether to contact one of those addresses. The probability is inversely
+ * proportional to the cluster size, so the total number of attempts does not grow with the cluster.
  *
  * The addresses come from `reconnect-failed-members.ts`, `unreachable-seeds.ts` and
  * `snapshot-rejoin.ts`. Host names that need a DNS lookup are handled by `seed-poller.ts` in
@@ -44,8 +44,8 @@ export function startReconnectLoop<Target>(
 }
 
 /**
- * Returns the `ip:port` of every registered member. This includes failed members, because
- * `failedMemberSource` already retries them.
+ * Returns the `ip:port` of every member in the registry, so that callers need not retry those
+ * addresses. Failed members are included, because `failedMemberSource` already retries them.
  */
 export function knownAddresses({ registry }: SerfContext): ReadonlySet<string> {
   return new Set(registry.entries().map(({ swimMember }) => endpointText(swimMember.endpoint)));

@@ -10,8 +10,8 @@ import type { Endpoint } from "@x/swim";
 import { isLoopback } from "@x/swim/address/internal";
 
 /**
- * Whether a peer advertises the local endpoint, or advertises loopback while the local member does
- * not. @internal
+ * Whether a peer's advertised endpoint (`other`) leads back to this machine. That is the case if it
+ * equals this member's endpoint (`own`), or if only the peer's address is loopback. @internal
  */
 export function pointsToLocalMachine(other: Endpoint, own: Endpoint): boolean {
   const isSame = other.address === own.address && other.port === own.port;

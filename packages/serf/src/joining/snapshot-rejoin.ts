@@ -1,8 +1,9 @@
 /**
  * Rejoins the cluster after a restart, with the members listed in the snapshot.
  *
- * Members are contacted one at a time, with previously failed members last. Rounds repeat with
- * exponential backoff until a peer responds, a peer joins this member, or this member leaves.
+ * Each round contacts those members one at a time, with previously failed members last. Rounds
+ * repeat with exponential backoff until a peer responds, a peer joins this member, or this member
+ * leaves.
  *
  * If all members restart together, they may form several separate clusters. After the first
  * success, `reconnect-loop.ts` therefore keeps contacting the members that are still missing.
@@ -12,8 +13,8 @@
  * (`missing-members.ts`).
  *
  * Deviation: HashiCorp Serf (`handleRejoin`) tries each member once and stops at the first
- * response. A member that restarts during an outage stays isolated, and separate clusters never
- * merge.
+ * response. With that approach, a member that restarts during an outage stays isolated, and
+ * separate clusters never merge.
  *
  * Source: Serf specification §6.4; its weaknesses 1 and 6.
  */
@@ -28,19 +29,19 @@ import { type ReconnectSource, startReconnectLoop, knownAddresses } from "./reco
 /** The maximum delay between rounds, as a multiple of `rejoinRetryMs`. */
 const BACKOFF_LIMIT = 64;
 /**
- * The reconnect loop's first delay, as a fraction of `rejoinRetryMs`. It is short because the
- * missing peers are probably starting up too.
+ * The delay between reaching the first peer and retrying the other members in the snapshot, as a
+ * fraction of `rejoinRetryMs`. It is short because those members are probably starting up too.
  */
 const FIRST_DELAY_SHARE = 1 / 8;
 /**
- * The minimum number of reconnect attempts per round, as an average across the whole cluster. It
- * applies to the first rounds.
+ * How many members of the cluster, on average, try to contact a missing peer in each of the first
+ * reconnect rounds. The number grows in later rounds.
  */
 const MIN_ATTEMPTS_PER_ROUND = 2;
 /**
- * The maximum number of reconnect attempts per round, as an average across the whole cluster. The
- * number doubles along with the backoff until it reaches this limit, so that an address known to
- * only one member is still tried within a few rounds.
+ * The upper limit on how many members of the cluster, on average, try to contact a missing peer in
+ * one reconnect round. The number doubles along with the backoff until it reaches this limit. It
+ * grows so that an address that only one member knows is still tried within a few rounds.
  */
 const MAX_ATTEMPTS_PER_ROUND = 16;
 
@@ -73,8 +74,8 @@ export class SnapshotRejoin implements ReconnectSource<KnownMember> {
         .sort((a, b) => a.shuffleKey - b.shuffleKey);
     this.#members = [...known(recovered.alive), ...known(recovered.failed)];
     this.#endMs = nowMs + this.#context.options.reconnectTimeoutMs;
-    // Snapshots from earlier releases do not record when a member failed. For those members, record
-    // the current time.
+    // A snapshot from an earlier release does not say when its failed members failed. Record the
+    // current time for each failed member that has no such time.
     for (const name of recovered.failed.keys()) this.#context.snapshot?.recordAbsent(name);
     this.#context.missing.start(this.#members);
     if (this.#members.length === 0) return;

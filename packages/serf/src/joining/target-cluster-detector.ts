@@ -1,9 +1,10 @@
 /**
- * Detects when a joining member has reached its target cluster: a seed has responded, or a member
- * with a seed's address has appeared. An inbound join from an unrelated member does not count.
+ * Detects when a joining member has reached its target cluster, which is the cluster of its seeds.
+ * This happens when a seed responds, or when a member with a seed's address appears. An inbound
+ * join from an unrelated member does not count.
  *
- * The result only affects which peers receive this member's recent events
- * (`events/local-session.ts`).
+ * The result is used only to make sure that the target cluster delivers the events that this member
+ * sent shortly before joining (`events/local-session.ts`).
  */
 import type { Endpoint, JoinOutcome, JoinTarget } from "@x/swim";
 import { endpointText } from "@x/swim/address/internal";
@@ -28,7 +29,10 @@ export class TargetClusterDetector {
     this.#localSession = localSession;
   }
 
-  /** Records that failed joins will be retried until one succeeds. */
+  /**
+   * Records that the caller will retry until a join succeeds. A failed join then does not end the
+   * wait for the target cluster.
+   */
   expectRetries(): void {
     this.#willRetry = true;
     this.#markJoining();
@@ -40,15 +44,17 @@ export class TargetClusterDetector {
     if (!this.#localSession.isJoining || targets.length === 0) return;
     const others = this.#withoutSelf(targets).map(({ endpoint }) => endpointText(endpoint));
     const known = knownAddresses(this.#context);
-    // There is nothing to wait for if this member is the only seed, or a seed is already a peer.
+    // Stop waiting for the target cluster if this member is the only seed, or if one of the seeds
+    // is already in the member list.
     if (others.length === 0 || others.some((one) => known.has(one)))
       this.#localSession.isJoining = false;
     for (const address of others) setBounded(this.#addresses, address, true, ADDRESS_LIMIT);
   }
 
   /**
-   * Handles the result of a join. `noteMember` alone is not enough, because a seed may advertise a
-   * different address from the one that was contacted.
+   * Marks the target cluster as reached if a seed responded to the join. Matching member addresses
+   * in `noteMember` is not enough, because a seed may advertise a different address from the one
+   * that was contacted.
    */
   noteOutcome(targets: readonly JoinTarget[], { failures }: JoinOutcome, nowMs: number): void {
     const failed = new Set(failures.map(({ target }) => target));
@@ -64,7 +70,8 @@ export class TargetClusterDetector {
   }
 
   /**
-   * Marks the local session as joining, unless the registry or the snapshot already lists peers.
+   * Starts waiting for the target cluster. Does nothing if this member already belongs to a
+   * cluster, that is, if its member list or its snapshot contains a peer.
    */
   #markJoining(): void {
     const { environment, name, registry } = this.#context;

@@ -1,8 +1,9 @@
 /**
  * Retries the seeds that did not respond during an otherwise successful join.
  *
- * These seeds may be across a partition. If all members on one side have restarted, they have no
- * failed members to reconnect to, so only the seeds can heal the partition.
+ * These seeds may be across a partition. A partition normally heals when a member reconnects to a
+ * peer that it lists as failed. If all members on one side have restarted, they list no such peers,
+ * so only retrying the seeds can heal the partition.
  *
  * Like a failed member, a seed expires after `reconnectTimeoutMs` or on a force-leave.
  *
@@ -19,7 +20,10 @@ import { type ReconnectSource, knownAddresses } from "./reconnect-loop.ts";
 
 /** The maximum number of tracked seeds. The oldest seed is evicted first. */
 const SEED_LIMIT = 32;
-/** How many members of the cluster try an address in one interval, on average. */
+/**
+ * How many members of the cluster, on average, retry an unreachable seed in each `seedRetryMs`
+ * interval.
+ */
 const ATTEMPTS_PER_INTERVAL = 2;
 /** The maximum backoff for a seed, as a multiple of `seedRetryMs`. */
 const BACKOFF_LIMIT = 64;
@@ -27,14 +31,20 @@ const BACKOFF_LIMIT = 64;
 interface Seed {
   readonly target: JoinTarget;
   readonly expiresMs: number;
-  /** The value of the membership Lamport clock when the join failed to reach this seed. */
+  /**
+   * The Lamport time, on the clock for intents, at which the join failed to reach this seed. A
+   * force-leave with an earlier time does not stop the retries.
+   */
   readonly joinTime: LamportTime;
   /** The current backoff, as a multiple of `seedRetryMs`. */
   backoff: number;
   nextTryMs: number;
 }
 
-/** A reconnect source that runs every `seedRetryMs`, with exponential backoff per seed. */
+/**
+ * Supplies the unreachable seeds to a reconnect loop that runs every `seedRetryMs`. Each seed has
+ * its own exponential backoff.
+ */
 export class UnreachableSeeds implements ReconnectSource<Seed> {
   readonly #context: SerfContext;
   readonly #membership: Membership;
@@ -80,8 +90,9 @@ export class UnreachableSeeds implements ReconnectSource<Seed> {
   }
 
   /**
-   * Handles the force-leave of an unknown member. A leave intent carries no address, so every seed
-   * that might be that member is dropped. Seeds added after the leave are kept.
+   * Handles a force-leave for a name that is not in the member list, and so may belong to an
+   * unreachable seed. A leave intent carries no address, so this drops every seed that has that
+   * name or no known name. Seeds added after the leave are kept.
    */
   noteUnknownLeave({ lamportTime, node }: LeaveIntentMessage): void {
     for (const [address, { joinTime, target }] of this.#unreachable) {

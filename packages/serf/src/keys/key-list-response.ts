@@ -18,8 +18,9 @@ export interface KeyListResponse {
 }
 
 /**
- * A lower bound on the bytes that one key adds to the response. Dividing the size limit by it gives
- * the key count at which truncation starts. Source: Serf specification §17.
+ * A lower bound on the bytes that one key adds to the response. It gives an upper bound on how many
+ * keys can fit, which is the first count tried when the list must be truncated. Source: Serf
+ * specification §17.
  */
 const MIN_BYTES_PER_KEY = 25;
 

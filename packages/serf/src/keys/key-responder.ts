@@ -158,7 +158,7 @@ export class KeyResponder {
     try {
       query.reply.answer(response, nowMs);
     } catch (error) {
-      // The file write outlasted the query's deadline, so the result can no longer be sent.
+      // Responding fails if the query's deadline passed while the keyring file was being written.
       if (!(error instanceof SerfError)) throw error;
       this.#context.report({
         kind: "answer-failed",

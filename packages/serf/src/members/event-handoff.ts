@@ -35,11 +35,11 @@ export function handOffEvents(
     const outstandingCount = Math.max(0, localSession.unconfirmedCount - Math.max(0, laterCount));
     const partner = outstandingCount > 0 ? repair.choosePartner() : undefined;
     const isLast = registry.presentCount - registry.leaving.size <= 1;
-    // A peer that has just joined may not have sent an anti-entropy message yet, but may still be
-    // able to confirm the events.
+    // Confirmations come from *partners*: peers that have sent this member an anti-entropy message.
+    // A peer that has just joined may not have sent one yet, so it may still become a partner.
     const hasNewMember = nowMs - registry.lastAddedMs < JOIN_PROPAGATION_MS;
-    // If an anti-entropy partner has failed, there may be a partition, even while other members are
-    // still listed as alive. The partner may then come back and confirm the events.
+    // A failed anti-entropy partner may only be across a partition, so it may return and confirm
+    // the events. This is possible even while other members are still listed as alive.
     const mayFindPartner = isLast || hasNewMember || repair.hasFailedPartner;
     const isCutOff = mayFindPartner && (firstSync.isAwaited || registry.failed.size > 0);
     const unconfirmedCount = partner !== undefined || isCutOff ? outstandingCount : 0;

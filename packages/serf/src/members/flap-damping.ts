@@ -6,8 +6,9 @@
  * it fails several times in a short period. Refuted suspicions count as partial failures.
  *
  * When a flapping member refutes its death, it is *held*: the application sees it as `failed` until
- * it has been alive and unsuspected for `flapStableMs`. A join intent newer than the last failure
- * releases the member immediately, because only a restart or an explicit join produces that intent.
+ * it has been alive and unsuspected for `flapStableMs`. A new join intent releases the member
+ * immediately. Such an intent comes from a restart or an explicit join, never from an unstable
+ * link.
  *
  * Damping is local and affects neither the wire protocol nor SWIM.
  *
@@ -39,10 +40,13 @@ const MAX_HELD_SHARE = 1 / 3;
 /** This many refuted suspicions count as one failure. */
 const SUSPICIONS_PER_FAILURE = 2;
 /**
- * A failure does not count as flapping if the suspicion lasted less than this fraction of the
- * minimum suspicion timeout of the member that declared the failure. Such a short suspicion implies
- * a refused connection, which halves the timeout. The cause is inferred from timing because only
- * some members observe the refused connection.
+ * The threshold for an *early* failure, which does not count as flapping. A failure is early if its
+ * suspicion lasted less than this fraction of the minimum suspicion timeout. The timeout used is
+ * that of the member that declared the failure.
+ *
+ * An early failure implies a refused connection (as in a firewall reload), which halves the
+ * timeout. The cause is inferred from timing, because only some members observe the refused
+ * connection.
  */
 const EARLY_FAILURE_SHARE = 3 / 4;
 
@@ -50,13 +54,19 @@ const EARLY_FAILURE_SHARE = 3 / 4;
 interface FlapHistory {
   failureCount: number;
   suspicionCount: number;
-  /** Whether the member has reached the flap threshold and will be held when it recovers. */
+  /**
+   * Whether the member has reached `flapFailureLimit`. If so, it is still reported as failed for a
+   * while after it recovers.
+   */
   isFlapping: boolean;
   /**
    * The last time that the member failed, refuted a suspicion, or was released from the held state.
    */
   lastIncidentMs: number;
-  /** The Lamport time of the member's latest intent, recorded when the member last failed. */
+  /**
+   * The Lamport time that the member's latest intent had when the member last failed. A newer
+   * intent shows that the member has since restarted or joined explicitly.
+   */
   statusTime: LamportTime;
   /** Whether the member is alive but reported as failed. */
   isHeld: boolean;
@@ -78,7 +88,10 @@ export class FlapDamping {
   #ignoresSuspicionsUntilMs = -Infinity;
   readonly #outages: OutageDetector;
 
-  /** @param onReleased - called when a held member should be reported as alive again. */
+  /**
+   * @param onReleased - called when damping ends for a member, which should then be reported as
+   *   alive.
+   */
   constructor(context: SerfContext, onReleased: (name: string, nowMs: number) => void) {
     this.#context = context;
     this.#outages = new OutageDetector(context);
@@ -124,10 +137,10 @@ export class FlapDamping {
   }
 
   /**
-   * The minimum suspicion timeout to assume when the member that declared a failure does not
-   * advertise its own timeout. Such a member either uses the profile defaults, or runs an older
-   * release and is presumably configured like the local member. The lower of those two timeouts is
-   * used.
+   * The minimum suspicion timeout to assume for a peer that declared a failure but does not
+   * advertise its own timeout. Such a peer may use the defaults of the timing profile. It may also
+   * run an older release, and is then presumably configured like this member. The lower of the
+   * default and the local timeout is used.
    */
   get #assumedMinSuspicionMs(): number {
     const { options, swim } = this.#context;
@@ -193,7 +206,10 @@ export class FlapDamping {
     );
   }
 
-  /** Releases a held member on a new join intent, which indicates a restart or an explicit join. */
+  /**
+   * Handles a new join intent, which indicates a restart or an explicit join. If damping is holding
+   * the member as failed, the member is reported as alive again.
+   */
   noteJoin(name: string, nowMs: number): void {
     const history = this.#histories.get(name);
     if (history?.isHeld === true) this.#release(name, history, nowMs);

@@ -37,8 +37,8 @@ export class IntentBuffer {
   }
 
   /**
-   * Stores an intent if it is newer than the member's buffered intent. The caller may forward the
-   * intent only if the result is `stored`.
+   * Stores an intent if it is newer than the member's buffered intent. The caller must not forward
+   * the intent unless the result is `stored`, or it could circulate indefinitely.
    */
   upsert(name: string, lamportTime: LamportTime, nowMs: number): "stored" | "stale" | "full" {
     const known = this.#intents.get(name);

@@ -15,9 +15,10 @@ import type { Membership } from "./membership.ts";
 import type { SerfContext } from "../serf-context.ts";
 
 /**
- * The delay between the leave intent and the SWIM leave, in gossip intervals. HashiCorp Serf
- * forwards the intent only in its next gossip round, and reports a failure if the SWIM leave
- * arrives first. The delay is skipped if all members use eager gossip.
+ * The delay between broadcasting the leave intent and leaving at the SWIM layer, in gossip
+ * intervals. A HashiCorp Serf member reports a failure if the SWIM leave reaches it before the
+ * intent. The intent needs a head start, because such members forward it only in their next gossip
+ * round. The delay is skipped if all members use eager gossip.
  */
 const INTENT_HEAD_START_INTERVALS = 2.25;
 
@@ -57,8 +58,8 @@ export class LeaveCoordinator {
       throw new SerfError("leave-in-progress", "Leave already in progress");
     }
     this.#leaveSettled = settled;
-    // Stay in the `alive` state while waiting for a peer to confirm the local events. The first
-    // join may still be pending, and it must succeed for any peer to receive them.
+    // Stay `alive` until a peer has confirmed the events that this member sent. This member's first
+    // join may still be pending. If that join cannot complete, no peer will receive the events.
     handOffEvents(this.#context, this.#events, nowMs, (unsentCount) => {
       if (unsentCount > 0) onUnsent?.(unsentCount);
       this.#context.state = "leaving";
@@ -116,8 +117,9 @@ export class LeaveCoordinator {
       if (!eagerGossip || this.#context.queues.isAlone) this.#leaveSwim();
     });
     if (!eagerGossip || this.#context.queues.isAlone) return;
-    // Deviation: HashiCorp Serf waits for all retransmissions of the intent. Eager gossip sends the
-    // intent immediately, so a delay is needed only for peers that use standard gossip.
+    // Deviation: HashiCorp Serf waits for all retransmissions of the intent before it leaves at the
+    // SWIM layer. Eager gossip sends the intent immediately, so this member waits only if some
+    // peers use standard gossip.
     const headStartMs = this.#context.swim.isEveryonePrompt
       ? 0
       : gossipIntervalMs * INTENT_HEAD_START_INTERVALS;
@@ -149,7 +151,7 @@ export class LeaveCoordinator {
       if (!eagerGossip) linger();
     });
     // Eager gossip has already sent the leave down the broadcast tree, and peers will forward it.
-    // The propagation delay can therefore start without waiting for retransmissions.
+    // The final wait of `leavePropagateDelayMs` can therefore start before the retransmissions end.
     if (eagerGossip) linger();
   }
 

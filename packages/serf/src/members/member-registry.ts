@@ -15,8 +15,9 @@ import type { LamportTime } from "../serf-event.ts";
 import { decodeTags } from "../wire/tag-codec.ts";
 
 /**
- * The effect of a SWIM event or an intent on a member's status. `ignored` and `time-only` leave the
- * status unchanged, but `time-only` stores the intent's Lamport time.
+ * The effect of a SWIM event or an intent on a member's status. `recovered` is a change from
+ * `leaving` back to `alive`. With `time-only`, the status is unchanged but the intent's Lamport
+ * time is stored. With `ignored`, both are unchanged.
  */
 export type Transition =
   | "joined"
@@ -172,8 +173,8 @@ export class MemberRegistry {
    * Adds a member, or marks a known member as alive, when SWIM reports a join.
    *
    * Deviation: HashiCorp Serf marks a new member as leaving if a leave intent is buffered for it.
-   * Such an intent usually dates from before the member restarted, so the member never receives the
-   * intent and cannot refute it. Here the member starts as alive, and SWIM reports the departure if
+   * Such an intent usually dates from before the member restarted. The new process never receives
+   * it, and so cannot refute it. Here the member starts as alive, and SWIM reports the departure if
    * the member really leaves.
    *
    * @param intentTime - the Lamport time of the buffered intent, or 0 if there is none. It is
@@ -211,8 +212,8 @@ export class MemberRegistry {
     const entry = this.#byName.get(member.name);
     if (entry === undefined || entry.status === "left") return "ignored";
     if (entry.status === "failed" && !isSelfAnnounced) {
-      // Flap damping was reporting the member as failed although it was alive. It has really failed
-      // only now, so restart its reap timeout.
+      // The status is already `failed` because flap damping was holding this live member as failed.
+      // The real failure starts at this point, so restart the reap timeout.
       entry.swimMember = member;
       entry.changedAtMs = nowMs;
       return "ignored";
@@ -236,7 +237,7 @@ export class MemberRegistry {
   }
 
   /**
-   * Applies a leave intent that is newer than the member's status time. The intent's time is stored
+   * Applies a leave intent that is newer than the member's last intent. The intent's time is stored
    * even if the status does not change. Otherwise, every copy of the intent would look new and be
    * rebroadcast indefinitely.
    *
@@ -256,7 +257,10 @@ export class MemberRegistry {
     return "time-only";
   }
 
-  /** Applies a join intent that is newer than the member's status time. */
+  /**
+   * Applies a join intent. The caller must have checked that `time` is newer than
+   * `entry.statusTime`.
+   */
   acceptJoin(entry: RegistryEntry, time: LamportTime, nowMs: number): Transition {
     entry.statusTime = entry.joinTime = time;
     return entry.status === "leaving" ? this.recover(entry, nowMs) : "time-only";
@@ -283,8 +287,8 @@ export class MemberRegistry {
   }
 
   /**
-   * Picks up to `count` distinct eligible members at random. Like HashiCorp Serf, it gives up after
-   * 3n attempts, where n is the number of members.
+   * Picks up to `count` distinct eligible members at random. As in HashiCorp Serf, sampling stops
+   * after 3n draws, where n is the number of members.
    */
   sample(
     count: number,

@@ -66,8 +66,9 @@ export class Membership {
     this.#onUnknownLeave = parts.unknownLeft;
     this.#damping = new FlapDamping(context, (name, nowMs) => this.#release(name, nowMs));
     this.#partition = new PartitionDetector(context, (name) => {
-      // The member's failure is due to a partition, so drop its flap history. If flap damping is
-      // holding the member as failed, release it first, or it would stay listed as failed.
+      // The named peer failed because of a partition, so drop its flap history. Flap damping may be
+      // holding it as failed. `noteJoin` releases it first, because `forget` alone would leave it
+      // listed as failed.
       this.#damping.noteJoin(name, context.nowMs);
       this.#damping.forget(name);
     });
@@ -112,10 +113,11 @@ export class Membership {
       return isNew;
     }
     if (message.lamportTime < entry.statusTime) return false;
-    // Refute a leave intent about this member even if it has the same Lamport time as this member's
-    // join intent. A peer that received the leave first would ignore that join as stale.
+    // Refute a leave intent about this member by broadcasting a newer join intent. This is needed
+    // even if the leave has the same Lamport time as this member's last join intent. A peer that
+    // received the leave first would ignore that join intent as stale.
     //
-    // Deviation: HashiCorp Serf ignores such a leave.
+    // Deviation: HashiCorp Serf does not refute a leave with an equal Lamport time.
     if (message.node === this.#context.name && this.#context.state === "alive") {
       this.#context.report({ kind: "leave-refuted", lamportTime: message.lamportTime });
       this.announce(clocks.member.time, nowMs);
@@ -127,10 +129,12 @@ export class Membership {
   }
 
   /**
-   * Handles a member that a peer's push/pull state lists as left or pruned. The member may have
-   * restarted since the peer recorded that, so this never changes the status of a live member.
+   * Handles a member that a peer's push/pull state lists as left or pruned. The listing may be out
+   * of date, because the member may have restarted. It therefore never changes the status of a
+   * member that is alive in SWIM.
    *
-   * Deviation: HashiCorp Serf treats the entry as a leave intent with the next Lamport time.
+   * Deviation: HashiCorp Serf treats the listing as a leave intent whose Lamport time is the listed
+   * time plus one.
    */
   handlePushPullLeave(listed: LeaveIntentMessage, nowMs: number): void {
     const { name, registry, swim } = this.#context;
@@ -141,9 +145,9 @@ export class Membership {
       if (!this.pruned.has(node)) this.handleLeaveIntent(listed, nowMs);
       return;
     }
-    // Ignore a prune that is older than the member's last join, or a leave that is older than its
-    // last intent. An equal time is accepted, because a peer that missed the leave intent still
-    // lists the member with the time of its join.
+    // Ignore stale listings. A prune is stale if it predates the member's last join, and a leave is
+    // stale if it predates the member's last intent. An equal time is not stale: a peer that saw
+    // the member leave but missed its leave intent lists it with the Lamport time of its join.
     if (lamportTime < (prune ? entry.joinTime : entry.statusTime)) return;
     if (entry.status === "left" && !prune) return;
     const state = swim.member(node)?.state;
@@ -166,11 +170,13 @@ export class Membership {
     if (message.lamportTime <= entry.statusTime) return false;
     // The member is listed as left, so buffer the intent until SWIM sees the member alive again.
     //
-    // Deviation: HashiCorp Serf applies the intent's time to the `left` entry. If the member
-    // crashes before that peer sees it alive, push/pull then spreads the crash as a graceful leave.
+    // Deviation: HashiCorp Serf stores the intent's time but keeps the status `left`. If the
+    // rejoining member crashes before SWIM reports it, that entry looks like a newer leave.
+    // Push/pull then spreads the crash as a graceful leave.
     if (this.#isGone(entry)) return this.#buffer(message, nowMs);
     const transition = this.#context.registry.acceptJoin(entry, message.lamportTime, nowMs);
-    // Deviation: HashiCorp Serf emits no event here, so consumers still see the member as leaving.
+    // Deviation: HashiCorp Serf emits no event when a member goes from `leaving` back to `alive`,
+    // so its event consumers miss the change.
     if (transition === "recovered") this.#raise("member-update", entry, nowMs, false);
     this.#damping.noteJoin(message.node, nowMs);
     return true;
@@ -211,8 +217,9 @@ export class Membership {
   }
 
   /**
-   * Repeats the last join intent after a reconnect, for peers that missed it. The Lamport time is
-   * reused, because flap damping would treat a newer time as a new join.
+   * Repeats this member's last join intent after a reconnect, for peers that missed it. The intent
+   * keeps its Lamport time. Peers would take a newer time for a restart, and stop flap damping for
+   * this member.
    *
    * Deviation: HashiCorp Serf sends no intent after a reconnect.
    */
@@ -223,16 +230,16 @@ export class Membership {
   }
 
   /**
-   * Broadcasts a join intent because a peer's push/pull state still lists this member as left. If
-   * that entry is older than this member's last join, it triggers at most one intent per broadcast
-   * timeout.
+   * Broadcasts a join intent to correct a peer whose push/pull state lists this member as left. The
+   * listing is outdated if it is older than this member's last join. Outdated listings trigger at
+   * most one intent per `broadcastTimeoutMs`.
    *
-   * Deviation: HashiCorp Serf ignores an outdated entry.
+   * Deviation: HashiCorp Serf ignores an outdated listing.
    */
   #announceReturn(listedTime: LamportTime, nowMs: number): void {
     const { name, state, options, clocks } = this.#context;
-    // HashiCorp Serf treats a member listed as left as a leave intent at `listedTime + 1`, so that
-    // is the time to refute.
+    // A HashiCorp Serf peer reads this listing as a leave intent at `listedTime + 1`. The
+    // refutation must therefore be newer than that time.
     const lamportTime = listedTime + 1n;
     this.handleLeaveIntent({ kind: "leave", lamportTime, node: name, prune: false }, nowMs);
     if (state !== "alive" || nowMs - this.#lastReannouncedMs < options.broadcastTimeoutMs) return;
@@ -244,9 +251,9 @@ export class Membership {
   issueLeave(node: string, prune: boolean, nowMs: number): Uint8Array {
     const { member } = this.#context.clocks;
     const entry = this.#context.registry.find(node);
-    // A HashiCorp Serf member that learns of a leave by push/pull records it one Lamport tick later
-    // than it happened. Skip that tick, or such a member would ignore this prune as a duplicate of
-    // the leave.
+    // A HashiCorp Serf peer that learns of a leave by push/pull stores it at the leave's Lamport
+    // time plus one. If this prune had that same time, the peer would ignore it as a duplicate.
+    // Advance the clock past that time.
     if (prune && entry?.status === "left" && member.time === entry.statusTime + 1n) {
       member.increment();
     }
@@ -257,7 +264,9 @@ export class Membership {
   }
 
   /**
-   * Removes a member and emits `member-reap`. @param isForced - whether a prune caused the removal.
+   * Removes a member and emits `member-reap`.
+   *
+   * @param isForced - whether a prune caused the removal.
    */
   erase(entry: RegistryEntry, nowMs: number, isForced: boolean): void {
     if (isForced) this.pruned.add(entry.name, entry.statusTime, nowMs);
@@ -305,7 +314,7 @@ export class Membership {
     const known = registry.find(member.name);
     this.#context.missing.noteFound(member.name);
     this.pruned.delete(member.name);
-    // A new address indicates a new process rather than a flapping link.
+    // A new address indicates a new process rather than an unstable link, so drop the flap history.
     if (
       known !== undefined &&
       endpointText(known.swimMember.endpoint) !== endpointText(member.endpoint)
@@ -357,14 +366,15 @@ export class Membership {
   }
 
   /**
-   * Erases a member once it has left. The prune is cancelled if the member refutes the leave.
+   * Erases a member that was force-left with `prune`. If the member is still alive, erasing is
+   * deferred until it has left, and is cancelled if the member refutes the leave.
    *
    * Deviation: HashiCorp Serf erases a leaving member after six seconds even if it is still alive.
    * That member then stays unlisted until it fails and rejoins.
    */
   #prune(entry: RegistryEntry, nowMs: number): void {
-    // A failed member is erased immediately too, because the leave intent has already changed its
-    // status to `left`.
+    // `#isGone` is also true for a member that had failed, because the leave intent has already
+    // changed its status to `left`.
     if (this.#isGone(entry)) this.erase(entry, nowMs, true);
     else entry.isPrunePending = true;
   }
@@ -379,7 +389,8 @@ export class Membership {
 
   #buffer({ lamportTime, node }: JoinIntentMessage | LeaveIntentMessage, nowMs: number): boolean {
     const { nameBytesLimit } = this.#context.options.swim;
-    // SWIM rejects longer names. The string's length is a cheap lower bound on its size in bytes.
+    // SWIM rejects a name longer than `nameBytesLimit`, so no such member can ever join. Comparing
+    // the string's length is cheap, and the length never exceeds the size in bytes.
     if (node.length > nameBytesLimit) {
       this.#context.report({
         kind: "message-rejected",

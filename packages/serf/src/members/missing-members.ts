@@ -11,8 +11,9 @@ import type { Endpoint, JoinTarget } from "@x/swim";
 import type { TimerTable } from "@x/swim/core/internal";
 
 /**
- * How long after startup an isolated member keeps trying peers whose reconnect timeout expired
- * while it was down. This allows for a network that comes up late.
+ * A grace period for peers in the snapshot whose `reconnectTimeoutMs` expired while this member was
+ * down. If this member cannot reach any peer, it keeps trying those peers for this long after
+ * startup, in case the network comes up late.
  */
 const START_GRACE_MS = 600_000;
 
@@ -63,8 +64,9 @@ export class MissingMembers {
   }
 
   /**
-   * Starts the expiry timers after the first push/pull. Members last seen alive count as absent
-   * only from this point, because until now the local member may itself have been partitioned.
+   * Starts each missing member's expiry timer. Called at the first push/pull with a peer. A member
+   * that the snapshot lists as alive counts as absent only from this point. Any earlier silence may
+   * have been caused by this member being cut off.
    */
   noteFirstExchange(): void {
     const { nowMs, options, snapshot, timers } = this.#context;
@@ -77,9 +79,9 @@ export class MissingMembers {
   }
 
   /**
-   * Removes members whose absence began before startup and has lasted for `reconnectTimeoutMs`.
-   * This is for use while no peer has been reached. Call it only after attempting to connect to
-   * each missing member.
+   * Removes the members that were already absent before the restart, once they have been absent for
+   * `reconnectTimeoutMs`. This takes the place of the expiry timers, which start only when a peer
+   * has been reached. Call it only after a connection to each missing member has been attempted.
    */
   expireWhileAlone(): void {
     const { nowMs, options } = this.#context;

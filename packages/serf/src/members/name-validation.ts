@@ -5,8 +5,8 @@ import { encodeName } from "@x/swim/wire/internal";
 export const NAME_BYTES_LIMIT = 128;
 
 /**
- * Validates a member name. As in HashiCorp Serf, non-strict validation accepts line breaks, but
- * names that contain them are not written to the snapshot.
+ * Validates a member name. As in HashiCorp Serf, a name may contain line breaks unless `isStrict`
+ * is set. Such a name is not written to the snapshot.
  *
  * Deviation: an empty name is always rejected. HashiCorp Serf accepts it when validation is off,
  * but cannot address such a member.

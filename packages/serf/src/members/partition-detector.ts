@@ -2,10 +2,11 @@
  * Detects a probable network partition from correlated failures of a large fraction of the cluster.
  *
  * Individual failures are still reported as usual. A partition is reported once when the failures
- * stop, and once more when it heals. It counts as healed when the missing fraction drops below
- * `partitionShare`, because some members may really be dead. Failed machines may also be replaced
- * under new names, so each new member is counted as the replacement for one missing member that has
- * been reaped.
+ * stop, and once more when it heals.
+ *
+ * Healing does not require every failed member to return, because some may really be dead. It is
+ * enough that the fraction still missing drops below `partitionShare`. Failed machines may also be
+ * replaced under new names. Each new member therefore takes one reaped member off the missing list.
  */
 import type { Timer } from "@x/swim/core/internal";
 import type { Member } from "../member.ts";
@@ -25,7 +26,7 @@ const MAX_REPORT_DELAY_MS = 15_000;
 export class PartitionDetector {
   readonly #context: SerfContext;
   readonly #onPartitioned: (name: string) => void;
-  /** Members that failed together and are still missing, with their last record. */
+  /** The members that failed at about the same time and have not recovered, by name. */
   readonly #missing = new Map<string, Member>();
   /** The missing members that have been reaped, oldest first. */
   readonly #reaped = new Set<string>();
@@ -42,7 +43,10 @@ export class PartitionDetector {
     this.#onPartitioned = onPartitioned;
   }
 
-  /** Must be called for every member event, after the registry has been updated. */
+  /**
+   * Updates the set of missing members, and schedules a report if a partition has begun or healed.
+   * Call it for every member event, after the registry has been updated.
+   */
   noteMemberChange(kind: MemberEventKind, member: Member, nowMs: number): void {
     if (this.#context.options.partitionShare === 0 || kind === "member-update") return;
     if (kind === "member-reap") {
@@ -69,7 +73,7 @@ export class PartitionDetector {
     else this.#stopWaiting();
   }
 
-  /** Returns whether `missingCount` reaches the partition threshold. */
+  /** Whether this many failed members are enough to indicate a partition. */
   #isPartition(missingCount: number = this.#missing.size): boolean {
     const { options, registry } = this.#context;
     // Count both present and missing members, excluding the local member.

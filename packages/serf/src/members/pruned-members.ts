@@ -2,9 +2,9 @@
  * Internal tombstones for members removed by `force-leave -prune`.
  *
  * Every push/pull state includes the tombstones, so that a prune also reaches members that were
- * offline. A member stores a tombstone only if it erased the pruned member from its own registry.
- * If every receiver stored tombstones, newly joined members would keep them circulating
- * indefinitely.
+ * offline. A receiver stores a tombstone only if the pruned member was in its own registry.
+ * Otherwise, each newly joined member would store the tombstone with a fresh expiry time, and it
+ * could circulate indefinitely.
  *
  * Deviation: HashiCorp Serf keeps no record of a prune, so a peer that misses the broadcast lists
  * the pruned member for a day.

@@ -2,10 +2,12 @@
  * Fans events out to the consumers of `events()`.
  *
  * The application cannot subscribe until `startSerf` returns, so user events that arrive during
- * startup are kept for the first consumer. If the member has a snapshot and no `onEvent` callback,
- * user events are also kept after startup, until the first consumer subscribes. The events that
- * such a member missed while it was down can arrive at any time, and are delivered only once.
- * Member events are never kept, since the member list has the same information.
+ * startup are kept for the first consumer. Member events are never kept, since the member list has
+ * the same information.
+ *
+ * A member with a snapshot also catches up on the user events that it missed while it was down.
+ * These can arrive after startup, and are delivered only once. Unless an `onEvent` callback
+ * receives them, such a member therefore keeps user events until the first consumer subscribes.
  */
 import { EventBuffer } from "@x/swim/internal";
 import type { Overflow } from "@x/swim/node";
@@ -41,8 +43,9 @@ export class EventSubscribers {
    * Stops keeping user events for the first consumer, unless the member has a snapshot and no
    * `onEvent` callback. Call this just before `startSerf` returns.
    *
-   * The change is deferred with `process.nextTick`. Otherwise, events that pending promises deliver
-   * before the application can subscribe would be lost.
+   * The change is deferred with `process.nextTick`. Other pending promise callbacks can deliver
+   * events before the application resumes from `await startSerf()`, and those events would
+   * otherwise be lost.
    */
   finishStartup(): void {
     process.nextTick(() => (this.#isBuffering = this.#buffersAfterStart));

@@ -6,9 +6,12 @@ import type { SwimReport } from "@x/swim";
 import type { SerfReport } from "../serf-report.ts";
 
 /**
- * Returns a report handler that warns about name conflicts, which peers normally settle by a vote.
- * The handler warns if this member loses the vote and shuts down. It also warns, only once, if this
- * member keeps running but the conflict may be unresolved.
+ * Returns a report handler that warns when another member has this member's name. Peers normally
+ * settle such a conflict by a vote. The handler emits a warning in two cases:
+ *
+ * - This member lost the vote and has shut down.
+ * - This member keeps running, but the conflict may be unresolved. This warning is emitted only
+ *   once.
  */
 export function nameConflictWarner(name: string): (report: SerfReport | SwimReport) => void {
   let hasWarned = false;
@@ -29,8 +32,9 @@ export function nameConflictWarner(name: string): (report: SerfReport | SwimRepo
 }
 
 /**
- * Whether the report shows that a conflict over this member's name may be unresolved. This is the
- * case if voting is disabled, or if this member won a vote in which at most one peer took part.
+ * Whether the report shows that another member may still be using this member's name. That is
+ * possible if voting on name conflicts is disabled. It is also possible if this member won a vote
+ * with at most one voter, which proves little.
  */
 function isUndecided(report: SerfReport | SwimReport): boolean {
   if (report.kind === "name-conflict-voted") return report.hasWon && report.voteCount <= 1;

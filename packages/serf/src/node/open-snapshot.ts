@@ -98,8 +98,8 @@ async function replayOf(
  * HashiCorp Serf removes the old snapshot before it renames the new one, so a crash in between
  * leaves only the `.compact` file.
  *
- * The `.compact` file is deleted instead if it is incomplete, or if the snapshot still contains a
- * line.
+ * If the `.compact` file is incomplete, or the old snapshot still exists and has at least one
+ * complete line, the `.compact` file is deleted instead.
  *
  * Source: Serf specification §20 item 27.
  */

@@ -1,11 +1,13 @@
 /**
  * A CPU budget for the regular expressions of one request, such as a filtered member list.
  *
- * Compilation is charged in advance, based on a cost estimate. Matching is charged by measured CPU
- * time instead. The worst case for matching is a thousand times its usual cost, so a safe estimate
- * would reject ordinary requests in a large cluster. Each request has a small allowance of its own,
- * and any excess comes from a token bucket shared by all requests. A series of expensive requests
- * therefore cannot stop the process from responding to pings.
+ * Each request has a small allowance of its own, and any excess comes from a token bucket shared by
+ * all requests. A series of expensive requests therefore cannot stop the process from responding to
+ * pings.
+ *
+ * Compiling is charged in advance, from a cost estimate. Matching is charged by measured CPU time,
+ * because its worst case costs a thousand times more than usual. Charging for that worst case in
+ * advance would reject ordinary requests in a large cluster.
  */
 import { TokenBucket } from "@x/swim/core/internal";
 import {
@@ -17,7 +19,10 @@ import {
 
 /** The maximum number of regular expressions in one request. */
 export const REQUEST_EXPRESSION_LIMIT = 256;
-/** The CPU time that each request may use before it draws on the shared budget. */
+/**
+ * The CPU time that each request may use for its regular expressions. Any excess is taken from a
+ * budget that all requests share.
+ */
 const PER_REQUEST_CPU_MS = 20;
 /** The capacity of the CPU budget that all requests share, in CPU milliseconds. */
 const SHARED_CPU_BURST_MS = 500;
@@ -70,7 +75,7 @@ export class RequestFilters {
   }
 
   /**
-   * Compiles a pattern like `compileRe2`, and charges the cost to this request.
+   * Compiles an RE2 pattern, and charges the CPU cost to this request.
    *
    * @returns a function that tests for a match anywhere in a string. It throws a `Re2Error` once
    *   the CPU budget is exhausted.

@@ -31,8 +31,8 @@ export function searchingSerf(serf: RunningSerf): Omit<SearchingMember, "resolve
 
 /**
  * Starts joining the `retryJoin` seeds in the background, if that option is set. Polling continues
- * until the member closes. If the member leaves first, it rejects the poller's further join
- * attempts.
+ * until the member closes. Polling does not make a member rejoin after `leave`, because `join` then
+ * rejects.
  */
 export function startSerfRetryJoin(
   serf: InProcessSerf,

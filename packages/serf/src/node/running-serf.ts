@@ -107,8 +107,8 @@ export interface QueryOptions extends Cancellable {
    */
   readonly wantsFailures?: boolean;
   /**
-   * @internal Sends the query straight to the members in `filterNodes` even with a `relayFactor`,
-   *   which normally causes it to be gossiped. Used to fetch service documents, because gossiping
+   * @internal Sends the query straight to the members in `filterNodes` even if `relayFactor` is
+   *   set. Such a query is normally gossiped. Used to fetch service documents, because gossiping
    *   every member's request would load the whole cluster.
    */
   readonly staysDirect?: boolean;
@@ -128,8 +128,8 @@ export type QueryAnswer =
   | { readonly kind: "response"; readonly from: string; readonly payload: Uint8Array };
 
 /**
- * A running query. Iterate it to get acks and responses. The iteration ends at the deadline, or
- * earlier with `endEarly`.
+ * A running query. Iterate it to get acks and responses. The iteration ends at the deadline. With
+ * the `endEarly` option, it ends as soon as every expected member has responded.
  *
  * If this member's first join is still in progress, sending is delayed until the join completes.
  * The delay is at most half the query's timeout and at most 5 seconds. `expected` is empty during
@@ -259,8 +259,8 @@ export interface RunningSerf extends AsyncDisposable {
   ): Promise<void>;
   /**
    * Replaces all of this member's tags except those set by `announceService`. A drain (maintenance
-   * mode) is stored as a tag, so omitting that tag ends the drain. This emits a process warning
-   * unless `mayEndDrain` is set.
+   * mode) is stored as a tag, so omitting that tag ends the drain. Ending a drain in this way emits
+   * a process warning, unless `mayEndDrain` is set.
    *
    * @throws {SerfError} `tags-too-large` or `broadcast-timeout`. After a timeout, the new tags
    *   remain in effect.
@@ -268,7 +268,10 @@ export interface RunningSerf extends AsyncDisposable {
   setTags(
     tags: TagsInput,
     options?: {
-      /** Do not warn if the new tags end a drain. Default `false`. */
+      /**
+       * Do not warn if the new tags omit the drain tag, which ends maintenance mode. Default
+       * `false`.
+       */
       mayEndDrain?: boolean;
     } & Cancellable,
   ): Promise<void>;
@@ -308,10 +311,10 @@ export interface RunningSerf extends AsyncDisposable {
    * An `overflow` item stands in for missing events, and gives their number. If it has no `reason`,
    * the consumer was too slow. If it has a `reason`, user events never reached this member.
    *
-   * The first consumer also receives the user events that arrived during startup. If `snapshotPath`
-   * is set and `onEvent` is not, it receives all user events that arrived before it subscribed.
-   * Consumers that subscribe right after the first, with no `await` in between, receive these
-   * events too.
+   * The first consumer also receives the user events that arrived during startup. If the member has
+   * a `snapshotPath` and no `onEvent` callback, the first consumer receives all user events that
+   * arrived before it subscribed. Consumers that subscribe right after the first, with no `await`
+   * in between, receive these events too.
    */
   events(
     options?: {
@@ -378,16 +381,16 @@ export interface LocalSerf extends StartedSerf {
   /** Returns the member with this name, whatever its status, or `undefined` if there is none. */
   member(name: string): Member | undefined;
   /**
-   * @internal Starts refreshing the member list if it is stale because this process was paused.
-   *   Returns the milliseconds since the list was refreshed, 0 while it is still stale, or
-   *   `Infinity` if there has been no pause. Used by `@x/shards`, and implemented by
-   *   `PauseRecovery` in `@x/swim/internal`.
+   * @internal Starts a push/pull if a pause of this process has left the member list stale. Returns
+   *   the milliseconds since the list was refreshed after the last pause. The result is 0 while the
+   *   list is still stale, and `Infinity` if there has been no pause. Used by `@x/shards`, and
+   *   implemented by `PauseRecovery` in `@x/swim/internal`.
    */
   readonly catchUp?: () => number;
   /**
    * @internal Records the latest join result for each seed, so that `ready` can resolve early if
-   *   this member is the only seed. For callers that set the `joinsLater` option and join the seeds
-   *   themselves.
+   *   this member is the only seed. Call it if you set the `joinsLater` option and join the seeds
+   *   yourself.
    */
   noteSeeds?(outcomes: readonly AddressOutcome[]): void;
   /**

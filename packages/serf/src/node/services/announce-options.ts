@@ -56,9 +56,9 @@ export interface AnnounceServiceOptions {
    */
   readonly state?: CheckState;
   /**
-   * How long a graceful shutdown waits after draining the member, so that clients can stop sending
-   * it traffic, in milliseconds. Clients that use `followShards` need up to a second. Default
-   * 1,500.
+   * How long a graceful shutdown waits after draining the member, in milliseconds. This gives
+   * clients time to stop sending traffic. Clients that use `followShards` need up to a second.
+   * Default 1,500.
    */
   readonly drainMs?: number;
   /**
@@ -102,16 +102,17 @@ const KINDS: Readonly<Record<keyof AnnounceServiceOptions, ArgumentKind>> = {
 };
 
 /**
- * Matches the settings of agent and Consul service definitions that `announceService` does not
- * support. They affect which instances receive traffic, so they cause an error instead of being
- * ignored like other unknown options.
+ * Matches keys that are valid in an agent's or Consul's service definitions, but that
+ * `announceService` does not support. Ignoring them would change which instances receive traffic,
+ * so they cause an error. Other unknown options are ignored.
  */
 const UNSUPPORTED_KEYS =
   /^(checks|health_?check|weights|fail_?open|tagged_?addresses|socket_?path)$/i;
 
 /**
- * Validates the options. Most unknown options only cause a warning, because applications often pass
- * one object to several calls.
+ * Validates the options of `announceService`. Most unknown options only cause a warning.
+ * Applications often share one options object between several functions, so extra keys need not be
+ * a mistake.
  *
  * @throws {TypeError} if an option has the wrong type or matches `UNSUPPORTED_KEYS`.
  */

@@ -34,8 +34,8 @@ const shutdownStates = new WeakMap<StartedSerf, ShutdownState>();
  * Announces a service instance to the cluster. If the instance has a `check`, the check runs once
  * before the announcement. A member can announce several instances.
  *
- * @param member - a member, node or agent. With a node or agent, the instance is added to the
- *   agent's service list.
+ * @param member - a running member, an agent, or a node returned by `startNode`. With an agent or
+ *   node, the instance is added to the agent's service list.
  * @returns an idempotent shutdown function. It drains the member, waits for `drainMs`, lets
  *   `server` finish its requests, and then leaves and closes the member. If several instances stop
  *   concurrently, the member leaves once all their servers have finished.

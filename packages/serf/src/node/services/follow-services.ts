@@ -29,7 +29,7 @@ type Followed = RunningSerf &
  *
  * `@x/agent/services` exports a `followServices` that also accepts an RPC client.
  *
- * @param member - a member, or a node or agent.
+ * @param member - a running member, an agent, or a node returned by `startNode`.
  */
 export async function followServices(
   member: Followed | HasMember<Followed>,
@@ -38,8 +38,8 @@ export async function followServices(
   const serf = unwrapMember("followServices", member);
   checkFollowOptions(options);
   const { clock = systemClock } = serf;
-  // By default, skip connection tests on a simulated network. The tests use real sockets, which
-  // must not connect to the simulation's made-up addresses.
+  // `makesTries` lets the catalogue test instances by connecting to them. It is off by default on a
+  // simulated network, because these tests would open real sockets to made-up addresses.
   const { waitMs = START_WAIT_MS, makesTries = clock === systemClock, onWarning } = options;
   const reader = new CatalogueReader<Member>({
     ...documentSourceOf(serf),

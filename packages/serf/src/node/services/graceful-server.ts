@@ -12,9 +12,9 @@ const IDLE_CHECK_MS = 100;
  */
 const SLOW_LISTEN_MS = 5_000;
 /**
- * The announced hosts for which `warnIfUnreachable` never warns. A server on `localhost` may listen
- * on both IPv4 and IPv6 but report only one of the addresses, as Fastify does, so a warning could
- * be wrong.
+ * If a service is announced at one of these hosts, `warnIfUnreachable` does not warn. A server on
+ * `localhost` may listen on both IPv4 and IPv6 but report only one address, as Fastify does. The
+ * server could then be reachable although the addresses differ.
  */
 const LOCALHOST = ["127.0.0.1", "::1", "localhost"];
 

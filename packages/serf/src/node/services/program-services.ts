@@ -31,8 +31,8 @@ export class ProgramServices {
    */
   readonly #abortControllers = new Map<string, AbortController>();
   /**
-   * The IDs of the instances that have a health check or an explicitly set state. The application
-   * cannot overwrite the tags of these instances.
+   * The IDs of the instances that have a health check or an explicitly set health state. `setTags`
+   * and `updateTags` cannot overwrite the `service.NAME` tags of these instances.
    */
   readonly #idsWithHealth = new Set<string>();
 
@@ -116,13 +116,14 @@ export class ProgramServices {
 
   /**
    * Computes the member's tags for a `setTags` or `updateTags` call, by merging the service tags
-   * into the tags that the application wants. Space is reserved so that later changes of health
-   * state still fit.
+   * into the tags that the application wants. Room is left within the tag size limit for later
+   * changes of health state.
    *
-   * If the application changes or deletes a service's tag, the application takes over that tag and
-   * the service's instances are withdrawn. However, if any affected instance has a health check or
-   * an explicit state, no instance is withdrawn. The service tags then keep their values, and a
-   * warning is emitted.
+   * The application may change or delete a `service.NAME` tag. It then takes control of that tag,
+   * and the instances of that service are withdrawn.
+   *
+   * There is one exception. If any affected instance has a health check or an explicitly set health
+   * state, all service tags keep their values. No instance is withdrawn, and a warning is emitted.
    */
   #fitTags(wanted: Tags, deleted: readonly string[]): Tags {
     const list = this.#list;

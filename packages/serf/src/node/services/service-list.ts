@@ -27,27 +27,36 @@ export interface ServiceList {
   readonly documents: RecentDocuments;
   /** Applies a change, and announces it as soon as the rate limit for announcements allows. */
   apply(change: MemberChange): AcceptedChange;
-  /** Announces the state immediately, and resolves once it has been broadcast. */
+  /**
+   * Announces the current list of instances immediately, and resolves once it has been broadcast.
+   */
   announce(): Promise<void>;
   /**
-   * Computes the tags for a `setTags` call, and withdraws the instances whose IDs are in
-   * `withdrawn`. If it throws, the list is unchanged.
+   * Withdraws the instances whose IDs are in `withdrawn`, and returns the complete set of member
+   * tags to pass to `setTags`. If this method throws, the list is unchanged.
    *
    * @param otherTags - the member's new non-service tags.
    * @returns `otherTags` merged with the service tags of the remaining instances.
    */
   fit(otherTags: Tags, withdrawn: readonly string[]): Tags;
-  /** Drains the member until its process exits, and resolves once the drain has been broadcast. */
+  /**
+   * Drains the member for a graceful shutdown, and resolves once the drain has been broadcast. The
+   * drain does not survive a restart.
+   */
   drainForStop(): Promise<void>;
 }
 
-/** Maps each agent's member to the agent's service list. @internal */
+/**
+ * The service list of each agent in this process, keyed by the member that the agent runs.
+ * @internal
+ */
 export const agentLists: WeakMap<RunningSerf, ServiceList> = new WeakMap();
 
 /**
- * Returns `tags` without the `serf.services` and `serf.withheld` tags, if this list generated them.
- * Outdated values are removed too, because the application may pass back an old copy of the
- * member's tags. Port tags (`service.NAME`) are kept, because `applyChange` removes them later.
+ * Returns `tags` without the `serf.services` and `serf.withheld` tags that the service list
+ * generated. Values that the list generated earlier are removed too, because the application may
+ * pass back an old copy of the member's tags. Port tags (`service.NAME`) are kept, because
+ * `applyChange` removes them later.
  */
 export function otherTagsOf(tags: Tags, { documents, state }: ServiceList): Tags {
   return tagsWhere(tags, (tag) => {

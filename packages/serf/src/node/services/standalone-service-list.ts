@@ -57,9 +57,9 @@ export class StandaloneServiceList implements ServiceList {
   }
 
   /**
-   * Applies a change, and schedules an announcement if the tags changed and the member is still
-   * alive. Adding an instance schedules no announcement, so the caller must call `announce`
-   * afterwards.
+   * Applies a change to the list. If that changes the member's tags and the member is still alive,
+   * an announcement is scheduled. The exception is a change that adds an instance, after which the
+   * caller must call `announce` itself.
    */
   apply(change: MemberChange): AcceptedChange {
     const before = change.kind === "announce" ? this.#withMemberTags() : this.#state;
@@ -71,9 +71,9 @@ export class StandaloneServiceList implements ServiceList {
       this.#commit(this.#withMemberTags());
     } catch (error) {
       if (!(error instanceof RangeError)) throw error;
-      // The member's tags were changed without going through `fit`, and cannot be combined with the
-      // service tags. The service tags take priority, so the announcement below reverts the other
-      // tags to their previous values.
+      // The member's current non-service tags cannot be combined with the service tags. This can
+      // happen if they were set without the validation in `fit`. The service tags take priority, so
+      // the announcement below reverts the non-service tags to their previous values.
       this.#warnOfFailure(error);
     }
     this.#announcer.announceSoon();
@@ -113,9 +113,9 @@ export class StandaloneServiceList implements ServiceList {
   }
 
   /**
-   * Returns the state with its non-service tags reread from the member. The stored copy can be
-   * wrong, because `fit` stores the new tags before `setTags` applies them, and `setTags` can still
-   * fail.
+   * Returns a copy of `#state` with the non-service tags that the member currently has. The
+   * non-service tags in `#state` can be wrong: `fit` stores them before `setTags` applies them, and
+   * `setTags` can still fail.
    */
   #withMemberTags(): MemberState {
     const tags = otherTagsOf(this.#serf.localMember.tags, this);

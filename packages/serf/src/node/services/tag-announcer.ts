@@ -62,7 +62,10 @@ export class TagAnnouncer {
     };
   }
 
-  /** Announces immediately if the rate limit allows. Otherwise, batches changes until it does. */
+  /**
+   * Announces any change of the service state, immediately if the rate limit allows. Otherwise, one
+   * later announcement covers all the changes made in the meantime.
+   */
   announceSoon(): void {
     if (this.#timer !== undefined) return;
     if (this.#state().tags !== this.#announced) {
