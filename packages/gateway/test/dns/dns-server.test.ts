@@ -26,7 +26,8 @@ class Client {
     this.#port = Number(server.address.split(":").at(-1));
   }
 
-  send(packet: Buffer): Promise<Buffer> {
+  /** Sends the packets in order from one socket, and returns the first reply. */
+  send(...packets: readonly Buffer[]): Promise<Buffer> {
     return new Promise((resolve, reject) => {
       const socket = createSocket("udp4");
       socket.once("error", reject);
@@ -34,7 +35,7 @@ class Client {
         socket.close();
         resolve(answer);
       });
-      socket.send(packet, this.#port, "127.0.0.1");
+      for (const packet of packets) socket.send(packet, this.#port, "127.0.0.1");
     });
   }
 
@@ -236,9 +237,8 @@ describe("the DNS server", () => {
     const responsePacket = Buffer.from(good);
     responsePacket.writeUInt16BE(0x8000, 2);
     responsePacket.writeUInt16BE(1, 0);
-    // Send a packet that is marked as a response, then check that the server still answers a valid
-    // query.
-    const [, reply] = [await sendOnly(responsePacket), await client.send(good)];
+    // A reply to `responsePacket` would arrive first, with the ID 1.
+    const reply = await client.send(responsePacket, good);
     expect(decode(reply).id).toBe(7);
   });
 
@@ -293,13 +293,3 @@ describe("the DNS server", () => {
     );
   });
 });
-
-function sendOnly(packet: Buffer): Promise<void> {
-  return new Promise((resolve) => {
-    const socket = createSocket("udp4");
-    socket.send(packet, Number(server.address.split(":").at(-1)), "127.0.0.1", () => {
-      socket.close();
-      resolve();
-    });
-  });
-}
