@@ -10,7 +10,7 @@ import { coordinateOf, optionsOf, secondsOf, vectorCases } from "./support/vecto
  * cases that use this source, so our implementation must not draw one either.
  */
 function noDraw(): number {
-  throw new Error("the reference drew no random number here");
+  throw new Error("HashiCorp Serf drew no random number here");
 }
 
 /**

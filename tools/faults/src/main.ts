@@ -179,7 +179,7 @@ function earlierResults(): FaultResults {
 /** Selects a member's Serf implementation. Mixed clusters alternate between the two. */
 function programOf(kind: string, index: number): Program {
   if (kind === "ours" || (kind === "mixed" && index % 2 === 0)) return ours;
-  if (reference === undefined) throw new Error("install the reference: Debian's package serf");
+  if (reference === undefined) throw new Error("install HashiCorp Serf: apt-get install serf");
   return reference;
 }
 

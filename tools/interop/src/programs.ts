@@ -60,12 +60,12 @@ export function referenceProgram(): Program | undefined {
       return { name: "reference", executable, words: [] };
     }
     if (named) {
-      const why = version === undefined ? "cannot be run" : "is not the reference's serf";
+      const why = version === undefined ? "cannot be run" : "is not HashiCorp Serf";
       throw new ProgramError(`SERF_REFERENCE names ${named}, which ${why}`);
     }
   }
   if (process.env["CI"]) {
-    throw new Error("CI needs the reference's serf program (Debian's package serf)");
+    throw new Error("CI needs HashiCorp Serf (Debian's package serf)");
   }
   console.warn("SKIPPED: no reference serf on this machine; install Debian's package serf");
   return undefined;

@@ -47,7 +47,7 @@ it("the rate limiter reassigns only the keys of a killed process, and fails no r
   );
 }, 60_000);
 
-it.skipIf(reference === undefined).for(["the reference", "e206de5"])(
+it.skipIf(reference === undefined).for(["HashiCorp Serf", "e206de5"])(
   "an agent of %s answers `serf query -node`, also after a restart from its snapshot",
   { timeout: 120_000 },
   async (name) => {

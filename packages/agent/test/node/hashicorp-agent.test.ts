@@ -16,7 +16,7 @@ import type { RpcClient, RpcEvent } from "../../src/rpc/client/index.ts";
 
 const hasSerf = spawnSync("serf", ["version"]).status === 0;
 if (!hasSerf) {
-  const text = "no `serf` in the path: the client was NOT tried against the reference's agent";
+  const text = "no `serf` in the path: the client was NOT tested against HashiCorp Serf";
   if (process.env["CI"]) throw new Error(text);
   console.warn(text);
 }
@@ -48,7 +48,7 @@ async function startAgent(): Promise<void> {
       await new Promise((resolve) => setTimeout(resolve, 50));
     }
   }
-  throw new Error("the reference's agent did not start within ten seconds");
+  throw new Error("the HashiCorp Serf agent did not start within ten seconds");
 }
 
 describe.skipIf(!hasSerf)("RpcClient against HashiCorp Serf's agent", () => {

@@ -16,7 +16,7 @@ import { ScriptedBackend } from "../support/scripted-backend.ts";
 
 const hasSerf = spawnSync("serf", ["version"]).status === 0;
 if (!hasSerf) {
-  const why = "no `serf` in the path: the server was NOT tried with the reference's command line";
+  const why = "no `serf` in the path: the server was NOT tested with the HashiCorp Serf CLI";
   if (process.env["CI"]) throw new Error(why);
   console.warn(why);
 }

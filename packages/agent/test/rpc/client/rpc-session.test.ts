@@ -63,7 +63,7 @@ describe("RpcSession", () => {
     await expect(subscribe()[Symbol.asyncIterator]().next()).rejects.toMatchObject({
       code: "too-many-calls",
     });
-    await open.close();
+    open.close();
     await turn();
 
     expect(socket.writeCount).toBe(writeCount + 1);
