@@ -13,8 +13,9 @@ import type { LamportTime } from "./serf-event.ts";
 import type { WireErrorCode } from "@x/swim/wire";
 
 /**
- * The name of one of the three broadcast queues. `intent` holds join and leave messages, and
- * includes the top-priority leaves and force-leaves that originate on this member.
+ * The name of a queue of messages that are waiting to be gossiped. `intent` covers all join and
+ * leave messages, including this member's own leaves and force-leaves, which are sent with top
+ * priority.
  */
 export type QueueName = "intent" | "event" | "query";
 
@@ -74,9 +75,11 @@ export type SerfReport = Readonly<
       ownCount: number;
     }
   /**
-   * A peer advertises an address that points to this machine, which is wrong if the peer runs
-   * elsewhere. Either it has the local member's address and port, or it has a loopback address and
-   * the local member does not.
+   * A peer advertises an address that points to this machine, so the peer is unreachable if it runs
+   * elsewhere. There are two cases:
+   *
+   * - The peer advertises the same address and port as this member.
+   * - The peer advertises a loopback address, and this member does not.
    */
   | { kind: "address-misleads"; name: string; endpoint: Endpoint }
   /**
@@ -121,19 +124,17 @@ export type SerfReport = Readonly<
       /** Name of the event or query. */
       name: string;
       lamportTime: LamportTime;
-      /**
-       * The current value of this member's event clock or query clock, according to `messageKind`.
-       */
+      /** The current value of this member's Lamport clock for this kind of message. */
       currentTime: LamportTime;
     }
   /**
-   * This member could not evaluate a query's filters. If it received the query, it does not
-   * respond.
+   * This member could not evaluate a query's filters. As the query's recipient, it does not
+   * respond. As the query's sender, it cannot tell which members should respond.
    */
   | {
       kind: "query-filter-unreadable";
       query: string;
-      /** The error in HashiCorp Serf's wording: "failed to compile filter regex (…): …". */
+      /** The error message, such as "failed to compile filter regex (…): …". */
       message: string;
     }
   /** The push/pull state of another member could not be decoded. */
@@ -180,16 +181,16 @@ export type SerfReport = Readonly<
       name: string;
       isOwn: boolean;
       /**
-       * Whether a conflict over the local member's name is resolved by a vote
-       * (`resolveNameConflicts`).
+       * The value of the `resolveNameConflicts` option: whether this member asks its peers to vote
+       * when another member uses its name.
        */
       isPutToVote: boolean;
       existing: Endpoint;
       other: Endpoint;
     }
   /**
-   * Peers list this member's name under a different address, which does not respond. It is probably
-   * the address that this member had before a restart.
+   * Peers list this member's name with another address, and nothing responds at that address. This
+   * member probably had that address before a restart.
    */
   | { kind: "name-rival-silent"; other: Endpoint }
   /** The name conflict vote has finished. If this member lost, it shuts down. */
@@ -305,7 +306,7 @@ const LEVELS: Readonly<Record<SerfReport["kind"], ReportLevel>> = {
 
 /**
  * The report kinds that are rate-limited, because a peer could otherwise flood the log with them.
- * Debug-level reports that are counted for metrics are exempt.
+ * Debug-level reports that metrics count are not rate-limited, so that the counts stay accurate.
  */
 export const rateLimitedReports: ReadonlySet<SerfReport["kind"]> = new Set([
   "message-rejected",
@@ -333,7 +334,7 @@ export const rateLimitedReports: ReadonlySet<SerfReport["kind"]> = new Set([
 
 /** Whether the report comes from the SWIM membership layer rather than from Serf. */
 export function isSwimReport(report: SerfReport | SwimReport): report is SwimReport {
-  // These two kinds exist in both layers.
+  // Both SWIM and Serf emit the next two kinds, so check for a field that only Serf sets.
   if (report.kind === "name-conflict") return !("isOwn" in report);
   if (report.kind === "broadcast-too-large") return !("queue" in report);
   return !(report.kind in LEVELS);

@@ -174,8 +174,9 @@ export class Serf implements ProtocolCore<SerfEvent, SerfReport | SwimReport> {
   }
 
   /**
-   * Signals that the caller will retry `join` until it succeeds. Until this member has reached the
-   * cluster, its outbound events and queries are held back for a limited time.
+   * Tells this member that the caller will retry `join` until it succeeds. The member holds back
+   * its own events and queries until its first push/pull, for at most 5 seconds. Before that
+   * push/pull, its Lamport clocks lag behind, so peers could discard those messages as stale.
    */
   expectCluster(nowMs: number): void {
     this.#enter(nowMs).firstSync.expectJoin(nowMs);
@@ -194,7 +195,10 @@ export class Serf implements ProtocolCore<SerfEvent, SerfReport | SwimReport> {
     options: {
       /** Do not deliver user events that were sent before the join. */
       readonly ignoreOldEvents: boolean;
-      /** Whether the caller, not the member, retries unreachable seeds. Default `false`. */
+      /**
+       * Set this if the caller retries unreachable seeds. The member then does not retry them
+       * itself. Default `false`.
+       */
       readonly isPolled?: boolean;
     },
     nowMs: number,

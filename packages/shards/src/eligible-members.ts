@@ -15,9 +15,9 @@ export interface Selection<Member> {
   /** Select only members whose tags have exactly these values. Requires `@x/serf`. */
   readonly tags?: Readonly<Record<string, string>>;
   /**
-   * Select only members that offer this service, and consider only this service's health and drain
-   * state. If omitted, a member owns no keys while any of its services is critical or drained.
-   * Requires `@x/serf`.
+   * Select only members that offer this service. The health and drain state of their other services
+   * are then ignored. Without this option, a member owns no keys while any of its services is
+   * critical or drained. Requires `@x/serf`.
    */
   readonly service?: string;
   /** A predicate that selects members. It must be a pure function of the member. */

@@ -18,8 +18,8 @@ export interface RunningMember<Member extends ListedMember> {
   readonly isReady?: boolean;
   /**
    * @internal Starts refreshing the member list if a process pause has made it stale. Returns the
-   *   milliseconds since the refresh, 0 while the list is still stale, or `Infinity` if there has
-   *   been no pause. `pause-guard.ts` polls this function.
+   *   milliseconds since the refresh finished. The result is 0 while the list is still stale, and
+   *   `Infinity` if there has been no pause. `pause-guard.ts` polls this function.
    */
   readonly catchUp?: () => number;
   events(options: { readonly signal: AbortSignal }): AsyncIterable<{ readonly kind: string }>;
@@ -38,9 +38,9 @@ export interface FollowShardsOptions<Member = ListedMember> extends Selection<Me
 const DEFAULT_SETTLE_MS = 250;
 const MAX_DEBOUNCE_FACTOR = 4;
 /**
- * The lower bound on `lagMs`, the time by which two members' views of ownership are assumed to
- * differ. Views can differ even without debouncing, because lost gossip takes a few rounds to be
- * resent.
+ * The minimum for `lagMs`, which is how far one member's view of ownership is assumed to lag behind
+ * another's. `lagMs` normally follows from the debounce period. A minimum is needed because views
+ * lag even without debouncing: lost gossip takes a few rounds to be resent.
  */
 const MIN_LAG_MS = 1_000;
 
@@ -99,7 +99,8 @@ export function followShards<Member extends ListedMember>(
     try {
       const eventOptions = { signal, isBystander: true };
       for await (const { kind } of member.events(eventOptions)) {
-        // Treat an overflow as a membership change, since member events may have been dropped.
+        // An `overflow` event means that the stream dropped events. They may have been member
+        // events, so treat the overflow as a membership change.
         if (!kind.startsWith("member-") && kind !== "overflow") continue;
         debounceTimer?.cancel();
         debounceTimer = clock.startTimer(update, settleMs);

@@ -1,10 +1,13 @@
 /**
  * Routes a request to the owner of a key, with redirects and failover.
  *
- * Members learn of membership changes at different times, so the recipient checks that it owns the
- * key. If the recipient lost the key recently, the requester's view is stale, so the recipient
- * responds with a redirect to the new owner. If the recipient has not owned the key recently, its
- * own view is probably stale, so it waits briefly to become the owner.
+ * Members learn of membership changes at different times, so a request can reach a member that does
+ * not consider itself the key's owner. There are two cases:
+ *
+ * - The recipient lost the key recently. The requester's view is then stale, so the recipient
+ *   redirects it to the new owner.
+ * - The recipient has not owned the key recently. The recipient's view is then probably stale, so
+ *   it waits briefly in case it becomes the owner.
  *
  * On the wire, this is a typed query with the payload `[key, question]`. The response is
  * `{ value }`, or `{ owner }` for a redirect.
@@ -36,9 +39,9 @@ export interface OwnerQueryOptions<Question, Answer> {
 /** Options for `OwnerQuery.ask`. */
 export interface AskOwnerOptions {
   /**
-   * The timeout for the whole call in milliseconds. Default 20,000, which is long enough to detect
-   * a failed owner and fail over. It is also long enough for an owner that was only paused, and
-   * resumes just as it is declared failed, to catch up and respond.
+   * The timeout for the whole call in milliseconds. Default 20,000, which leaves time to detect a
+   * failed owner and fail over. The default also covers an owner that is paused until it is
+   * declared failed, and then has to catch up before it responds.
    */
   readonly timeoutMs?: number;
   /** Cancels the call, which then rejects with `signal.reason`. */
@@ -58,7 +61,10 @@ export interface QueriedShards {
    * `lagMs`.
    */
   recentOwnership(): Ownership | undefined;
-  /** Whether keys have no owner because this member is recovering from a process pause. */
+  /**
+   * Whether this member is recovering from a process pause. During recovery, it treats every key as
+   * having no owner.
+   */
   isCatchingUp(): boolean;
   /**
    * Waits until the condition holds, `limitMs` elapses, the signal aborts or the shards are closed.
@@ -69,7 +75,7 @@ export interface QueriedShards {
 type Reply<Answer> = { readonly value: Answer } | { readonly owner: string | null };
 
 const DEFAULT_TIMEOUT_MS = 20_000;
-/** The delay before retrying after a redirect to a member that is known to have failed. */
+/** How long to wait before retrying a request that was redirected to a failed member. */
 const RETRY_DELAY_MS = 100;
 /**
  * How many of a key's top-ranked members are considered when looking for a live owner. If all of
@@ -104,8 +110,8 @@ export class OwnerQuery<Question, Answer> {
   }
 
   /**
-   * Starts handling requests for the keys that this member owns. Call it before the member can own
-   * any key.
+   * Starts handling requests for the keys that this member owns. Call it before this member becomes
+   * eligible to own keys, because peers send it requests from then on.
    *
    * @returns a promise that resolves when the member closes, or rejects when `options.signal`
    *   aborts.
@@ -158,8 +164,9 @@ export class OwnerQuery<Question, Answer> {
         continue;
       }
       if ("value" in reply) return reply.value;
-      // The recipient may learn of a failure seconds after this member does, and so redirect to a
-      // member that has failed. If there is enough time left, wait briefly and retry.
+      // The member that responded may learn of a failure seconds later than this member. Until
+      // then, it redirects requests to the failed member. If there is enough time left, wait
+      // briefly and retry.
       const isBehind = reply.owner !== null && this.#hasFailed(reply.owner);
       if (isBehind && remainingMs() > 2 * this.#shards.lagMs) {
         await this.#shards.until(() => false, RETRY_DELAY_MS, options.signal);
@@ -178,8 +185,9 @@ export class OwnerQuery<Question, Answer> {
   }
 
   /**
-   * Waits until the key has a live owner. Each candidate is checked against the member list, which
-   * reflects failures slightly sooner than the debounced ownership does.
+   * Waits until the key has a live owner, and returns that owner. Ownership updates are debounced,
+   * so they can lag behind a failure. Candidates that the member list does not show as alive are
+   * therefore skipped.
    */
   async #waitForLiveOwner(key: string, limitMs: number, signal?: AbortSignal): Promise<string> {
     const find = (): string | undefined =>

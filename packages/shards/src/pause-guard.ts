@@ -10,9 +10,9 @@ import type { Clock } from "@x/swim/node";
 
 const POLL_INTERVAL_MS = 250;
 /**
- * A key lookup polls the member again if the last poll is older than this. The value is half of the
- * shortest stall that a member can treat as a pause (100 ms), so the first lookup after a pause
- * always polls.
+ * A key lookup checks for a process pause if the last check is older than this. A member never
+ * treats a stall of less than 100 ms as a pause. This value is half of that, so the first lookup
+ * after a pause always checks.
  */
 const MAX_POLL_AGE_MS = 50;
 /**
@@ -34,7 +34,9 @@ export interface PauseGuardOptions {
    */
   readonly lagMs: number;
   /**
-   * Called when `isHolding` changes, or when a blocked event loop may have delayed member events.
+   * Called when key ownership should be recomputed. This happens when ownership is suspended or
+   * resumed (`isHolding`). It also happens after the event loop was blocked, because member events
+   * may then be late.
    */
   readonly onChange: () => void;
 }
@@ -51,8 +53,9 @@ export class PauseGuard {
   #isHolding = false;
   #polledMs: number;
   /**
-   * When the poll timer last fired, or when a blocked event loop was last detected, whichever is
-   * later.
+   * The time from which `#poll` measures whether the event loop was blocked. It is reset when the
+   * poll timer fires. It is also reset when a block is detected, so that each block is handled only
+   * once.
    */
   #refreshedMs: number;
 
@@ -104,8 +107,9 @@ export class PauseGuard {
     this.#polledMs = this.#nowMs();
     if (wasBlocked) this.#refreshedMs = this.#polledMs;
     this.#isHolding = (member.catchUp?.() ?? Infinity) < lagMs;
-    // A member in a worker thread keeps running while this thread is blocked, so its member list
-    // may have changed even though no event has been delivered yet.
+    // Also call `onChange` after this thread was blocked. A member that runs in a worker thread
+    // keeps running meanwhile, so its member list may have changed before any event has arrived
+    // here.
     if (wasBlocked || this.#isHolding !== wasHolding) onChange();
   }
 }

@@ -26,7 +26,7 @@ export interface Stoppable {
 
 /** The member and settings that `followShards` passes to `Shards`. @internal */
 export interface Followed {
-  /** The local Serf member, or `undefined` if the member being followed is from `@x/swim`. */
+  /** The local Serf member, or `undefined` if `followShards` was given a plain `@x/swim` member. */
   readonly serf: LocalSerf | undefined;
   readonly service: string | undefined;
   readonly clock: Clock;
@@ -51,7 +51,8 @@ export class Shards implements Disposable {
   #lastChange = { before: NOBODY, atMs: -Infinity };
 
   /**
-   * Creates shards that you update manually. To track a running member, use `followShards` instead.
+   * Creates a `Shards` object whose members you set by calling `update`. To track a running
+   * cluster, use `followShards` instead.
    *
    * @param name - the name of the local member.
    */
@@ -71,7 +72,7 @@ export class Shards implements Disposable {
     return this.ownership.members;
   }
 
-  /** A signal that aborts when the shards are closed. */
+  /** A signal that aborts when this object is closed. */
   get signal(): AbortSignal {
     return this.#closing.signal;
   }

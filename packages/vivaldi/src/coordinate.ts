@@ -35,10 +35,10 @@ export interface Coordinate {
  * The estimated round-trip time between two members, in seconds.
  *
  *     raw = ‖a.vector − b.vector‖ + a.height + b.height
- *     rtt = raw + a.adjustment + b.adjustment, or raw where that is not positive
+ *     rtt = raw + a.adjustment + b.adjustment, or just raw if this sum is zero or negative
  *
  * The result is symmetric, and is truncated to nanoseconds to match HashiCorp Serf. A coordinate's
- * distance to itself is not 0, because it includes the height twice.
+ * distance to itself is not 0, because both heights are still added.
  *
  * Source: coordinates specification §3.
  *

@@ -66,7 +66,8 @@ export class LatencyFilter {
     const size = this.#options.size;
     const first = memberIndex * size;
     const before = this.#sampleCounts[memberIndex] ?? 0;
-    // For such a small window, shifting the samples is faster than using a ring buffer.
+    // Once the window is full, the oldest sample is shifted out. The window holds only a few
+    // samples, so this is faster than a ring buffer.
     if (before < size) {
       this.#samples[first + before] = rttSeconds;
       this.#sampleCounts[memberIndex] = before + 1;

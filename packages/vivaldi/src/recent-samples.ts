@@ -12,9 +12,9 @@ import type { Coordinate } from "./coordinate.ts";
 const NO_SLOT = -1;
 
 /**
- * A sample expires once `EXPIRY_ROUNDS * count` newer observations have been made, where `count` is
- * the number of stored samples. Peers that are measured round-robin are therefore refreshed before
- * they expire. Without expiry, stale samples would keep pulling a member that has moved back to its
+ * A sample expires after this many rounds. A round is as many observations as there are stored
+ * samples, so peers that are measured round-robin are refreshed before they expire. Without expiry,
+ * if this member moved in the network, stale samples would keep pulling its coordinate back to the
  * old position.
  */
 const EXPIRY_ROUNDS = 3;
@@ -27,7 +27,10 @@ export class RecentSamples {
   readonly #dimensionality: number;
   readonly #residuals: Float64Array;
   readonly #memberOfSlot: Int32Array;
-  /** The value of `#observations` when each slot was last written. */
+  /**
+   * When each slot was last written, measured in observations. `expire` uses this to compute a
+   * sample's age.
+   */
   readonly #storedAt: Float64Array;
   /** Maps a member index to its slot. */
   #slotOfMember: Int32Array = new Int32Array(16).fill(NO_SLOT);
@@ -58,7 +61,7 @@ export class RecentSamples {
 
   /**
    * Stores a sample, replacing the member's previous sample. If the member is new and all slots are
-   * in use, slots are evicted in FIFO order.
+   * in use, another member's sample is evicted, in FIFO order.
    *
    * @param otherError - the peer's error estimate after clamping, which is stored instead of
    *   `other.error`.
@@ -79,7 +82,10 @@ export class RecentSamples {
     return slot;
   }
 
-  /** Checks one slot for expiry, cycling through the slots. Call this after each {@link hold}. */
+  /**
+   * Checks one sample, and removes it if it has expired. Successive calls cycle through the slots.
+   * Call this after each {@link hold}.
+   */
   expire(): void {
     const slot = this.#observations % this.#count;
     const age = this.#observations - (this.#storedAt[slot] as number);

@@ -62,14 +62,15 @@ export class ReferenceUpdateRule implements UpdateRule {
   forget(_memberIndex: number): void {}
 
   /**
-   * Does nothing, so the adjustment window survives a reset, as in HashiCorp Serf. A non-finite
-   * residual therefore keeps causing resets until it leaves the window.
+   * Does nothing. As in HashiCorp Serf, a reset keeps the window of samples from which the
+   * adjustment is computed. A NaN or infinite sample therefore causes further resets until it
+   * leaves the window.
    */
   handleReset(): void {}
 
   /**
-   * Does nothing, so the adjustment window is kept. The next observation therefore overwrites the
-   * adjustment that was passed to `setCoordinate`.
+   * Does nothing. The next observation recomputes the adjustment from the existing samples, and so
+   * overwrites the adjustment that was passed to `setCoordinate`.
    */
   handleCoordinateSet(): void {}
 

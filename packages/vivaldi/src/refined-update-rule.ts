@@ -25,9 +25,12 @@ import { MedianRttEstimator } from "./median-rtt-estimator.ts";
 import type { RefinementOptions, VivaldiOptions } from "./vivaldi-options.ts";
 
 /**
- * The smallest error estimate used when computing the cap on a sample's force. With the default
- * options, the cap is then at least 0.4 median RTTs. A member with a low error estimate must still
- * be able to move, because an apparent outlier may mean that its own position is wrong.
+ * The smallest error estimate used to compute the outlier cap. That cap limits the gap between a
+ * sample's measured and estimated RTT, and shrinks with the local error estimate. With the default
+ * options, this minimum keeps the cap at 0.4 times the median RTT or more.
+ *
+ * An accurate member must still be able to move, because an apparent outlier may mean that its own
+ * position is wrong.
  */
 const MIN_OUTLIER_RTTS = 0.4;
 
@@ -44,8 +47,9 @@ export class RefinedUpdateRule implements UpdateRule {
   /** The number of observations since the position was last initialised, reset or set. */
   #observations = 0;
   /**
-   * The adjustment that the position had when it was last initialised, reset or set.
-   * `#updateAdjustment` blends from this value to the measured adjustment.
+   * The coordinate's `adjustment` at the time when the coordinate was last initialised, reset or
+   * set. As observations accumulate, `#updateAdjustment` shifts gradually from this value to the
+   * measured adjustment.
    */
   #adjustmentBefore = 0;
 
@@ -125,13 +129,14 @@ export class RefinedUpdateRule implements UpdateRule {
     const gain = this.#gain(isFresh);
     if (isFresh) this.#updateError(first);
 
-    // Cap each sample's force, so that bogus RTTs cannot push the member away from the cluster. The
-    // cap scales with the median RTT and tightens as the error estimate falls.
+    // A sample's force is its measured RTT minus the estimated RTT. Cap the force, so that bogus
+    // RTTs cannot push the member away from the cluster. The cap scales with the median RTT and
+    // tightens as the error estimate falls.
     const outlierRtts = outlierFactor * Math.max(position.error, MIN_OUTLIER_RTTS);
     const bound = Math.min(forceLimitRtts, outlierRtts) * this.#medianRtt.seconds;
     const vectorShare = 1 / (1 + heightShare);
-    // Reading a local variable in the loop is faster than reading an imported binding, unless the
-    // modules are bundled.
+    // Copy the imported constant for speed. In unbundled code, the loop reads a local variable
+    // faster than an import.
     const coincidence = COINCIDENCE_SECONDS;
     let height = position.height;
     let slot = first;
@@ -150,15 +155,16 @@ export class RefinedUpdateRule implements UpdateRule {
       let along = move;
       if (length > coincidence) {
         along = move * vectorShare;
-        // Multiply by the reciprocal, which the CPU can compute in parallel with the force.
+        // This is faster than `along / length`, because the CPU can compute `1 / length` while it
+        // is still computing `along`.
         samples.moveFrom(slot, vector, along * (1 / length));
         height = Math.max(height + heightShare * along, heightMinSeconds);
       } else {
         this.#moveInRandomDirection(move);
       }
-      // The step moved the vector along the line between the two points, so the new distance is
-      // `|length + along|` and needs no square root. Clamp the residual, so that a few outliers
-      // cannot dominate the adjustment.
+      // Store the residual (measured RTT minus unadjusted distance), from which the adjustment is
+      // computed. Clamp it, so that a few outliers cannot dominate the adjustment. The vector moved
+      // along the line between the two points, so their new distance is simply `|length + along|`.
       const residual = rtt - otherHeight - (Math.abs(length + along) + height);
       samples.setResidual(slot, residual > bound ? bound : residual < -bound ? -bound : residual);
       slot = slot + 1 < count ? slot + 1 : 0;
@@ -214,8 +220,10 @@ export class RefinedUpdateRule implements UpdateRule {
   }
 
   /**
-   * Pulls the vector towards the origin by (g/ρ)², where g is its magnitude, as HashiCorp Serf
-   * does. This equals scaling by 1 − g/ρ². The factor is clamped at 0 to avoid overshooting.
+   * Pulls the vector towards the origin, as HashiCorp Serf does. The pull is
+   * `(length / gravityRho)²`, which is the same as scaling the vector by
+   * `1 − length / gravityRho²`. That factor is clamped at 0, so that the vector cannot overshoot
+   * the origin.
    */
   #applyGravity(): void {
     const vector = this.#position.vector;

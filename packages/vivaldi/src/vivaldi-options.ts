@@ -5,7 +5,10 @@
  */
 import type { EvenMedian } from "./latency-filter.ts";
 
-/** Options that protect against bad input. Without them, only NaN and infinity are rejected. */
+/**
+ * Options that protect against bad input. Without them, a coordinate may hold any finite values,
+ * however implausible.
+ */
 export interface DefenceOptions {
   /** The maximum accepted vector magnitude, adjustment and height, in seconds. Default 10. */
   readonly coordinateBoundSeconds: number;
@@ -53,7 +56,10 @@ export interface RefinementOptions {
    * Default 0.3.
    */
   readonly gainBoost: number;
-  /** The error estimate above which `gainBoost` takes effect. Default 0.15. */
+  /**
+   * While the local error estimate is above this value, the coordinate moves in larger steps.
+   * `gainBoost` sets how much larger. Default 0.15.
+   */
   readonly settledError: number;
   /**
    * How much a sample changes the height, relative to how much it moves the position vector. A
@@ -63,14 +69,15 @@ export interface RefinementOptions {
   /** The cap on a sample's relative error, which limits the effect of an outlier. Default 2. */
   readonly sampleErrorMax: number;
   /**
-   * Limits the effect of an outlier. The force that one sample applies to the coordinate is capped
-   * at the product of this factor, the local member's median RTT and its error estimate. An error
-   * estimate below 0.4 counts as 0.4. Default 1.
+   * Limits the effect of an outlier. The gap between a sample's measured and estimated RTT is
+   * capped at `outlierFactor × median RTT × max(error estimate, 0.4)`. The median RTT and the error
+   * estimate are the local member's. Default 1.
    */
   readonly outlierFactor: number;
   /**
-   * The maximum force that one sample applies to the coordinate, as a multiple of the local
-   * member's median RTT. Default 1.
+   * The cap on a sample's force, as a multiple of the local member's median RTT. The force is the
+   * gap between the measured and the estimated RTT, and determines how far the coordinate moves.
+   * Default 1.
    */
   readonly forceLimitRtts: number;
   /**
@@ -143,9 +150,10 @@ export interface VivaldiOptions {
 
 /**
  * Any subset of the options, such as `{ gravityRho: 100 }`. Omitted options take their values from
- * `defaultVivaldiOptions`. The exception is an object that sets every top-level numeric option,
- * such as `referenceVivaldiOptions`. There, omitting `defence` or `refinement` disables that
- * feature.
+ * `defaultVivaldiOptions`.
+ *
+ * An object that sets every top-level numeric option, such as `referenceVivaldiOptions`, counts as
+ * complete. If a complete object omits `defence` or `refinement`, that feature is disabled.
  */
 export interface VivaldiOptionsInput extends Partial<
   Omit<VivaldiOptions, "defence" | "refinement">
@@ -235,8 +243,8 @@ function overridden<Options extends object>(defaults: Options, given: object): O
 /**
  * Fills in the omitted options and validates the result.
  *
- * @throws {TypeError} if a partial set of options contains an unknown name. Otherwise a misspelt
- *   option would silently get its default value.
+ * @throws {TypeError} if a partial set of options contains an unknown name. This check catches
+ *   misspelt options.
  * @throws {RangeError} if a value is out of range.
  */
 export function resolveVivaldiOptions(given: VivaldiOptionsInput): VivaldiOptions {

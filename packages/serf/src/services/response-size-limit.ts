@@ -10,7 +10,10 @@ const DIRECT_RESPONSE_BYTES = 96_000;
  * This is the default response size limit minus an allowance for headers.
  */
 const RESPONSE_BYTES = 1024 - 64;
-/** The overhead of a relay message, excluding the requester's name. */
+/**
+ * The bytes added to a response that is relayed through another member. The requester's name is
+ * added on top of these.
+ */
 const RELAY_BYTES = 64;
 
 /**
@@ -24,7 +27,7 @@ export function answerBytes(memberName: string): number {
 }
 
 /**
- * Responds to a query with a payload that is built to fit the largest size that the query allows.
+ * Responds to a query, letting `buildResponse` use as many bytes as the query allows.
  *
  * @param buildResponse - builds a payload of at most `byteLimit` bytes, or returns `undefined` if it
  *   cannot serve the request.
@@ -49,7 +52,8 @@ export function respondWithin(
       query.respond(response);
     } catch (error) {
       if (!(error instanceof SerfError)) throw error;
-      // Gossiped queries allow only small responses, so retry with the lower limit.
+      // The first attempt assumed a direct query. A gossiped query allows only a small response, so
+      // build the response again with the lower limit.
       if (error.code === "response-too-large") continue;
       onFailure?.(error);
     }

@@ -18,8 +18,9 @@ const ENDS_WITH_NAME = /^(not-alive|# forget|# absent): /;
 /** Decodes the lines of one file, in order. */
 export class LineDecoder {
   /**
-   * The trailing white space, such as `\r`, that an editor added to the last line that could be
-   * trimmed safely. Only this suffix is removed from lines that end with a member name.
+   * The trailing white space, such as `\r`, that was most recently trimmed from a line. An editor
+   * is assumed to add the same suffix to every line. From a line that ends with a member name, only
+   * this suffix is removed, because other white space may belong to the name.
    */
   #tail = "";
 

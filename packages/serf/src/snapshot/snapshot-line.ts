@@ -2,9 +2,9 @@
  * The format of a snapshot file. Each line describes one change.
  *
  * HashiCorp Serf reads `alive:`, `not-alive:`, `clock:`, `event-clock:`, `query-clock:` and
- * `leave`. It ignores `coordinate:` lines, which its versions before 2017 wrote, and lines that
- * start with `#`. This implementation stores its additional information in those ignored lines
- * (right column), so that each implementation can read the other's file:
+ * `leave`. It ignores lines that start with `#`. It also ignores `coordinate:` lines, although it
+ * wrote them until 2017. This implementation stores its additional information in those ignored
+ * lines (right column), so that each implementation can read the other's file:
  *
  *     alive: NAME IP:PORT            # failed: NAME IP:PORT
  *     not-alive: NAME                # forget: NAME
@@ -60,13 +60,14 @@ export type SnapshotLine =
    */
   | ({ readonly kind: "call" } & CallPosition)
   /**
-   * Our extension: the hash of an event that was delivered without its event ID. No `run` line
-   * covers such an event, so the hash is needed to recognise a duplicate after a restart.
+   * Our extension: the hash of an event that was delivered without its event ID. After a restart,
+   * the hash prevents a second delivery if the event arrives again with its ID.
    */
   | { readonly kind: "copy"; readonly hash: number }
   /**
-   * Our extension: the ID of this member's cluster, or 0 if none is recorded. The line also states
-   * that the `run` lines are up to date as of the event Lamport time `lastTime`.
+   * Our extension: the ID of this member's cluster, or 0 if none is recorded. `lastTime` is a
+   * checkpoint: the saved delivery offsets (`run` lines) account for all user events that this
+   * member has delivered up to that Lamport time.
    */
   | { readonly kind: "cluster"; readonly id: number; readonly lastTime: LamportTime }
   /** The local network coordinate. HashiCorp Serf has ignored this line since 2017. */
@@ -238,7 +239,8 @@ function parseCoordinate(text: string): ParsedLine {
     const coordinate = coordinateOf(JSON.parse(text));
     return coordinate ? { kind: "coordinate", coordinate } : { kind: "nothing" };
   } catch (error) {
-    // Skip invalid JSON without a report, since HashiCorp Serf ignores all coordinate lines.
+    // Skip invalid JSON silently. This matches HashiCorp Serf, which never reports an error for a
+    // coordinate line.
     if (error instanceof SyntaxError) return { kind: "nothing" };
     throw error;
   }

@@ -22,7 +22,7 @@ import type { SnapshotState } from "./snapshot-state.ts";
 
 /**
  * An event that the snapshot records. For user events and queries, only the kind and the Lamport
- * time are needed, so the full event object can be passed too.
+ * time are recorded.
  */
 export type SnapshotEvent =
   | MemberEvent
@@ -31,8 +31,8 @@ export type SnapshotEvent =
 /** Options of a `SnapshotLog`. */
 export interface SnapshotLogOptions {
   /**
-   * The file size in bytes below which the snapshot is not compacted to save space. Default
-   * 131,072.
+   * The size in bytes that the file must exceed before it is compacted. A file that is missing
+   * lines is compacted at any size. Default 131,072.
    */
   readonly minimumCompactionBytes?: number;
   /** How long a line may stay buffered before it is written, in milliseconds. Default 500. */
@@ -82,8 +82,8 @@ export class SnapshotLog {
   #pendingLength = 0;
   #pendingSinceMs = Infinity;
   /**
-   * The buffered lines and the `mustCompact` flag from when the running compaction began. They are
-   * restored if the compaction fails.
+   * Set while a compaction is running. It holds the lines that were buffered when the compaction
+   * began, and the value of `mustCompact` at that time. Both are restored if the compaction fails.
    */
   #inCompaction: { readonly lines: readonly string[]; readonly mustCompact: boolean } | undefined;
   #mustCompact = false;
@@ -147,9 +147,11 @@ export class SnapshotLog {
   }
 
   /**
-   * Records the last Lamport time used for a membership change, which is `memberTime` minus one. As
-   * in HashiCorp Serf, recording continues after a leave. Otherwise, the member could restart with
-   * an old clock, and peers would reject its join intent as stale.
+   * Records the Lamport clock for membership changes. `memberTime` is the next time that the clock
+   * will issue, so the saved value is `memberTime - 1`.
+   *
+   * As in HashiCorp Serf, the clock is still recorded after this member has left. Otherwise, the
+   * member could restart with an old clock, and peers would reject its join intent as stale.
    */
   recordClock(memberTime: LamportTime, nowMs: number): void {
     // A clock at 0 has no last used time to record. HashiCorp Serf subtracts one anyway and
@@ -161,16 +163,16 @@ export class SnapshotLog {
   }
 
   /**
-   * Removes a member that was known before the restart from the snapshot, because this member has
-   * stopped waiting for it to return.
+   * Removes a missing member from the snapshot, once this member has stopped waiting for it. A
+   * missing member is a peer that was known before the restart and has not been seen since.
    */
   recordGone(name: string, nowMs: number): void {
     if (!this.#hasLeft) this.#append({ kind: "not-alive", name }, nowMs);
   }
 
   /**
-   * Records the current time as the time when a member failed or went missing, unless such a time
-   * is already recorded.
+   * Records that a member failed or went missing at the current time. If the member already has
+   * such a timestamp, the earlier timestamp is kept.
    */
   recordAbsent(name: string, nowMs: number): void {
     if (this.#hasLeft || this.#dateMs === undefined || this.#state.absentDates.has(name)) return;
@@ -196,8 +198,9 @@ export class SnapshotLog {
    */
   recordArrival(lamportTime: LamportTime, nowMs: number): void {
     if (this.#hasLeft) return;
-    // Also advance the `event-clock` line. HashiCorp Serf relies on that line alone to skip old
-    // events, and so does this implementation if the snapshot has no sender session offsets.
+    // Also record the time in an `event-clock` line, which is HashiCorp Serf's only means of
+    // skipping old events. This implementation falls back on that line too, if the snapshot has no
+    // delivery offsets (`run` lines).
     this.record({ kind: "user", lamportTime }, 0n, nowMs);
     if (lamportTime !== this.#state.arrivalTime)
       this.#append({ kind: "arrival", lamportTime }, nowMs);
@@ -280,9 +283,9 @@ export class SnapshotLog {
   /**
    * Whether the file is due for compaction.
    *
-   * Deviation: HashiCorp Serf assumes a fixed size per member, so long names make it compact after
-   * every line. This implementation also requires the file to have doubled in size since the last
-   * compaction.
+   * Deviation: the file must also have doubled in size since the last compaction. HashiCorp Serf
+   * only compares the file size with a fixed allowance per member. With long member names, even a
+   * compacted file exceeds that allowance, so HashiCorp Serf compacts after every line.
    */
   wantsCompaction(fileBytes: number): boolean {
     if (this.#mustCompact) return true;
@@ -306,8 +309,9 @@ export class SnapshotLog {
   }
 
   /**
-   * Finishes a compaction. If it failed, the lines that `beginCompaction` took from the buffer are
-   * put back. If the file was already missing lines, another compaction is required instead.
+   * Finishes a compaction. After a failure, the lines that `beginCompaction` took from the buffer
+   * are put back, so that they can be appended to the old file. If the old file is missing lines,
+   * appending cannot repair it, so `mustCompact` is set again instead.
    */
   endCompaction(outcome: "done" | "failed", nowMs: number): void {
     const covered = this.#inCompaction;
@@ -323,9 +327,11 @@ export class SnapshotLog {
   }
 
   /**
-   * Records that the saved delivery offsets of all sender sessions are up to date as of the event
-   * Lamport time `lastTime`. Call this before appending an `event-clock` line, because replay
-   * discards the offsets as stale if it finds an `event-clock` above the recorded time.
+   * Appends a checkpoint, which states that the saved delivery offsets (`run` lines) account for
+   * all user events delivered up to the Lamport time `lastTime`.
+   *
+   * Call this before appending an `event-clock` line. If an `event-clock` line is ahead of the
+   * checkpoint when the file is read, the offsets are discarded as stale.
    */
   #markPositionsComplete(lastTime: LamportTime, nowMs: number): void {
     const { cluster: id = 0, hasPositions, positionsTime } = this.#state;

@@ -2,8 +2,8 @@
  * Rebuilds a member's state by replaying the snapshot log, like `replay` in HashiCorp Serf's
  * `snapshot.go`.
  *
- * The same `apply` is used to read a file and to record new lines, so the state in memory is always
- * what a restart would recover.
+ * Lines read from the file and newly recorded lines both go through `SnapshotState.apply`. The
+ * state in memory is therefore always what a restart would recover.
  *
  * Source: Serf specification §14.
  */
@@ -52,8 +52,9 @@ export const PROBLEM_LIMIT = 64;
 const DEFAULT_ALIVE_LIMIT = 262_144;
 const DEFAULT_FAILED_LIMIT = 1024;
 /**
- * The maximum number of event hashes kept in `copyHashes`. Such events arrive by push/pull, and
- * this limit is twice the 512 Lamport times whose events one push/pull carries by default.
+ * The maximum number of hashes kept for events that were delivered without an event ID. Such events
+ * arrive by push/pull. By default, one push/pull carries the events of 512 Lamport times, and the
+ * limit is twice that number.
  */
 const COPY_LIMIT = 1024;
 
@@ -80,7 +81,10 @@ export class SnapshotState implements RecoveredSnapshot {
    * recently updated session comes first.
    */
   readonly positions: Map<number, RunPosition> = new Map();
-  /** The event Lamport time as of which `positions` is known to be up to date. */
+  /**
+   * A checkpoint: the delivery offsets in `positions` account for all user events that this member
+   * has delivered up to this Lamport time.
+   */
   positionsTime: LamportTime = 0n;
   /**
    * The highest sequence number of the direct queries handled from each sender session, keyed by
@@ -127,9 +131,9 @@ export class SnapshotState implements RecoveredSnapshot {
         this.lamportTime = line.lamportTime;
         return;
       case "event-clock":
-        // An event clock beyond `positionsTime` means that another implementation, such as
-        // HashiCorp Serf, delivered events without updating the sender session offsets. The offsets
-        // are then stale, so discard them.
+        // `positionsTime` is the Lamport time up to which the saved delivery offsets are complete.
+        // A higher event clock means that another implementation, such as HashiCorp Serf, used this
+        // file and delivered events without updating the offsets. Discard the stale offsets.
         if (line.lamportTime > this.positionsTime) this.#clearPositions();
         this.eventLamportTime = line.lamportTime;
         return;
@@ -290,7 +294,10 @@ export const LINE_BYTES_LIMIT: number = 128 * 1024;
  */
 export class SnapshotReplay {
   readonly state: SnapshotState;
-  /** The offset just after the last line break. The caller should truncate the file here. */
+  /**
+   * The number of bytes up to and including the last line break. Any later bytes are an incomplete
+   * line, so the caller should truncate the file to this length.
+   */
   completeBytes = 0;
   readBytes = 0;
   /**

@@ -1,10 +1,11 @@
 /**
- * Recognises the error response of a typed query handler, which is a MessagePack extension
- * containing JSON (`node/typed/error-response.ts`).
+ * Recognises the error response that a member sends when its typed query handler fails. The
+ * response is a MessagePack extension containing JSON (`node/typed/error-response.ts`).
  *
- * A failing handler sends an error response to every direct query. It cannot be more selective,
- * because `askMember` in earlier releases expects error responses, and its requests look like
- * ordinary queries. The requester drops the error response unless the query set `wantsFailures`.
+ * The member sends an error response for any direct query, even if the requester cannot decode it.
+ * The reason is backward compatibility: `askMember` in our earlier releases expects error
+ * responses, but its requests look like any other direct query. Filtering is therefore left to the
+ * requester, which drops error responses unless it set the query option `wantsFailures`.
  */
 import { encodeName } from "@x/swim/wire/internal";
 

@@ -59,8 +59,8 @@ export const QUERY_FILTER_COUNT_LIMIT = 1024;
 export const KEY_COUNT_LIMIT = 4096;
 
 /**
- * The maximum number of tags in the member record of a conflict response. The limit is generous, as
- * a member's 512 bytes of metadata have room for only 256 empty tags.
+ * The maximum number of tags accepted for the member that a name conflict response describes. The
+ * limit is generous: a member's tags are limited to 512 bytes, which is room for at most 256 tags.
  */
 export const TAG_COUNT_LIMIT = 4096;
 
@@ -206,8 +206,8 @@ export type InboundMessage = Exclude<SerfMessage, { readonly kind: (typeof INNER
 const GOSSIP_BYTES_LIMIT = 65_536;
 
 /**
- * The writer that all calls share to save memory. Sharing is safe because encoding is never
- * re-entered.
+ * One writer is reused for all messages, to save memory. This is safe because `encodeSerfMessage`
+ * is never called while another message is being encoded.
  */
 const writer = new MsgpackWriter();
 
@@ -254,8 +254,8 @@ export function decodeInboundMessage(encoded: Uint8Array): InboundMessage {
 /**
  * Decodes a message that must be of the given kind.
  *
- * Deviation: for a key request, HashiCorp Serf skips the type byte without a check, and crashes if
- * there is none. Source: Serf specification §20 item 19.
+ * Deviation: HashiCorp Serf does not check the type byte of a key request, and crashes if the
+ * request is empty. Source: Serf specification §20 item 19.
  *
  * @throws {WireError} `misplaced-type` if the message is of another kind, or any error of
  *   `decodeSerfMessage`.

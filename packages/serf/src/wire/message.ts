@@ -23,8 +23,8 @@ export interface LeaveIntentMessage {
   readonly lamportTime: LamportTime;
   readonly node: string;
   /**
-   * Whether to also remove the member from member lists immediately. Always `false` from HashiCorp
-   * Serf releases before 2019.
+   * Whether to also remove the member from member lists immediately. HashiCorp Serf releases before
+   * 2019 never set this.
    */
   readonly prune: boolean;
 }
@@ -41,8 +41,8 @@ export interface RecentUserEvent {
   readonly name: string;
   readonly payload: Uint8Array | undefined;
   /**
-   * The event ID. HashiCorp Serf sends none of `serial`, `coalesce` and `ageMs`. Our earlier
-   * releases send only `serial`.
+   * The event ID. This field, `coalesce` and `ageMs` are our extensions, so HashiCorp Serf omits
+   * them. Our earlier releases send this field, but not the other two.
    */
   readonly serial?: EventId | undefined;
   readonly coalesce?: boolean | undefined;
@@ -110,8 +110,9 @@ export const QueryFlag = {
    */
   askedMany: 0x200,
   /**
-   * Set together with `askedMany` if the requester will retry again. It tells the recipients not to
-   * send a second copy of their response over TCP yet.
+   * Set on a query retry to many members (`askedMany`) if it is not the final attempt. Members
+   * normally resend their response over both UDP and TCP. With this flag they use only the original
+   * transport, so that the requester is not flooded with TCP connections.
    */
   notLast: 0x400,
 } as const;
@@ -132,7 +133,9 @@ export interface QueryMessage {
    */
   readonly address: Uint8Array | undefined;
   readonly port: number;
-  /** The requester's name. Empty from HashiCorp Serf releases before 2020. */
+  /**
+   * The requester's name. It is empty if the requester runs a HashiCorp Serf release before 2020.
+   */
   readonly sourceNode: string;
   /**
    * The query's filters, or `undefined` if the field is nil. They are left encoded, so that a query
@@ -221,8 +224,8 @@ export interface KeyResponseMessage {
   /** The base64 keys in a list-keys response. `undefined` (nil) in all other responses. */
   readonly keys: readonly string[] | undefined;
   /**
-   * The base64 primary key in a list-keys response, and otherwise empty. Always empty from
-   * HashiCorp Serf releases before 2020.
+   * The base64 primary key in a list-keys response, and otherwise empty. HashiCorp Serf releases
+   * before 2020 never send it.
    */
   readonly primaryKey: string;
 }
@@ -238,7 +241,7 @@ export interface RelayMessage {
   readonly port: number;
   /** IPv6 zone, usually empty. */
   readonly zone: string;
-  /** The name of the destination member. Empty from HashiCorp Serf releases before 2020. */
+  /** The name of the destination member. HashiCorp Serf releases before 2020 leave it empty. */
   readonly node: string;
   /** A complete Serf message, type byte first. It is never empty and never a relay itself. */
   readonly inner: Uint8Array;

@@ -31,8 +31,8 @@ export const pushPullStateLimits = {
   /** The limit for `statusTimes` and for `leftMembers`. */
   memberCount: 262_144,
   /**
-   * The limit for `prunedMembers`. It is low because each pruned name is included in every
-   * push/pull for a day.
+   * The limit for `prunedMembers`. It is low to keep the state small: the name of a pruned member
+   * is sent in every push/pull for a day.
    */
   prunedCount: 1_024,
   slotCount: SLOT_LIMIT as number,

@@ -1,9 +1,10 @@
 /**
  * The wire format of anti-entropy messages for user events (`events/event-repair.ts`).
  *
- * Each is a SWIM user message: one type byte, then one msgpack record. The digest and the request
- * have the same type bytes as two messages of an earlier release (summary and inventory). The field
- * names differ, so each release decodes the other release's messages as empty.
+ * Each message is sent as a SWIM user message: one type byte, then one msgpack record. One of our
+ * earlier releases uses the type bytes of the digest and the request for two other messages, called
+ * summary and inventory. Those messages have different field names, so the two releases decode each
+ * other's messages as empty.
  *
  * Deviation: HashiCorp Serf does not support these messages, and they are never sent to it.
  */
@@ -55,8 +56,11 @@ export interface SequenceRange {
 }
 
 /**
- * An anti-entropy request. It asks for the events in `wanted`, and for reports on any sender
- * sessions in `buckets` that the responder knows more about than the requester does.
+ * An anti-entropy request, which asks for two things:
+ *
+ * - the events listed in `wanted`;
+ * - a report on each sender session in the digest buckets `buckets`, if the responder knows more
+ *   about that session than the requester does.
  */
 export interface RepairRequest {
   readonly kind: "question";
@@ -64,16 +68,19 @@ export interface RepairRequest {
   readonly lineage: LineageReport;
   /** Milliseconds since the requester joined its cluster. */
   readonly arrivalAgeMs: number;
-  /** A bit mask of the digest buckets whose sessions should be compared. */
+  /**
+   * Selects the sender sessions to compare. A digest groups sessions into 32 buckets by session ID,
+   * and this mask has one bit for each bucket.
+   */
   readonly buckets: number;
   /**
-   * The sessions in those buckets that the requester knows. `run` is the session ID, and `end` is
-   * one past the highest sequence number that the requester knows of.
+   * The sender sessions that the requester knows in the buckets that `buckets` selects. `run` is
+   * the session ID, and `end` is one past the highest sequence number that the requester knows of.
    */
   readonly known: readonly { readonly run: number; readonly end: number }[];
   /**
-   * The requested events. An empty range asks only for the state of that session (a
-   * `SessionReport`).
+   * The requested events, as ranges of sequence numbers in sender sessions. An empty range requests
+   * no events, but only a `SessionReport` on the range's session.
    */
   readonly wanted: readonly SequenceRange[];
   /**
@@ -97,7 +104,10 @@ export interface RepairResponse {
   readonly kind: "answer";
   readonly from: string;
   readonly lineage: LineageReport;
-  /** The `stamp` of the request. Earlier releases leave it at 0. */
+  /**
+   * The request's `stamp`, echoed so that the requester can detect a late or replayed response. Our
+   * earlier releases leave it at 0.
+   */
   readonly stamp: number;
   readonly runs: readonly SessionReport[];
   readonly events: readonly { readonly message: UserEventMessage; readonly ageMs: number }[];
@@ -107,8 +117,9 @@ export interface RepairResponse {
 export type RepairMessage = DigestMessage | RepairRequest | RepairResponse;
 
 /**
- * The type bytes of the anti-entropy messages. They are far above HashiCorp Serf's type bytes,
- * which count up from 0, to avoid collisions. Earlier releases used 0xe2 and 0xe3.
+ * The type bytes of the anti-entropy messages. To avoid collisions, they are far above HashiCorp
+ * Serf's type bytes, which count up from 0. The values 0xe2 and 0xe3 are skipped, because our
+ * earlier releases use them.
  */
 const TYPES = { summary: 0xe0, question: 0xe1, answer: 0xe4 };
 

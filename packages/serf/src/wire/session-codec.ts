@@ -44,8 +44,8 @@ export interface EventId {
   /** The ID of the cluster in which the session began. Set only on the session's first event. */
   readonly originCluster?: number | undefined;
   /**
-   * Set if the sender had not yet reached the cluster that it was trying to join when it sent the
-   * event (`events/local-session.ts`).
+   * Set if the event was sent while its sender was still trying to join a cluster
+   * (`events/local-session.ts`).
    */
   readonly isBeforeJoin?: boolean | undefined;
 }
@@ -65,40 +65,50 @@ export interface LineageReport {
   readonly clusters: readonly { readonly cluster: number; readonly ageMs: number }[];
 }
 
-/** The state of a sender session as seen by one member, the reporter. */
+/**
+ * One member's view of a sender session. That member (the reporter) sends the report to a peer (the
+ * receiver).
+ */
 export interface SessionReport {
   readonly id: number;
   /** The ID of the cluster in which the session began, or 0 if unknown. */
   readonly originCluster: number;
   /**
-   * The sequence number at which a receiver that does not know the session should start delivering
-   * events (its start offset), as proposed by the reporter.
+   * The start offset that the reporting member proposes. If the session is new to the receiver of
+   * this report, the receiver should deliver events from this sequence number onwards.
    */
   readonly begin: number;
-  /** The sequence number at which the reporter itself started delivering the session's events. */
+  /**
+   * The reporting member's own start offset: the sequence number from which it has delivered the
+   * session's events.
+   */
   readonly first: number;
-  /** The next sequence number that the reporter will deliver (`events/delivery-window.ts`). */
+  /**
+   * The sequence number of the next event that the reporting member will deliver to its application
+   * (`events/delivery-window.ts`).
+   */
   readonly next: number;
-  /** One past the highest sequence number that the reporter knows to exist. */
+  /** One past the highest sequence number that the reporting member knows of in this session. */
   readonly end: number;
   /** Events below this sequence number can no longer be fetched, so the receiver skips them. */
   readonly goneBelow: number;
   /**
-   * Milliseconds since the session began, or `Infinity` if the reporter knows the session only from
-   * its snapshot.
+   * Milliseconds since the session began. It is `Infinity` if the reporting member knows the
+   * session only from its snapshot file.
    */
   readonly beganAgeMs: number;
   /** Milliseconds since the session's last event. `lastTime` is that event's Lamport time. */
   readonly lastAgeMs: number;
   readonly lastTime: LamportTime;
   /**
-   * Set if a receiver that starts at `begin` may have missed events, and the reporter cannot tell
-   * how many.
+   * Set if the receiver of this report may lose events by starting at the sequence number `begin`,
+   * and the reporting member cannot tell how many.
    */
   readonly hasUncountedLoss: boolean;
   /**
-   * The age in milliseconds of the event just before `begin`, if the reporter excluded that event
-   * as too old for the receiver. Earlier releases omit this.
+   * The age in milliseconds of the last event that the start offset `begin` skips. It applies if
+   * the reporting member skipped that event because it predates the receiver's join. Our earlier
+   * releases omit this field.
    */
   readonly skippedAgeMs: number;
 }
@@ -108,8 +118,8 @@ export interface DigestMessage {
   readonly kind: "summary";
   readonly from: string;
   /**
-   * The sender's cluster ID. An earlier release has a different message with the same type byte,
-   * and this field is 0 when such a message is decoded.
+   * The sender's cluster ID. It is 0 if the message is not really a digest: one of our earlier
+   * releases uses the same type byte for a different message, which lacks this field.
    */
   readonly cluster: number;
   readonly salt: number;
@@ -120,11 +130,11 @@ export interface DigestMessage {
 export interface EventSyncState {
   readonly summary: DigestMessage;
   readonly lineage: LineageReport;
-  /** The session reports, which are sent only in the response to a join. */
+  /** Reports on the active sender sessions. They are sent only in the response to a join. */
   readonly runs?: readonly SessionReport[] | undefined;
   /**
-   * Reports on the sessions that most recently stopped being active. They are sent separately,
-   * because the digest covers only active sessions.
+   * Reports on the most recently retired sender sessions, which the digest does not cover. A
+   * session normally retires an hour after its last event.
    */
   readonly retired: readonly SessionReport[];
 }
@@ -138,7 +148,8 @@ export function tupleFormat<Value extends object>(fields: {
 }): Format<Value> {
   const parts = Object.entries(fields) as [keyof Value & string, Format<unknown>][];
   const described = Object.fromEntries(parts.map(([name, format]) => [name, [name, format]]));
-  // Reuse the `record` reader, which also accepts an array of values in the order of its fields.
+  // A `record` format can read an array as well as a map, by assigning the array's values to its
+  // fields in order. Only the writer therefore needs custom code.
   const named = record<Value>(described as Parameters<typeof record<Value>>[0]);
   return {
     write(writer, value) {
