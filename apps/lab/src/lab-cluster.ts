@@ -18,8 +18,8 @@ import { plannedMember, roundTrips } from "./network-topology.ts";
 import type { LabSetup } from "./worker-messages.ts";
 
 /**
- * All datagrams are dropped for this long at startup. Every member's peer list is filled in
- * directly, so the resulting gossip about joins would be redundant work.
+ * How long the simulated network drops all datagrams at startup. This suppresses the gossip about
+ * joins, which is unnecessary because the lab fills in every member's peer list directly.
  */
 const SILENCE_MS = 1_500;
 const SETTLE_MS = 3_000;

@@ -24,7 +24,10 @@ const CENTRES = [
   { dc: "singapore", x: 0, y: 128 },
 ] as const;
 const ROLES = ["web", "web", "db", "cache", "web", "worker"] as const;
-/** The number of rows and columns in the RTT matrix. In a larger cluster, members share rows. */
+/**
+ * The number of rows and columns in the RTT matrix. A cluster can have more members than this,
+ * because each member uses the row at its index modulo this number.
+ */
 const ROWS = 60;
 
 /** Returns the name, tags and coordinate of the member at a zero-based index. */

@@ -25,17 +25,17 @@ export function knownTo(index: number, memberCount: number): readonly number[] {
   const first = index % groupCount;
   const groupLength = Math.ceil((memberCount - first) / groupCount);
   const group = Array.from({ length: groupLength }, (_, row) => first + row * groupCount);
-  // Choose the one peer in another group. The members of a group link to groups at different
-  // power-of-two distances, as in a Chord ring, so that a broadcast reaches every group in few
-  // hops.
+  // Besides its own group, each member knows one peer in another group. That group is 1, 2, 4, 8, …
+  // groups ahead, depending on the member's position in its own group. As in a Chord ring, these
+  // links let a broadcast reach every group in a few hops.
   const steps = 2 ** (Math.floor(index / groupCount) % Math.ceil(Math.log2(groupCount)));
   return [...new Set([0, (index + steps) % memberCount, ...group])];
 }
 
 /**
- * Returns the number of groups. Groups, data centres and roles are all assigned round-robin by
- * member index. The count must not be divisible by 2 or 3, or the cycles would line up and a group
- * would not span all data centres and roles.
+ * Returns how many groups the members are split into. The result is never divisible by 2 or 3, so
+ * that every group has a mix of data centres and roles. Groups, data centres and roles are all
+ * assigned round-robin by member index, so cycle lengths with a common factor would correlate them.
  */
 function groupCountOf(memberCount: number): number {
   let count = Math.floor(memberCount / GROUP_MEMBERS);

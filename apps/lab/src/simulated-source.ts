@@ -161,8 +161,8 @@ export class SimulatedSource implements ClusterSource {
 }
 
 /**
- * Builds the service list from the members' tags, as a gateway would. The gossip port is removed
- * from each address first, because the catalogue expects a bare IP address.
+ * Builds the service list from the members' tags, as a gateway would. A member's address includes
+ * its gossip port, which is stripped because the catalogue expects a bare IP address.
  */
 function servicesOn(members: readonly SourceMember[]): readonly ServiceJson[] {
   const catalogue = portTagCatalogue(

@@ -154,8 +154,8 @@ function connectionAdvice(error: unknown, address: string): string {
       "or as a member of the agent's group if the RPC address ends in ,mode=0660."
     );
   }
-  // Like ECONNREFUSED, ENOENT means that no agent is running: a running agent would have created
-  // the Unix socket file.
+  // Both error codes mean that no agent is running at the address. ENOENT occurs with a Unix
+  // socket, whose file a running agent would have created.
   if (error.code !== "dial-failed" || (code !== "ECONNREFUSED" && code !== "ENOENT")) return "";
   return "\nNo agent is running there. Start one with `serf agent`, or specify another address with -rpc-addr or SERF_RPC_ADDR.";
 }

@@ -1,5 +1,6 @@
 /**
- * Polls members with exponential backoff until they all confirm a drain or a timeout expires.
+ * Waits for other members, such as load balancers, to confirm that they have applied a drain. They
+ * are queried with exponential backoff until all have confirmed or a timeout expires.
  *
  * Members are queried regardless of their status, because a member marked as failed may still
  * respond. A member that repeatedly acks the query but never responds is assumed not to support
@@ -48,8 +49,8 @@ const NAMES_PER_QUERY = 8;
  */
 const QUERY_BYTES = 800;
 /**
- * If more than this many members that match one `-confirm-tag` have yet to confirm, they are
- * queried with a single tag filter instead of by name.
+ * The threshold for querying by tag instead of by name. If a `-confirm-tag` flag matches more than
+ * this many unconfirmed members, one query with that tag filter is sent to all of them.
  */
 const NAMED_LIMIT = 32;
 
@@ -59,7 +60,10 @@ const SILENCE_ADVICE =
   "permanently gone, remove it from -confirm-node. If it matches -confirm-tag, have an " +
   "operator run 'serf force-leave NAME'.";
 
-/** The members to query, and the tag filter that selected them, if any. */
+/**
+ * A group of members that must confirm a drain. `tag` is set if a `-confirm-tag` flag selected
+ * them.
+ */
 export interface ConfirmerGroup {
   readonly names: readonly string[];
   readonly tag?: readonly [key: string, expression: string];
@@ -75,9 +79,12 @@ export interface ConfirmationPorts {
 }
 
 /**
- * The outcome of `awaitConfirmations`. `acknowledged` lists the members that acked the query but
- * never responded, and are assumed not to support confirmation. `faults` has error messages for all
- * other members that did not confirm.
+ * The outcome of waiting for members to confirm a drain.
+ *
+ * - `confirmed`: the members that confirmed the drain.
+ * - `acknowledged`: the members that acked the query but never responded. They are assumed not to
+ *   support drain confirmation.
+ * - `faults`: error messages about the remaining members.
  */
 export interface Confirmation {
   readonly confirmed: readonly string[];
@@ -144,8 +151,9 @@ function isPending(progress: MemberProgress): boolean {
 }
 
 /**
- * Returns why a member must be queried again, or `undefined` if it need not be. The text is worded
- * to be followed by member names, as in "no response from".
+ * Returns why a member must be queried again, or `undefined` if no further query is needed. The
+ * reason is the start of an error message, such as "no response from", to which the caller appends
+ * member names.
  */
 function pendingReason({ answer, ackCount }: MemberProgress): string | undefined {
   if (answer !== undefined) return unconfirmedReason(answer);
@@ -160,8 +168,9 @@ function isSilent({ answer, ackCount }: MemberProgress): boolean {
 }
 
 /**
- * Returns why a response does not confirm the drain, or `undefined` if it does. The text is worded
- * to be followed by member names, as in "the drain is not applied on".
+ * Returns why a response does not confirm the drain, or `undefined` if it does. The reason is the
+ * start of an error message, such as "the drain is not applied on", to which the caller appends
+ * member names.
  */
 function unconfirmedReason({
   hasList,
@@ -210,8 +219,9 @@ async function collect(
   for await (const record of replies) {
     const member = progress.get(record.from);
     if (member === undefined || !waiting.has(record.from)) continue;
-    // Count a member's first message as its ack, even if the message is an unrelated response from
-    // an event handler that responds to every query.
+    // Count one ack per member and query. Any reply counts, because it shows that the query
+    // arrived. This includes an unrelated response from an event handler that responds to every
+    // query.
     if (silent.delete(record.from)) member.ackCount += 1;
     const response = record.kind === "response" ? parseConfirmResponse(record.payload) : undefined;
     if (response === undefined) continue;

@@ -1,4 +1,6 @@
-/** Detects that a drain ends while `serf drain` is still waiting for in-flight requests. */
+/**
+ * Detects a drain that ends too early, while `serf drain` is still waiting for in-flight requests.
+ */
 import { type CatalogueView, covers, drainReason, type DrainTarget } from "@x/services/internal";
 
 /**
@@ -8,8 +10,8 @@ import { type CatalogueView, covers, drainReason, type DrainTarget } from "@x/se
  *   even if the drain is started again, because new requests may have arrived in between.
  */
 export function watchDrain(catalogue: CatalogueView, target: DrainTarget): () => boolean {
-  // The drain can only be seen to end after it has appeared in the catalogue. It may not have
-  // appeared yet, for example while the member's service document is being fetched.
+  // The drain may not be in the catalogue yet, for example while the member's service document is
+  // being fetched. Wait for the drain to appear before setting `hasEnded`, which is never reset.
   let hasStarted = !isUndrained(catalogue, target);
   let hasEnded = false;
   catalogue.subscribe(() => {
@@ -20,9 +22,9 @@ export function watchDrain(catalogue: CatalogueView, target: DrainTarget): () =>
 }
 
 /**
- * Returns whether the target (the local member, a service or an instance) is present and not
- * drained, so that it can receive traffic. Returns false for an instance that has been
- * deregistered: its drain is gone, but it receives no traffic.
+ * Returns whether the target of a drain (the local member, a service or an instance) can receive
+ * traffic again. The target must both exist and not be drained. An instance that has been
+ * deregistered is no longer drained, but the result is still false.
  */
 function isUndrained(catalogue: CatalogueView, target: DrainTarget): boolean {
   const member = catalogue.member(catalogue.self);

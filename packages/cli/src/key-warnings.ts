@@ -47,8 +47,9 @@ export async function leftMemberWarnings(client: RpcClient): Promise<string[]> {
   const left = (await client.membersFiltered({ status: "left" })).map(({ name }) => name).sort();
   if (left.length === 0) return [];
   const moreCount = left.length - LEFT_NAME_LIMIT;
-  // If there are too many to list, prefer the members that left most recently. HashiCorp Serf and
-  // earlier releases of our agent cannot report that order, so fall back to sorting by name.
+  // If too many members have left to list them all, ask the agent which left most recently.
+  // HashiCorp Serf and earlier releases of our agent do not support that request. With those
+  // agents, list the first members by name.
   const recent = moreCount > 0 ? await client.call("left-members", null) : undefined;
   const names = (recent?.names ?? left).slice(0, LEFT_NAME_LIMIT).join(", ");
   const more = moreCount > 0 ? ` and ${moreCount} ${recent ? "that left earlier" : "more"}` : "";

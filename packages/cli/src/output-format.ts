@@ -1,6 +1,6 @@
 /**
- * Validates the `-format` flag of commands that HashiCorp Serf does not have, and whose error
- * messages therefore need not match HashiCorp Serf's.
+ * Validates the `-format` flag for commands that do not exist in HashiCorp Serf. These commands
+ * share one error message, because they have no HashiCorp Serf wording to match.
  */
 import { fail } from "./agent-connection.ts";
 import { type Invocation, textFlag } from "./command.ts";

@@ -4,9 +4,9 @@ import type { Invocation } from "./command.ts";
 import type { Terminal } from "./terminal.ts";
 
 /**
- * Prints explicitly requested help. HashiCorp Serf always writes help to standard error, so piping
- * it to a pager shows nothing. We use standard output instead if an interactive user pipes the
- * output, or if standard error is discarded.
+ * Prints the help text that the user asked for. Like HashiCorp Serf, it normally writes to standard
+ * error. It uses standard output in two cases where the help would otherwise be missed: a user at a
+ * terminal pipes the output, as in `serf -help | less`, or standard error is discarded.
  */
 export function writeHelp(terminal: Terminal, text: string): void {
   const isPiped = !terminal.isInteractive && terminal.isErrInteractive === true;
@@ -17,8 +17,9 @@ export function writeHelp(terminal: Terminal, text: string): void {
 /**
  * Parses the values of a repeatable `key=value` flag as tags.
  *
- * @param value - the placeholder to show after `key=` in the usage hint. The hint appears only on a
- *   terminal, because scripts may match HashiCorp Serf's exact error message.
+ * @param value - the word after `key=` in the hint that follows an error, as in "Use -tag
+ *   key=regexp". The hint appears only on a terminal, because scripts may match HashiCorp Serf's
+ *   exact error message.
  * @returns the tags, or an error message if a tag is malformed.
  */
 export function readTags(

@@ -70,11 +70,10 @@ export class DotLayout {
   }
 
   /**
-   * Computes the target position that each dot animates towards. This is the member's exact
-   * position at the given scale or, where dots are crowded, the nearest free cell of a hexagonal
-   * grid.
+   * Computes the position that each dot animates towards. A dot with enough room goes to its
+   * member's exact position. Crowded dots go to the nearest free cells of a hexagonal grid.
    *
-   * @param reach - the distance in pixels within which members are grouped together.
+   * @param reach - the distance in pixels within which dots are treated as one group.
    */
   arrange(placeOf: (name: string) => Place, scale: number, size: Size, reach: number): void {
     const ratio = scale / this.#scale;
@@ -205,8 +204,8 @@ function spacingBetween(groups: readonly (readonly MemberDot[])[]): number {
     .map((group) => ({
       x: mean(group.map(({ placeX }) => placeX)),
       y: mean(group.map(({ placeY }) => placeY)),
-      // The radius of the disc that the group's dots would fill if they were packed on a hexagonal
-      // grid with a spacing of one pixel.
+      // Model the group as a disc of hexagonally packed dots. This is the disc's radius at a dot
+      // spacing of one pixel, so the real radius is this value times the spacing.
       radius: Math.sqrt((group.length * Math.sqrt(3)) / 2 / Math.PI),
     }));
   let spacing = Infinity;

@@ -24,9 +24,11 @@ const MEMBER_ROUNDS = 200;
 /** RTTs and position changes below this value are treated as noise. */
 const NOISE_MS = 0.05;
 /**
- * The layout is recomputed when at least 10% of a sample of RTTs have changed by more than this
- * fraction of the median RTT. The share is as low as 10% because a few coordinates converge much
- * later than the rest, and their members must still be moved.
+ * The threshold for recomputing the layout. An RTT has drifted if it has changed by more than this
+ * fraction of the median RTT. The layout is recomputed once 10% of the sampled RTTs have drifted.
+ *
+ * Requiring only 10% ensures that the map is also corrected for the few members whose coordinates
+ * converge much later than the rest.
  */
 const DRIFT_RATIO = 0.2;
 
@@ -152,7 +154,10 @@ function procrustesAlignment(
   };
 }
 
-/** Chooses well-separated landmarks by farthest-point sampling. */
+/**
+ * Chooses the landmarks, which are the members that all others are positioned relative to.
+ * Farthest-point sampling spreads them across the cluster.
+ */
 function chooseLandmarks(members: readonly Placed[]): readonly Placed[] {
   const [first] = members;
   if (first === undefined || members.length <= LANDMARK_LIMIT) return members;
@@ -188,8 +193,9 @@ function placeAmong(coordinate: Coordinate, landmarks: readonly Placed[], start?
   const wanted = distancesMs(coordinate, landmarks);
   const nearest = wanted.indexOf(wanted.reduce((one, other) => Math.min(one, other), Infinity));
   const { x, y } = landmarks[nearest] ?? { x: 0, y: 0 };
-  // Start at a diagonal offset from the nearest landmark. If all landmarks are on one line, a
-  // member that started on that line could never move off it.
+  // Unless `start` is given, begin the search diagonally away from the nearest landmark. Beginning
+  // at the landmark itself would fail if all landmarks lie on one line, because the steps below
+  // could never move the member off that line.
   const awayMs = (wanted[nearest] ?? 0) * Math.SQRT1_2;
   let place: Place = start ?? { x: x + awayMs, y: y + awayMs };
   for (let round = 0; round < MEMBER_ROUNDS; round += 1) {
@@ -200,7 +206,10 @@ function placeAmong(coordinate: Coordinate, landmarks: readonly Placed[], start?
   return { x: place.x, y: place.y, coordinate };
 }
 
-/** Performs one SMACOF step, moving `place` towards the `wanted` distances from `others`. */
+/**
+ * Performs one iteration of stress majorization (SMACOF). Returns an improved position for `place`,
+ * whose distances to `others` are closer to the target distances in `wanted`.
+ */
 function majorizationStep(
   place: Place,
   others: readonly Place[],

@@ -12,8 +12,8 @@ const FONT = "12px system-ui, sans-serif";
 const LABEL_LIMIT = 40;
 const MAX_LABEL_LENGTH = 24;
 /**
- * In clusters up to this size, a name label must not cover any dot. In larger clusters, it only has
- * to avoid the dots that are themselves to be labelled.
+ * The largest cluster in which name labels are kept clear of every dot. In a larger cluster, a
+ * label may cover dots that get no label of their own.
  */
 const DOTS_AVOIDED = 150;
 const PULSE_MS = 900;

@@ -27,11 +27,15 @@ const FADE_IN_MS = 400;
 const NAMED_MEMBERS_LIMIT = 40;
 const PULSE_LIMIT = 60;
 /**
- * A network coordinate counts as converged if its error estimate is at most this value, or at most
- * twice the median error of all members. A new member is not positioned until then.
+ * The error estimate at which a new member's network coordinate counts as converged, so that the
+ * member can be placed on the map. If twice the median error of all members is higher than this
+ * value, that limit applies instead.
  */
 const SETTLED_ERROR = 0.5;
-/** Members within this distance of each other form a group. */
+/**
+ * Dots within this distance of each other are treated as one group, such as a data centre. Small
+ * clusters use a larger distance.
+ */
 const GROUP_REACH_PX = 8;
 
 export class MemberMap {
@@ -40,7 +44,7 @@ export class MemberMap {
    * usable network coordinate.
    */
   isCircle = true;
-  /** Abbreviated labels, keyed by full member name. */
+  /** The shortened member names to use in labels, such as `web-1`, keyed by full member name. */
   shortNames: ReadonlyMap<string, string> = new Map();
   readonly view = new MapViewport();
   readonly field = new DotLayout();
@@ -215,8 +219,8 @@ export class MemberMap {
     const aside = besideAll(this.#places);
     const places = [...this.#places.values(), ...(waiting.length === 0 ? [] : [aside])];
     const placeOf = (name: string): Place => this.#places.get(name) ?? aside;
-    // In a small cluster, the members of a group are further apart on the map, so the distance
-    // within which dots are grouped must be larger.
+    // `reach` is the distance within which dots are treated as one group. It is larger in small
+    // clusters, where the dots of one group lie further apart.
     const reach = Math.max(GROUP_REACH_PX, 300 / Math.sqrt(dots.length));
     const arrange = (): void => this.field.arrange(placeOf, this.view.scale, this.size, reach);
     if (this.view.isFitted) this.view.fit(places, this.size);

@@ -7,8 +7,9 @@
  */
 
 /**
- * The offsets from a cell of the hexagonal grid to itself and to every cell up to 60 cells away,
- * nearest first. Each offset is a horizontal distance in half cells and a number of rows.
+ * The order in which the hexagonal grid is searched for a free cell. Each entry is an offset from
+ * the starting cell, as `[half cells across, rows down]`. The entries are sorted by distance, from
+ * the starting cell itself to 60 cells away.
  */
 const offsets = nearbyCells(60);
 
@@ -21,8 +22,9 @@ export interface Dot {
 /**
  * Returns non-overlapping positions for the dots, in the same order.
  *
- * @param dots - exact positions, oldest first. Earlier dots have priority.
- * @param spacing - distance between the centres of neighbouring cells, in pixels.
+ * @param dots - the dots' exact positions, oldest dot first. If two dots compete for a cell of the
+ *   hexagonal grid, the older dot gets it.
+ * @param spacing - the distance between the centres of neighbouring cells, in pixels.
  */
 export function removeOverlaps(dots: readonly Dot[], spacing: number): readonly Dot[] {
   const rowHeight = (spacing * Math.sqrt(3)) / 2;
@@ -38,8 +40,8 @@ export function removeOverlaps(dots: readonly Dot[], spacing: number): readonly 
   }
   const taken = new Set<number>();
   /**
-   * For each cell, the index in `offsets` at which to resume the search for a free cell nearby. The
-   * cells at earlier indices are known to be taken.
+   * For each starting cell, how many entries of `offsets` have already been searched. Those cells
+   * are all taken, so the next dot that starts in the same cell can skip them.
    */
   const searched = new Map<number, number>();
   return dots.map((dot) => {
@@ -48,7 +50,8 @@ export function removeOverlaps(dots: readonly Dot[], spacing: number): readonly 
     for (let index = searched.get(start) ?? 0; index < offsets.length; index += 1) {
       const [dx = 0, rows = 0] = offsets[index] ?? [];
       const cellRow = row + rows;
-      // `dx` counts half cells, so that the calculation is the same for odd and even rows.
+      // Odd rows of the hexagonal grid are shifted by half a cell. `dx` is measured in half cells,
+      // so that one formula works for both odd and even rows.
       const cellColumn = Math.round(column + (row & 1) / 2 + dx / 2 - (cellRow & 1) / 2);
       const key = keyOf(cellColumn, cellRow);
       if (taken.has(key)) continue;

@@ -37,8 +37,8 @@ const INTERNAL_QUERY = /^(?:serf\.(?:check|confirm|document|instance|version)|_s
 const NO_PROTOCOL = { min: 0, max: 0, version: 0 };
 
 /**
- * A member as the agent reports it. It comes either from the member list or, with the status
- * `missing`, from the agent's list of members that it has not seen since it restarted.
+ * An entry of the agent's member list, or a missing member. A member is missing if the agent knew
+ * it before restarting and has not seen it since.
  */
 type Listed = Omit<SourceMember, "status"> & {
   readonly status: SourceMember["status"] | "missing";
@@ -258,11 +258,11 @@ export class ClusterModel implements SourceObserver {
   }
 
   /**
-   * Merges an entry of the agent's member list into the model. The list reports suspect members as
-   * alive, so an alive status does not clear a suspicion.
+   * Merges an entry of the agent's member list into the model. A suspect member stays suspect even
+   * if the entry says `alive`, because the list does not distinguish between the two.
    *
-   * @param isExact - whether a change of condition happened at `atMs`, rather than at some unknown
-   *   earlier time.
+   * @param isExact - whether to treat `atMs` as the time at which the member's condition changed.
+   *   If false, the change happened at an unknown earlier time.
    */
   #mergeListed(record: Listed, atMs: number, isExact: boolean): void {
     const { name, address, tags, protocol, status } = record;
@@ -278,8 +278,8 @@ export class ClusterModel implements SourceObserver {
     ) {
       return;
     }
-    // If the listed condition differs from the member's last event, that event is out of date.
-    // Forget the event, so that its timestamp is not reused.
+    // If the member list contradicts the member's last event, the event is out of date. Forget it,
+    // so that its timestamp is never shown as the start of the member's condition.
     if (isExact && last?.condition !== condition) this.#lastChanges.delete(name);
     const isKnown = before?.condition === condition;
     const since =
@@ -308,7 +308,8 @@ export class ClusterModel implements SourceObserver {
     if (!isPast && (isNew || member.condition !== condition)) {
       this.#put(this.#withCoordinate({ ...member, condition, sinceMs: atMs, isSinceExact: true }));
     } else if (isPast && isNew && member.condition === condition) {
-      // History is replayed oldest first, so the latest matching event sets the timestamp.
+      // A replayed event that matches the member's current condition shows when that condition
+      // began. Events are replayed oldest first, so the last match wins.
       this.#put({ ...member, sinceMs: atMs, isSinceExact: true });
     }
   }

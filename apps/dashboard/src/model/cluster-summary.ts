@@ -1,7 +1,7 @@
 /**
- * Builds the dashboard's headline, which summarises the cluster's health. A summary has one
- * sentence, the affected members, the time at which they were affected, and the event that preceded
- * a failure.
+ * Builds the dashboard's headline, which summarises the cluster's health. The headline is one
+ * sentence, such as "2 of 40 members have failed". It comes with the affected members, the time at
+ * which their problem began, and hints about the cause.
  *
  * The result is data without markup, so that tests can check it and screen readers can read it.
  */
@@ -18,14 +18,17 @@ export interface Summary {
    * The headline text. It ends with a colon if the members in `named` are to be listed after it.
    */
   readonly sentence: string;
-  /** The condition of the members in `named`. */
+  /**
+   * The problem that the headline reports: `failed`, `missing` or `suspect`. If members have
+   * different problems, this is the most severe one. `undefined` if no member has any of them.
+   */
   readonly condition: MemberView["condition"] | undefined;
   /**
-   * The first few unhealthy members, which the headline lists by name. The member that has been
-   * unhealthy for longest comes first.
+   * The first few members with the reported problem, which the headline lists by name. The member
+   * that has had the problem for longest comes first.
    */
   readonly named: readonly MemberView[];
-  /** The number of affected members omitted from `named`. */
+  /** How many more members have the reported problem, besides those that are listed by name. */
   readonly unnamedCount: number;
   /**
    * Whether all affected members entered their condition at about the same time. If so, the
@@ -33,17 +36,22 @@ export interface Summary {
    */
   readonly isTogether: boolean;
   readonly sharedTag: SharedTag | undefined;
-  /** A possible cause: the last user event or member change before the first failure. */
+  /**
+   * A possible cause of the failures: the last timeline entry before the first member failed. Only
+   * user events, joins, leaves and changes to tags or service instances count.
+   */
   readonly before: TimelineEntry | undefined;
   /**
-   * Set only if the cluster is healthy. It holds the most recent failure or, if none is known, the
-   * time since which there has been no failure.
+   * How long the cluster has been free of failures. This is either the timeline entry of the last
+   * failure or, if no failure is known, the time at which the known history starts. It is set only
+   * if the cluster is healthy.
    */
   readonly quiet: Quiet | undefined;
 }
 
 /**
- * A tag that all unhealthy members have and most healthy members lack. It hints at a common cause.
+ * A tag that hints at a common cause of the problem in the headline. All affected members have the
+ * tag, and most healthy members do not.
  */
 export interface SharedTag {
   /** The tag, such as `dc=paris`. */
@@ -149,7 +157,10 @@ export function caveatsOf({ counts, status }: ClusterModel): readonly string[] {
 
 /** A status sentence about service health, for the headline. */
 export interface ServiceFact extends Pick<Summary, "tone" | "sentence"> {
-  /** Whether a service has no usable instance. Outages rank above member failures. */
+  /**
+   * Whether the sentence reports an outage, meaning a service with no usable instance. The headline
+   * shows outages before member failures.
+   */
   readonly isOutage: boolean;
 }
 
@@ -170,9 +181,10 @@ export function serviceFactsOf(model: ClusterModel): readonly ServiceFact[] {
 }
 
 /**
- * Returns the status sentences for services and members. If there is a problem, only the sentences
- * about problems are returned, most severe first, so that a healthy sentence is not mistaken for an
- * all-clear. The first sentence becomes the headline.
+ * Returns the status sentences for services and members. The first sentence becomes the headline.
+ *
+ * If anything is wrong, only the sentences about problems are returned, most severe first.
+ * Otherwise a user could read "All 5 members are alive" and overlook that a service is down.
  */
 export function factsOf(model: ClusterModel): readonly (Summary | ServiceFact)[] {
   const rank = (item: Summary | ServiceFact): number =>
@@ -200,16 +212,18 @@ export function titleOf(model: ClusterModel): string {
 }
 
 /**
- * Returns the services to summarise. Returns none while the service list is in the `unknown` state,
- * because instances that the agent has not heard of yet would look like an outage.
+ * Returns the services to summarise. Returns an empty array while the agent has neither
+ * synchronised with its cluster nor a remembered service list. Instances that the agent has not
+ * heard of yet would otherwise look like an outage.
  */
 function knownServices({ services, status }: ClusterModel): readonly ServiceView[] {
   return status.isListUnknown === true ? [] : services.all;
 }
 
 /**
- * Describes the services that have no usable instance. There is one sentence for services with no
- * fallback, and one for each kind of last-resort fallback in use.
+ * Returns sentences about the services that have no usable instance. Services share a sentence if
+ * their traffic goes to the same kind of last-resort fallback, such as critical instances, or if it
+ * goes nowhere.
  */
 function outagesOf(services: readonly ServiceView[]): readonly ServiceFact[] {
   return [undefined, ...LAST_RESORTS].flatMap((lastResort) => {

@@ -58,7 +58,7 @@ export function numberText(value: number): string {
   return numberFormat.format(value);
 }
 
-/** Formats an RTT in microseconds or milliseconds. */
+/** Formats an RTT that is given in milliseconds. Values below about 0.1 ms are shown in µs. */
 export function rttText(ms: number): string {
   if (ms < 0.095) return `${Math.max(1, Math.round(ms * 1_000))} µs`;
   if (ms < 9.95) return `${ms.toFixed(1)} ms`;

@@ -24,7 +24,7 @@ export interface Rotation {
 
 const CHANGES: readonly KeyChange[] = ["install", "use", "remove"];
 
-/** Maximum number of attempts when some members do not respond. */
+/** The maximum number of attempts at a key operation to which some members do not respond. */
 const MAX_ATTEMPTS = 3;
 
 export const newRotation: Rotation = {
@@ -112,9 +112,11 @@ function stopFor({
 }
 
 /**
- * Uses the cluster's key listing to verify that every member has installed the new key or made it
- * primary, instead of trusting the members' responses to that step. Returns a reason to stop the
- * rotation if not.
+ * Verifies the `install` or `use` step of a rotation against the keys that the members list. After
+ * `install`, every member must have the new key. After `use`, it must be every member's primary
+ * key.
+ *
+ * @returns why the rotation must stop, or `undefined` if it can continue.
  */
 function missingKey(listed: KeyResult, change: KeyChange, key: string): Stop | undefined {
   const stop = stopFor(listed);

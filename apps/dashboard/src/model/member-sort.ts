@@ -13,7 +13,8 @@ type Compare = (one: MemberView, other: MemberView) => number;
 const COMPARE: Readonly<Record<SortKey, Compare>> = {
   condition: (one, other) =>
     CONDITIONS.indexOf(one.condition) - CONDITIONS.indexOf(other.condition),
-  // The input is already sorted by name and the sort is stable, so no comparison is needed.
+  // `sortMembers` receives the members in name order, so treating them all as equal keeps that
+  // order.
   name: () => 0,
   since: (one, other) => other.sinceMs - one.sinceMs,
   address: (one, other) => byName(one.address, other.address),

@@ -67,9 +67,9 @@ export class QueryTally {
 }
 
 /**
- * Predicts which members the query targets. Returns an empty array if a tag filter is not a valid
- * JavaScript regular expression. In that case, the agent still reports which members did not reply
- * when the query ends.
+ * Predicts which members the query targets, by applying its filters to the member list. Returns an
+ * empty array if JavaScript cannot compile a tag filter. The members that did not reply are then
+ * known only when the query ends and the agent reports them.
  */
 function expectedNames(query: Question, members: Iterable<MemberView>): readonly string[] {
   const names = new Set(query.nodes);

@@ -33,8 +33,9 @@ export interface ServiceView {
 }
 
 /**
- * The wording for each kind of last-resort fallback. `who` describes the unusable instances that
- * receive the traffic, and `why` explains why they may still work.
+ * The text that tells the user where requests go when a service has no usable instance, for each
+ * kind of last-resort fallback. `who` names the instances that receive the requests, and `why`
+ * explains why those instances may still work.
  */
 export const requestTargets: Readonly<
   Record<LastResort, { readonly who: string; readonly why: string }>
@@ -58,7 +59,10 @@ const STATE_ORDER: readonly DisplayState[] = [
   "draining",
   "standby",
 ];
-/** Maximum number of instances that a service card lists in full. */
+/**
+ * A service card lists instances one by one if there are at most this many to show. A longer list
+ * is summarised with counts.
+ */
 export const NAMED_LIMIT = 4;
 
 /** An immutable snapshot of the services. */
@@ -70,8 +74,9 @@ export class ServiceList {
   readonly #byMember = new Map<string, InstanceView[]>();
 
   /**
-   * @param detailed - separately fetched copies of services that include health check outputs and
-   *   drain details, keyed by service name.
+   * @param listed - the service list, which has no health check outputs or drain details.
+   * @param detailed - the services for which those details have been fetched, keyed by service
+   *   name.
    */
   constructor(listed: readonly ServiceJson[], detailed: ReadonlyMap<string, ServiceJson>) {
     this.#listed = listed;
@@ -94,9 +99,9 @@ export class ServiceList {
   }
 
   /**
-   * Returns a snapshot of a new service list. The fetched details of a service (health check
-   * outputs and drain details) are carried over only if it still has an instance that is warning,
-   * critical or draining.
+   * Returns a copy with the service list replaced by `listed`. The copy keeps the health check
+   * outputs and drain details that were fetched for a service, as long as one of the service's
+   * instances is still warning, critical or draining.
    */
   withList(listed: readonly ServiceJson[]): ServiceList {
     const kept = listed.filter(({ instances }) => instances.some(hasDetails));
@@ -147,8 +152,8 @@ export function problemsOf({ notPassing }: ServiceView): ServiceProblems {
 }
 
 /**
- * Returns a member's tags, except for those that are already displayed as service instances. The
- * `role` tag is left out too, because it can announce a service.
+ * Returns the tags to display next to a member's service instances. Tags that only encode those
+ * instances or their drains are left out. This includes `role`, because a role counts as a service.
  */
 export function otherTags(
   { tags }: MemberView,
@@ -160,7 +165,7 @@ export function otherTags(
   });
 }
 
-/** Whether a tag announces a service or its state. */
+/** Whether a member tag is used by service discovery, such as `service.web` or `serf.services`. */
 export function isServiceTag(key: string, value: string): boolean {
   return isStateTag(key) || readServiceTag(key, value) !== undefined;
 }

@@ -2,9 +2,9 @@
  * Works out what a member-update event changed. The event carries only the member's new tags, so
  * this module diffs them against the previous tags.
  *
- * While the page is open, changes to services are described by `instance-changes.ts` instead.
- * Service changes from before the page was opened can only be reconstructed from tags, so they are
- * described here.
+ * Tags also encode a member's services. This module describes the service changes that happened
+ * before the page was opened, because tags are the only record of them. Later service changes are
+ * normally described by `instance-changes.ts`, which diffs service lists.
  */
 import { instancesOf, shownState } from "@x/serf/services";
 import { isDrainTag, readDocumentTag } from "@x/services/internal";
@@ -17,9 +17,10 @@ export class TagChanges {
   /** Each member's tags as of its most recent event. */
   readonly #lastEventTags = new Map<string, Tags>();
   /**
-   * Each member's tags from the first member list that included it. They are the baseline for
-   * diffing the member's first live event. Later lists are ignored, because they may already
-   * contain a change whose event has not arrived yet.
+   * Each member's tags, taken from the first member list that included the member. When the first
+   * live event for a member arrives, its tags are compared with these. Later member lists are
+   * ignored, because they may already contain the change, and the comparison would then find
+   * nothing.
    */
   readonly #listed = new Map<string, Tags>();
 
@@ -71,15 +72,16 @@ function updateText(before: Tags, after: Tags, isPast: boolean): string | undefi
   const changed = Object.entries(all).filter(([key]) => before[key] !== after[key]);
   if (changed.length === 0) return undefined;
   const hasServices = Object.entries(all).some(([key, value]) => isServiceTag(key, value));
-  // List only the names of the changed tags. Members that set the same tag to different values then
-  // get the same description and share one timeline entry.
+  // Describe the change by tag name only, without the new value. This way, members that set the
+  // same tag to different values share one timeline entry.
   const keys = changed
     .filter(([key, value]) => !isServiceTag(key, value) && !(hasServices && isDrainTag(key)))
     .map(([key]) => key);
   const tagText = `a change of the tag${keys.length === 1 ? "" : "s"} ${keys.join(", ")}`;
   const serviceText = serviceChange(before, after);
-  // Live service changes are normally reported by diffing the service list. The exception is a
-  // change of health during a drain, which that list shows only as `draining`.
+  // Leave live service changes to `instance-changes.ts`, which diffs service lists. The exception
+  // is a draining instance whose health changes. Its state in the service list stays `draining`, so
+  // only the tags reveal the change.
   const shouldReport = isPast || serviceText.includes(" and draining");
   return (shouldReport && serviceText) || (keys.length === 0 ? "" : tagText);
 }
@@ -100,12 +102,14 @@ function serviceChange(before: Tags, after: Tags): string {
  */
 function documentChange(before: Tags, after: Tags, services: readonly string[]): string {
   const [old, now] = [readDocumentTag(before), readDocumentTag(after)];
-  // List the services that have a port tag, but only as a hint: the changed instance may belong to
-  // a service without a port tag.
+  // Suggest which services may be affected by listing those that the member's other tags name, such
+  // as `service.web`. This is only a hint, because the changed instance may belong to a service
+  // that appears only in the service document.
   const hint =
     services.length === 0 || services.length > 3 ? "" : ` (services: ${services.join(", ")})`;
-  // The tag lists the states in the order of the document's instances, so two lists of states can
-  // be compared only if the document's hash is unchanged.
+  // The `serf.services` tag identifies each instance only by its position in the service document.
+  // If the document's hash has changed, the positions may have changed too, so the old and new
+  // states cannot be compared.
   if (old?.hash !== now?.hash) return `added or removed instances${hint}`;
   const states = new Set(now?.states.filter((state, index) => state !== old?.states[index]));
   const changes = [...states].map((state) => `an instance is ${state ?? "gone"}`);

@@ -23,7 +23,10 @@ const KEY_STEPS: Readonly<Record<KeyActivity["step"], string>> = {
   refused: "not changed, see the log",
 };
 
-/** The subject of an entry, and what happened to it. */
+/**
+ * The text of a timeline entry in two parts: a subject, such as a member's name, and what happened
+ * to the subject.
+ */
 export interface EntryText {
   readonly subject: string;
   readonly verb: string;

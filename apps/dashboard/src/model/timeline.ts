@@ -19,7 +19,7 @@ export interface MemberEntry {
   readonly kind: MemberActivityKind;
   readonly atMs: number;
   readonly names: readonly string[];
-  /** A more specific description than `kind`, if available. */
+  /** What exactly changed, such as "web is critical", if that is known. */
   readonly detail?: string | undefined;
 }
 
@@ -47,11 +47,11 @@ export type TimelineEntry =
 export const TIMELINE_LIMIT = 1_000;
 /** The number of recent entries that a new event may be coalesced with. */
 const LOOK_BACK = 16;
-/** When several members fail at once, the approximate time that it takes to detect all of them. */
+/** Roughly how long it takes to detect every failure when several members fail at once. */
 const INCIDENT_MS = 30_000;
 /**
- * How long after an entry's timestamp further events can be coalesced into it, by kind of entry.
- * Kinds that are not listed use one second.
+ * The coalescing window for each kind of entry. A related event is merged into an entry if it
+ * happens within this time after the entry's timestamp. The default is one second.
  */
 const COALESCE_MS: Partial<Record<TimelineEntry["kind"], number>> = {
   "member-suspected": INCIDENT_MS,
@@ -69,8 +69,9 @@ const REPLACES: Partial<Record<MemberActivityKind, MemberActivityKind>> = {
   "member-partition-healed": "member-join",
 };
 /**
- * An event supersedes only entries that are at most this much older. The window is long enough to
- * cover a suspicion, and the agent's delay in reporting a partition.
+ * The maximum age of a timeline entry that a new event can replace, as when "failed" replaces
+ * "suspected". It must exceed both the duration of a suspicion and the time that the agent takes to
+ * report a partition.
  */
 const REPLACES_MS = 120_000;
 
@@ -104,10 +105,12 @@ export class Timeline {
 }
 
 /**
- * Removes an event's members from the entries that the event supersedes.
+ * Removes the members named in an event from the earlier entries that the event supersedes. For
+ * example, when a member fails, it is removed from the entry that reported it as suspected. An
+ * entry with no members left is deleted.
  *
- * @returns the event to display. A partition or partition-healed event is backdated to the earliest
- *   entry that it supersedes.
+ * @returns the event to display. If the event reports a partition or its healing, it takes the
+ *   timestamp of the earliest entry that it supersedes.
  */
 function replaceEarlier(entries: TimelineEntry[], activity: MemberActivity): MemberActivity {
   const { kind } = activity;
@@ -154,7 +157,8 @@ function mergeTargetIndex(
     if (entry === undefined) break;
     const isRecent = activity.atMs - entry.atMs <= (COALESCE_MS[entry.kind] ?? 1_000);
     if (isRecent && belongsTo(entry, activity)) return index;
-    // Never coalesce across another event for the same member, which would reorder its history.
+    // Stop searching at an entry that involves one of the same members. Merging the event into an
+    // even older entry would show that member's history out of order.
     if ("names" in entry && "names" in activity && shareMembers(entry, activity)) break;
   }
   return -1;
@@ -166,8 +170,9 @@ function belongsTo(entry: TimelineEntry, activity: Activity): boolean {
     return entry.kind === kind && entry.name === name && entry.payload === payload;
   }
   if (!("names" in entry) || !("names" in activity)) return entry.kind === activity.kind;
-  // A failure or rejoin may be detected only after the agent has reported the partition or its
-  // healing. Add such a late event to the partition's entry.
+  // Some members' failures are detected only after the agent has reported the partition. Merge
+  // these failures into the partition's entry. Likewise, merge late rejoins into the entry for the
+  // healed partition.
   const isLate =
     (entry.kind === "member-partition" || entry.kind === "member-partition-healed") &&
     REPLACES[entry.kind] === activity.kind;
@@ -196,8 +201,8 @@ function coalesced(entry: TimelineEntry, activity: Activity): TimelineEntry {
   if (entry.kind === "key") {
     if (activity.kind !== "key") return entry;
     const { step } = activity;
-    // The agent logs a key operation on receipt, and logs an error afterwards if the operation
-    // fails. `refused` therefore replaces the step before it.
+    // The step `refused` means that the preceding step failed, so it replaces that step. The failed
+    // step is in the list because the agent logs each key operation before attempting it.
     const before = step === "refused" ? entry.steps.slice(0, -1) : entry.steps;
     return { ...entry, steps: [...new Set([...before, step])] };
   }

@@ -84,7 +84,10 @@ export type AgentStats = Readonly<Record<string, Readonly<Record<string, string>
 export interface AgentStatus {
   /** Why the member list may be incomplete, or an empty string if it can be trusted. */
   readonly doubt: string;
-  /** Whether the service list is in the `unknown` state (docs/details/gateway.md#list-states). */
+  /**
+   * Whether the service list is in the `unknown` state: the agent has not synchronised with its
+   * cluster yet, and has no earlier list to fall back on. See docs/details/gateway.md#list-states.
+   */
   readonly isListUnknown?: boolean;
   /** Members that the agent knew before its restart, and has not heard of since. */
   readonly missing: readonly { readonly name: string; readonly address: string }[];
@@ -106,9 +109,15 @@ export type Connection =
 /** The callbacks through which a `ClusterSource` delivers its data. */
 export interface SourceObserver {
   connectionChanged(connection: Connection): void;
-  /** Replaces the member list, which includes members of every status. */
+  /**
+   * Delivers the current member list, which replaces the previous one. The list includes members
+   * that have failed or left.
+   */
   membersListed(members: readonly SourceMember[], atMs: number): void;
-  /** Replaces the service list, which does not include check outputs. */
+  /**
+   * Delivers the current service list, which replaces the previous one. The list does not include
+   * health check outputs.
+   */
   servicesListed(services: readonly ServiceJson[], atMs: number): void;
   /** Reports an event. `isPast` marks replayed history, which does not change a member's status. */
   happened(activity: Activity, isPast: boolean): void;
@@ -138,7 +147,7 @@ export type Answer =
 
 /** The result of a key operation. */
 export interface KeyResult {
-  /** The number of members that were queried. */
+  /** The number of members that were expected to respond to the key operation. */
   readonly memberCount: number;
   readonly responseCount: number;
   readonly errorCount: number;

@@ -12,7 +12,9 @@ interface Line {
   /** The name of the CSS custom property that holds the line's colour, without the leading `--`. */
   readonly colour: string;
   readonly isDashed?: boolean;
-  /** Custom formatter that replaces the number and label in the legend. */
+  /**
+   * Formats the line's value for the legend. By default, the legend shows the number and `label`.
+   */
   readonly text?: (value: number) => string;
 }
 

@@ -5,8 +5,8 @@ import { hasDetails, instanceKey, type InstanceView } from "../model/services.ts
 import type { ClusterSource } from "../source/cluster-source.ts";
 
 /**
- * Exponential backoff between polls, which restarts when an instance changes state. Polling backs
- * off because each fetch sends a query to the cluster.
+ * The exponential backoff between polls for instance details. Polls should be rare, because each
+ * one sends a query to the cluster. The backoff is reset when an instance changes state.
  */
 const PAUSE_MS = { first: 300, most: 30_000, growth: 5 };
 

@@ -21,8 +21,8 @@ export const stateIcons: Readonly<Record<DisplayState, Condition>> = {
 export interface InstanceStateProps {
   readonly instance: InstanceView;
   /**
-   * Text to show before the state, such as the service name. With a label, the word "passing" is
-   * omitted.
+   * Text to show before the state, such as the service name. If this is set, a passing instance
+   * shows only its icon and this text, without the word "passing".
    */
   readonly label?: string;
 }

@@ -8,7 +8,7 @@ import { countText } from "../model/format-time.ts";
 
 const NAMES_SHOWN = 3;
 
-/** Abbreviated names, keyed by full name. */
+/** Provides components with shortened member names, such as `web-1`, keyed by full member name. */
 export const ShortNames: Context<ReadonlyMap<string, string>> = createContext<
   ReadonlyMap<string, string>
 >(new Map());

@@ -89,8 +89,9 @@ function DrainForm({ member, model, source, instances }: DrainFormProps): Compon
   // separately, so its drain tags may disagree with the instance states shown here.
   const tags = instances[0]?.tags ?? member.tags;
   const isDrained = drainReason(tags) !== undefined;
-  // Collect the drains of single services and instances, each of which gets its own button. If a
-  // draining instance has no drain tag for its service or member, it was drained by instance ID.
+  // Find the drains that cover only one service or instance, so that each gets a button to end it.
+  // If neither a draining instance's service nor its member is drained, the instance itself must
+  // have been drained by ID.
   const otherDrains = new Map(
     instances
       .filter(({ state }) => state === "draining")

@@ -176,7 +176,8 @@ function columnLengths(
 
 /**
  * An empty row that stands in for the off-screen rows during virtual scrolling. Its cell has no
- * `colspan`, because that would bring back the columns that are hidden on phones.
+ * `colspan`, because spanning all columns would make the browser reserve space for the columns that
+ * are hidden on phones.
  */
 function Space({ rows }: { readonly rows: number }): ComponentChild {
   return (

@@ -21,7 +21,10 @@ export interface MembersPanelProps {
   readonly open: (name: string) => void;
   /** Opens the map. `undefined` if the map is already visible. */
   readonly showMap: (() => void) | undefined;
-  /** Bulk actions on the search results, which the cluster simulator in `apps/lab` adds. */
+  /**
+   * Extra buttons that act on all members matching the search. The cluster simulator in `apps/lab`
+   * supplies them.
+   */
   readonly more: ComponentChild;
 }
 

@@ -17,7 +17,10 @@ import { InstanceFacts, InstanceState, stateIcons } from "./instance-state.tsx";
 import { MemberLink, MemberLinks } from "./member-name.tsx";
 
 const CARDS_SHOWN = 8;
-/** A card with problems also lists its passing instances if there are at most this many. */
+/**
+ * When a service has problems, its card also lists the instances that are still passing, provided
+ * that there are at most this many.
+ */
 const ACTIVE_LIMIT = 2;
 /**
  * A card's stacked bar has one segment per instance if the service has at most this many instances.

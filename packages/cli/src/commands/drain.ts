@@ -35,8 +35,8 @@ import {
 const DEFAULT_WAIT_MS = 10_000;
 const MAX_WAIT_MS = 24 * 3_600_000;
 /**
- * How long to wait for members' service documents (their lists of instances) before checking that
- * each drained service still has a usable instance.
+ * How long to wait for other members' service documents (their lists of instances). The documents
+ * are needed to check that each drained service still has a usable instance.
  */
 const DOCUMENT_WAIT_MS = 2_000;
 const STRICT_ERROR = "Error: -strict treats warnings as errors.";
@@ -155,9 +155,9 @@ async function start(
   if (isStrict && warnings.length > 0)
     return fail(terminal, `${STRICT_ERROR} ${stillActiveNotice(target)}`);
   const hasSeenEnd = watchDrain(services, target);
-  // Besides watching the catalogue, check whether the -for duration has expired. The catalogue lags
-  // slightly behind the agent, so it would miss a drain that expires just as the wait ends (when
-  // -for equals -wait).
+  // Also treat the drain as ended once its -for duration has passed. Watching the catalogue is not
+  // enough, because it lags slightly behind the agent. If -for equals -wait, the catalogue would
+  // still show the drain when the wait ends.
   const hasEnded = (): boolean => hasSeenEnd() || performance.now() >= expiryMs;
   if (confirmers !== undefined) {
     const errors = await confirm(client, { services, target, confirmers }, terminal);

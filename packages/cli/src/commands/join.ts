@@ -23,8 +23,8 @@ export const joinCommand: Command = {
     return withAgent(invocation, "Error joining the cluster", async (client) => {
       const count = await client.join(positional, { replay: booleanFlag(flags, "replay") });
       terminal.writeOut(`Successfully joined cluster by contacting ${count} nodes.\n`);
-      // Warn if some addresses did not respond. This check can miss a failure, because a host name
-      // that resolves to several members is counted once for each of them.
+      // Warn if fewer members were contacted than addresses were given. A host name can resolve to
+      // several members, which raises `count` and can hide an address that did not respond.
       if (count < positional.length) {
         warn(terminal, [`only ${count} of the ${positional.length} addresses responded.`]);
       }

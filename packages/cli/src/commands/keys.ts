@@ -111,8 +111,8 @@ export const keysCommand: Command = {
       if (isStrict && warnings.length > 0) {
         return fail(terminal, `${failure}: -strict treats warnings as errors. Nothing was changed`);
       }
-      // Members that have left miss this change, and may be locked out if they return. That warning
-      // does not fail `-strict`, because most such members never return.
+      // Members that have left miss this key change, and may be locked out if they return. Warn
+      // about them, but do not fail even with `-strict`, because most such members never return.
       const locksOut = action.flag === "use" || action.flag === "remove";
       const leftWarnings = locksOut ? await leftMemberWarnings(client) : [];
       const outcome = await action.run(client, key);
@@ -124,8 +124,9 @@ export const keysCommand: Command = {
 };
 
 /**
- * Returns warnings about unreachable members and members without a keyring file. `-list` is
- * read-only, so it skips the keyring file check unless `-strict` is set.
+ * Returns warnings about members that are unreachable, or that have no keyring file in which to
+ * save key changes. `-list` changes no keys, so it warns about keyring files only if `-strict` is
+ * set.
  */
 async function findWarnings(
   client: RpcClient,

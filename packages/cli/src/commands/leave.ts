@@ -18,8 +18,8 @@ export const leaveCommand: Command = {
   async run(invocation) {
     const { terminal, positional } = invocation;
     const [name] = positional;
-    // Deviation: HashiCorp Serf ignores a member name here and makes the local agent leave. Scripts
-    // may rely on that behaviour, so we reject the name only on a terminal.
+    // Deviation: `serf leave NAME` is an error when run on a terminal. HashiCorp Serf ignores the
+    // name and makes the local agent leave. We do the same in scripts, which may rely on that.
     if (name !== undefined && terminal.isInteractive) {
       return fail(
         terminal,

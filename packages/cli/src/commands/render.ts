@@ -136,7 +136,12 @@ async function printAll(
   return 0;
 }
 
-/** Renders the files and keeps them up to date. Renders only once if `hangUps` is `undefined`. */
+/**
+ * Renders the files and keeps them up to date until the command is stopped.
+ *
+ * @param hangUps - delivers SIGHUP, which triggers a reload. If `undefined`, the files are rendered
+ *   only once.
+ */
 async function writeAll(
   terminal: Terminal,
   options: TemplateRunnerOptions,

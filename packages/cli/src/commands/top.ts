@@ -73,8 +73,8 @@ async function watch(client: RpcClient, invocation: Invocation): Promise<number>
     const stream = client.events("*", { signal: quit });
     await stream.ready;
     const following = follow(stream, events);
-    // `following` is awaited only after the loop. Attach a handler now, so that an earlier stream
-    // error does not become an unhandled rejection.
+    // Prevent an unhandled rejection if the stream fails while the loop below is running. The error
+    // is still thrown by `await following` after the loop.
     following.catch(() => {});
     while (!stream.isEnded) {
       await delay(REFRESH_MS, undefined, { signal: quit }).catch(() => {});

@@ -28,7 +28,10 @@ const LISTED_STATES: readonly string[] = [
 ];
 const INTENTIONAL_STATES: readonly string[] = ["draining", "standby"];
 
-/** Renders the services section, and caches instance details between refreshes. */
+/**
+ * Renders the services section of `serf top`. Health check outputs and drain details are cached
+ * between screen refreshes.
+ */
 export class ServiceOverview {
   readonly #ask: AskCluster;
   #fetched: { key: string; atMs: number; details: readonly ShownDetails[] } | undefined;

@@ -39,7 +39,8 @@ export class GatewayClient {
   /** How far the gateway's clock is ahead of the browser's. Skew under two seconds counts as 0. */
   clockOffsetMs = 0;
   /**
-   * What error messages call the server. They avoid the word "gateway", which users may not know.
+   * The name for the server in error messages, such as "The agent is not responding". It is never
+   * "gateway", because users may not know that term.
    */
   serverName = "The agent";
   readonly #base: URL;
@@ -128,7 +129,7 @@ export class GatewayClient {
    * Records are timestamped by the gateway, so their ages would be wrong without this correction.
    */
   #compareClocks(date: string | null): void {
-    // The header is truncated to whole seconds, so add half a second to cancel the average error.
+    // The `Date` header is rounded down to whole seconds, so on average it is 500 ms too early.
     const offsetMs = Date.parse(date ?? "") + 500 - Date.now();
     if (Number.isNaN(offsetMs)) return;
     if (Math.abs(offsetMs) < SKEW_TOLERANCE_MS) this.clockOffsetMs = 0;
@@ -159,7 +160,7 @@ function parseError(status: number, text: string): GatewayFault | undefined {
       return new GatewayFault(status, fields.detail, fields);
     }
   } catch {
-    // A response that is not JSON comes from a proxy in front of the gateway.
+    // The gateway's errors are JSON, so this response must come from a proxy in front of it.
   }
   return undefined;
 }

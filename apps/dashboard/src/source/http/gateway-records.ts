@@ -57,8 +57,8 @@ export function readStatus(response: unknown): GatewayStatus {
   return {
     fault: agent["answers"] === false ? textOf(agent["fault"]) : undefined,
     isInsideAgent: agent["isInside"] !== false,
-    // Either field explains why the member list may be incomplete. The gateway sets `reason` while
-    // the agent is not ready, and `doubt` once the agent has stopped waiting to reach its cluster.
+    // Two fields can explain why the member list may be incomplete. `reason` is set while the agent
+    // is not ready. `doubt` is set if the agent became ready only because `ready_timeout` expired.
     doubt: textOf(fields["reason"]) || textOf(fields["doubt"]),
     isListUnknown: fieldsOf(fields["list"])["state"] === "unknown",
     missing: listOf(fields["missing"]).map(readMember),
@@ -71,8 +71,8 @@ export function readStatus(response: unknown): GatewayStatus {
 }
 
 /**
- * Reads the service list without validating its entries. The gateway itself serves the dashboard,
- * so both are the same version.
+ * Reads the service list without validating its entries. Their format is trusted, because they come
+ * from the same gateway that served the dashboard's code.
  */
 export function readServices(response: unknown): readonly ServiceJson[] {
   return listOf(fieldsOf(response)["services"]) as readonly ServiceJson[];

@@ -34,8 +34,8 @@ import { sleep } from "./sleep.ts";
 import { SuspicionTracker } from "./suspicion-tracker.ts";
 
 /**
- * The path of the stream of all events. The `*` filter covers only Serf's standard events, so the
- * partition and suspicion events are listed by name.
+ * The URL path that streams all kinds of event. The `*` filter matches only Serf's standard events,
+ * so the partition and suspicion events must be requested by name.
  */
 const EVENTS_PATH =
   "v1/events?filter=*,member-partition,member-partition-healed,member-suspected,suspicion-refuted";
@@ -52,8 +52,9 @@ const STATS_EVERY_MS = 3_000;
 const STATUS_TIMEOUT_MS = 10_000;
 const MEMBERS_EVERY_MS = 30_000;
 /**
- * Polling intervals for network coordinates, which change quickly in a new cluster. `first` applies
- * for `younger` milliseconds after connecting, and `later` applies after that.
+ * How often network coordinates are polled. They change quickly in a new cluster, so polling starts
+ * at the short interval `first`. It slows to `later` once the dashboard has been connected for
+ * `younger` milliseconds.
  */
 const COORDINATES_EVERY_MS = { first: 5_000, later: 60_000, younger: 60_000 };
 const RETRY_MS = { first: 500, most: 10_000 };
@@ -63,8 +64,8 @@ const RETRY_MS = { first: 500, most: 10_000 };
  */
 const LIST_AFTER_EVENT_MS = 1_000;
 /**
- * An event or log line counts as replayed history if its timestamp is more than this long before
- * the dashboard connected.
+ * The margin for telling live events and log lines from replayed history. Those timestamped up to
+ * this long before the dashboard connected still count as live.
  */
 const PAST_MS = 2_000;
 
@@ -193,9 +194,9 @@ export class HttpSource implements ClusterSource {
   }
 
   /**
-   * The main loop. It polls the agent's status and statistics, and derives the connection state
-   * from the outcome. It also starts the other pollers and the streams on connecting, and stops
-   * them when the connection is lost.
+   * The main loop, which polls the agent's status and statistics. The dashboard counts as connected
+   * while these polls succeed. The other pollers and the event and log streams run only while it is
+   * connected.
    */
   async #pollLoop(observer: SourceObserver, signal: AbortSignal): Promise<void> {
     let lastContactMs: number | undefined;
@@ -278,7 +279,7 @@ export class HttpSource implements ClusterSource {
       observer.servicesListed(await this.#services(), this.nowMs());
       return true;
     } catch {
-      // A gateway that never had a connection to its agent has no data.
+      // The requests fail if the gateway has never reached its agent, because nothing is cached.
       return false;
     }
   }

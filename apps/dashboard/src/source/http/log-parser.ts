@@ -1,9 +1,9 @@
 /**
- * Parses the agent's log lines into events. The log provides suspicions, key operations, and events
- * older than those that the gateway has stored.
+ * Parses the agent's log lines into events. The dashboard needs them for what the gateway's event
+ * stream can lack: suspicions, key operations and older events.
  *
- * An agent replays its last 512 lines to each new log subscriber. This implementation and HashiCorp
- * Serf log member events in the same format.
+ * An agent replays its last 512 lines to each new log subscriber. Our agent and HashiCorp Serf log
+ * member events in the same format.
  */
 import type { Activity, KeyChange, MemberActivityKind } from "../cluster-source.ts";
 
@@ -20,10 +20,11 @@ const KEY_REFUSED =
 const LINE = /^(\d{4})\/(\d\d)\/(\d\d) (\d\d):(\d\d):(\d\d)(?:\.\d+)? \[\w+\] +(.*)$/s;
 
 /**
- * Parses a log line into an event, or returns `undefined` if the line describes none.
+ * Parses a log line into an event, or returns `undefined` if the line does not describe an event.
  *
- * @param line - the raw line, timestamped in the agent's time zone.
- * @param timeMs - the gateway's timestamp. Defaults to the line's time in the browser's time zone.
+ * @param line - the raw line. Its timestamp is in the agent's time zone, which it does not state.
+ * @param timeMs - the time that the gateway recorded for the line. If absent, the line's own
+ *   timestamp is used, and is assumed to be in the browser's time zone.
  */
 export function readLogLine(line: string, timeMs?: number): Activity | undefined {
   const [, year, month, day, hour, minute, second, text = ""] = LINE.exec(line) ?? [];
@@ -36,8 +37,8 @@ export function readLogLine(line: string, timeMs?: number): Activity | undefined
     /^serf: (EventMember\w+)( \(forced\))?: (.*)$/s.exec(text) ?? [];
   const kind = Object.hasOwn(MEMBER_LINES, event) ? MEMBER_LINES[event] : undefined;
   if (kind !== undefined) {
-    // The member's name is followed by its address, which must be removed. The exceptions are
-    // update lines and reap lines without "(forced)", which contain only the name.
+    // Most lines end in "NAME ADDRESS", so strip the address. An update or reap line ends in just
+    // the name, unless it is marked "(forced)".
     const isBare = forced === undefined && (kind === "member-update" || kind === "member-reap");
     return { kind, atMs, names: [isBare ? about : about.replace(/ \S+$/, "")] };
   }

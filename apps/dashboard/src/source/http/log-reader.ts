@@ -1,8 +1,9 @@
 /**
- * Deduplicates the agent's log lines and backfills the timeline from them.
+ * Deduplicates the agent's log lines, and uses them to backfill the timeline.
  *
- * Most changes appear in both the event stream and the log. Events have more detail, so a line is
- * added to the timeline only if it predates the event stream or has no equivalent event.
+ * Most changes appear both in the log and in the gateway's event stream, which has more detail. A
+ * log line is therefore added to the timeline only if it is older than the start of the event
+ * stream. Key operations are always added, because they appear only in the log.
  */
 import type { Activity, SourceObserver } from "../cluster-source.ts";
 import { fieldsOf, textOf, timeOf } from "./gateway-records.ts";
@@ -15,9 +16,12 @@ import { SuspicionDeduplicator } from "./suspicion-deduplicator.ts";
  */
 const KNOWN_LIMIT = 1_024;
 /**
- * Maximum time by which a log line's timestamp can precede that of the corresponding event, for
- * member events and for user events and queries (`message`). Log timestamps are truncated to
- * seconds, and agents delay member events by up to three seconds to coalesce them.
+ * How much earlier a change can be timestamped in the log than in the event stream. This margin
+ * keeps the change from being added to the timeline twice.
+ *
+ * `message` applies to user events and queries, and allows for log timestamps being truncated to
+ * seconds. `member` applies to member events, which agents also delay by up to three seconds to
+ * coalesce them.
  */
 const EARLIER_MS = { member: 5_000, message: 2_000 };
 
@@ -27,12 +31,15 @@ export class LogReader {
   /** Recent lines, oldest first, used to recognise lines that the agent sends a second time. */
   readonly #known = new Set<string>();
   /**
-   * Whether the next lines may be duplicates. After a gap in the log stream, the agent replays its
-   * most recent lines.
+   * Whether the next log lines may have been received before. This is true after a gap in the log
+   * stream, because the agent then resends its most recent lines.
    */
   #mayRepeat = false;
   #eventsSinceMs: number | undefined;
-  /** Events parsed from the log, buffered until `#eventsSinceMs` is known. */
+  /**
+   * Events parsed from the log before the start time of the event stream is known. That time
+   * determines which of them are added to the timeline.
+   */
   readonly #waiting: Activity[] = [];
 
   constructor(observer: SourceObserver) {
@@ -40,8 +47,8 @@ export class LogReader {
   }
 
   /**
-   * Records the time from which the event stream covers the cluster's history. Only the first call
-   * counts, because a reconnected stream resumes where it left off.
+   * Records the start time of the event stream. Changes before this time are taken from the log
+   * instead. Only the first call counts, because a reconnected stream resumes where it left off.
    */
   eventsBegin(atMs: number): void {
     this.#eventsSinceMs ??= atMs;
@@ -73,7 +80,7 @@ export class LogReader {
 
   #backfill(activity: Activity): void {
     const earlierMs = "names" in activity ? EARLIER_MS.member : EARLIER_MS.message;
-    // Key operations appear only in the log.
+    // Always add a key operation to the timeline, because the event stream never reports one.
     if (activity.kind === "key") this.#observer.happened(activity, true);
     else if (this.#eventsSinceMs === undefined) {
       if (this.#waiting.length < KNOWN_LIMIT) this.#waiting.push(activity);

@@ -1,8 +1,9 @@
 /**
  * Polls the service list with exponential backoff. Each member event resets the backoff.
  *
- * A single fetch after each event would miss changes. The agent learns service documents and the
- * results of connection tests slightly after the event, and emits no further event for them.
+ * Fetching the list only once after each event would miss changes. The list can change again
+ * shortly afterwards, without another event, when a member's service document arrives or a
+ * connection test finishes.
  */
 import type { ServiceJson } from "@x/serf/services";
 import { sleep } from "./sleep.ts";

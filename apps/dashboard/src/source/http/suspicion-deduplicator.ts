@@ -9,10 +9,15 @@ import type { Activity } from "../cluster-source.ts";
 const SAME_MS = 30_000;
 
 export class SuspicionDeduplicator {
-  /** The time until which further suspicion lines count as duplicates, keyed by member name. */
+  /**
+   * For each member, the time until which further log lines that suspect it count as duplicates.
+   */
   readonly #sameUntilMs = new Map<string, number>();
 
-  /** Returns false for a duplicate suspicion. Must be called for every event, oldest first. */
+  /**
+   * Returns false if the event repeats a known suspicion, and true otherwise. Call this for every
+   * event, oldest first, because failures, joins and reaps affect what counts as a repeat.
+   */
   isNew(activity: Activity): boolean {
     if (!("names" in activity)) return true;
     const { atMs, kind, names } = activity;
