@@ -183,8 +183,8 @@ export function serviceFactsOf(model: ClusterModel): readonly ServiceFact[] {
 /**
  * Returns the status sentences for services and members. The first sentence becomes the headline.
  *
- * If anything is wrong, only the sentences about problems are returned, most severe first.
- * Otherwise a user could read "All 5 members are alive" and overlook that a service is down.
+ * If anything is wrong, only the sentences about problems are returned, most severe first. A
+ * sentence such as "All 5 members are alive" could make a user overlook that a service is down.
  */
 export function factsOf(model: ClusterModel): readonly (Summary | ServiceFact)[] {
   const rank = (item: Summary | ServiceFact): number =>

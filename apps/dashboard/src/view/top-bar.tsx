@@ -17,8 +17,8 @@ const LABELS: Readonly<Record<PanelKind, string>> = {
 /** Returns the side panels that the source supports and that the user's token permits. */
 export function usablePanels(model: ClusterModel, source: ClusterSource): readonly PanelKind[] {
   const { may } = model.status;
-  // Tell a real agent from a simulation by whether the source can run `serf doctor` (`examine`). A
-  // simulation has neither those checks nor a log.
+  // The source is a real agent if it can run the checks of `serf doctor` (`examine`). A simulation
+  // has neither those checks nor a log.
   const isAgent = source.examine !== undefined;
   const isUsable: Readonly<Record<PanelKind, boolean>> = {
     event: may.change,

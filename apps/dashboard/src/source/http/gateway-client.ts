@@ -39,8 +39,8 @@ export class GatewayClient {
   /** How far the gateway's clock is ahead of the browser's. Skew under two seconds counts as 0. */
   clockOffsetMs = 0;
   /**
-   * The name for the server in error messages, such as "The agent is not responding". It is never
-   * "gateway", because users may not know that term.
+   * The name that error messages use for the server, such as "The agent". It is never "gateway",
+   * because users may not know that term.
    */
   serverName = "The agent";
   readonly #base: URL;

@@ -64,8 +64,8 @@ const RETRY_MS = { first: 500, most: 10_000 };
  */
 const LIST_AFTER_EVENT_MS = 1_000;
 /**
- * The margin for telling live events and log lines from replayed history. Those timestamped up to
- * this long before the dashboard connected still count as live.
+ * Events and log lines count as live if they are timestamped up to this long before the dashboard
+ * connected. Older ones count as replayed history.
  */
 const PAST_MS = 2_000;
 
