@@ -242,7 +242,11 @@ export interface SerfOptions {
    * Disables network coordinates, so that this member neither sends nor uses them. Default false.
    */
   readonly disableCoordinates: boolean;
-  /** Restrict member names to letters, digits, `-` and `.`, and to 128 bytes. Default false. */
+  /**
+   * Restricts the local member's name to letters, digits, `-` and `.`, and to 128 bytes. As in
+   * HashiCorp Serf, the names of peers are validated only if `vetoMembers` is also set. Default
+   * false.
+   */
   readonly validateNames: boolean;
   /** Coalesces member events into batches. Default off. */
   readonly memberCoalesce?: CoalescePeriods;

@@ -102,7 +102,11 @@ export class Keyring {
     if (!this.has(key)) this.#keys = [...this.#keys, Uint8Array.from(key)];
   }
 
-  /** Makes `key` the primary key, to encrypt with it. @throws {KeyringError} `key-unknown`. */
+  /**
+   * Makes `key` the primary key, to encrypt with it.
+   *
+   * @throws {KeyringError} `key-unknown`.
+   */
   use(key: Uint8Array): void {
     const index = this.#indexOf(key);
     const found = this.#keys[index];
@@ -115,7 +119,11 @@ export class Keyring {
     this.#keys = [found, ...this.#keys.slice(0, index), ...this.#keys.slice(index + 1)];
   }
 
-  /** Removes a key, if it is present. @throws {KeyringError} `key-is-primary`. */
+  /**
+   * Removes a key, if it is present.
+   *
+   * @throws {KeyringError} `key-is-primary`.
+   */
   remove(key: Uint8Array): void {
     const index = this.#indexOf(key);
     if (index === 0) {

@@ -113,7 +113,11 @@ export interface SwimDelegate {
   handleMemberEvent?(event: SwimEvent, nowMs: number): void;
   /** Called when a member at a different address claims a name that is already in use. */
   handleConflict?(existing: Member, other: Member, nowMs: number): void;
-  /** Called on both sides of a join. @returns a reason to reject it, or `undefined` to accept. */
+  /**
+   * Called on both sides of a join.
+   *
+   * @returns a reason to reject it, or `undefined` to accept.
+   */
   vetoMerge?(members: readonly Member[]): string | undefined;
   /**
    * Called for every alive message that could change the table.

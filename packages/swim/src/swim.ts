@@ -317,7 +317,11 @@ export class Swim implements ProtocolCore<SwimEvent, SwimReport> {
     return row === undefined ? undefined : this.#context.table.member(row);
   }
 
-  /** The local member. @throws {SwimError} `not-started` before `start` is called. */
+  /**
+   * The local member.
+   *
+   * @throws {SwimError} `not-started` before `start` is called.
+   */
   get localMember(): Member {
     return this.#context.table.member(this.#selfRow());
   }

@@ -188,7 +188,11 @@ export class CoordinateClient {
     return this.setCoordinate({ ...saved, error });
   }
 
-  /** Drops the RTT samples of a departed member. @returns whether the member had any samples. */
+  /**
+   * Drops the RTT samples of a departed member.
+   *
+   * @returns whether the member had any samples.
+   */
   forget(memberName: string): boolean {
     return this.#filter.forget(memberName);
   }

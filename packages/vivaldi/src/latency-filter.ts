@@ -86,7 +86,11 @@ export class LatencyFilter {
     return this.#median(index * this.#options.size, this.#sampleCounts[index] as number);
   }
 
-  /** Drops a member and its samples. @returns whether it was tracked. */
+  /**
+   * Drops a member and its samples.
+   *
+   * @returns whether it was tracked.
+   */
   forget(memberName: string): boolean {
     const index = this.#indexByName.get(memberName);
     if (index === undefined) return false;

@@ -25,7 +25,11 @@ const SIGNATURES = {
 
 /** The C library functions that the standalone binary calls. */
 export interface Libc {
-  /** Copies bytes to an address in this process. @returns the address. */
+  /**
+   * Copies bytes to an address in this process.
+   *
+   * @returns the address.
+   */
   memcpy(target: bigint, source: Uint8Array, byteCount: number): bigint;
   /**
    * Tells the kernel how to treat a range of memory, for example that it may release the pages.

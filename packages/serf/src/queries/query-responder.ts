@@ -4,7 +4,8 @@
  *
  * Each query is handled once, and its ack and response are cached until its deadline. If the
  * requester retransmits the query, the cached response is resent, up to {@link RETRANSMIT_LIMIT}
- * times. When many members respond to a query, each adds jitter to its reply (`jitter.ts`).
+ * times. When many members respond to a query, each adds jitter to its reply
+ * (`jittered-replies.ts`).
  *
  * Source: Serf specification §10.2, §10.3; its weakness 16.
  */

@@ -28,7 +28,11 @@ export class RetryBudget {
     this.#balance += RETRIES_PER_CALL;
   }
 
-  /** Pays for one retry. @returns `false` if the budget is exhausted. */
+  /**
+   * Pays for one retry.
+   *
+   * @returns `false` if the budget is exhausted.
+   */
   withdraw(nowMs: number): boolean {
     this.#decay(nowMs);
     if (this.#balance + OVERDRAFT < 1) return false;

@@ -46,7 +46,12 @@ export const argumentKinds: Readonly<Record<KindName, ArgumentKind>> = {
   unchecked: { expected: "anything", accepts: () => true },
 };
 
-/** Validates one argument. @throws {TypeError} if the value has the wrong type. @internal */
+/**
+ * Validates one argument.
+ *
+ * @throws {TypeError} if the value has the wrong type.
+ * @internal
+ */
 export function checkArgument(name: string, value: unknown, kind: ArgumentKind): void {
   if (kind.accepts(value)) return;
   const shown = kind.isSecret ? describeType(value) : shownValue(value);

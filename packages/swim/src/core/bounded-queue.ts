@@ -87,7 +87,11 @@ export class BoundedQueue<Item> {
     return outcome;
   }
 
-  /** Adds the item, evicting the oldest items if necessary. @returns the evicted items. */
+  /**
+   * Adds the item, evicting the oldest items if necessary.
+   *
+   * @returns the evicted items.
+   */
   displace(item: Item, bytes = 0): readonly Item[] {
     const displaced: Item[] = [];
     while (this.length > 0 && !this.hasRoom(bytes)) displaced.push(this.take() as Item);

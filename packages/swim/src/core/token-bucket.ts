@@ -44,7 +44,11 @@ export class TokenBucket {
       : -Infinity;
   }
 
-  /** Takes one token. @returns false if there is none. */
+  /**
+   * Takes one token.
+   *
+   * @returns false if there is none.
+   */
   take(nowMs: number): boolean {
     const isAllowed = this.left(nowMs) >= 1;
     this.charge(isAllowed ? 1 : 0, nowMs);

@@ -41,7 +41,11 @@ export class Repair {
     this.#lastUnreachable = name;
   }
 
-  /** Schedules a repair. @param intervalMs - the periodic push/pull interval, or 0 if disabled. */
+  /**
+   * Schedules a repair.
+   *
+   * @param intervalMs - the periodic push/pull interval, or 0 if disabled.
+   */
   request(intervalMs: number, nowMs: number): void {
     const { delegate, options, random, timers } = this.#context;
     if (!options.eagerGossip || intervalMs === 0 || delegate.mergeRemoteState === undefined) return;

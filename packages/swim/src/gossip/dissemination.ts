@@ -8,9 +8,9 @@
  * strategy can send broadcasts earlier, skip rounds, and hold back new broadcasts that it is about
  * to send itself (`gossip-strategy.ts`).
  *
- * Deviation: packets to dead members do not count towards the retransmit limit. memberlist counts
- * them, so in a small cluster, where a dead message may be sent only twice, both transmissions can
- * be wasted on dead members.
+ * Deviation: packets to dead members do not count towards the retransmit limit, except that a round
+ * with only dead targets counts once. memberlist counts every such packet, so in a small cluster,
+ * where a dead message may be sent only twice, both transmissions can be wasted on dead members.
  *
  * Source: behaviour specification §7; SWIM §4.1. Read next: `gossip-queue.ts`.
  */
@@ -125,7 +125,11 @@ export class Dissemination {
     this.#sender.sendTo(record, parts);
   }
 
-  /** Sends a single encoded message. @param record - the recipient, if it is a known member. */
+  /**
+   * Sends a single encoded message.
+   *
+   * @param record - the recipient, if it is a known member.
+   */
   sendWithoutPiggyback(target: Endpoint, message: Uint8Array, record?: MemberRecord): void {
     this.#sender.send(target, [message], record !== undefined && supportsChecksums(record));
   }

@@ -56,7 +56,11 @@ export function checkMessage(message: DatagramMessage, limits: WireLimits): void
   }
 }
 
-/** Validates a push/pull member record. @throws {WireError} `invalid-field` or `too-large`. */
+/**
+ * Validates a push/pull member record.
+ *
+ * @throws {WireError} `invalid-field` or `too-large`.
+ */
 export function checkPushPullNode(node: PushPullNode, limits: WireLimits): void {
   checkName(node.name, limits);
   if (!isMemberAddress(node.address)) throw invalid("a member advertises an invalid address");

@@ -233,7 +233,11 @@ export class MsgpackReader {
     return float.getFloat64(0);
   }
 
-  /** Skips one value of any type. @throws {WireError} `too-deep` if nesting exceeds 32 levels. */
+  /**
+   * Skips one value of any type.
+   *
+   * @throws {WireError} `too-deep` if nesting exceeds 32 levels.
+   */
   skip(): void {
     skipper.reset();
     this.#at = skipper.scan(this.#bytes, this.#at, this.#end);

@@ -79,7 +79,11 @@ export class RpcSession {
     if (authKey !== "") await this.command("auth", { AuthKey: authKey }, options);
   }
 
-  /** Runs a command whose response has no body. @throws {RpcError} `remote` if rejected. */
+  /**
+   * Runs a command whose response has no body.
+   *
+   * @throws {RpcError} `remote` if rejected.
+   */
   async command<C extends CommandName>(
     command: C,
     body: RequestBody<C>,

@@ -157,13 +157,21 @@ export class AgentServices {
     await this.#driver.retryScripts(RETRY_WAIT_MS);
   }
 
-  /** Applies a change at once. @throws {RejectedChangeError} */
+  /**
+   * Applies a change at once.
+   *
+   * @throws {RejectedChangeError}
+   */
   apply(change: MemberChange): AcceptedChange {
     this.#adoptExternalTags();
     return this.#driver.apply(change);
   }
 
-  /** Applies a change at once, and resolves when its new checks have run. @throws {RejectedChangeError} */
+  /**
+   * Applies a change at once, and resolves when its new checks have run.
+   *
+   * @throws {RejectedChangeError}
+   */
   register(change: RegisteringChange): Promise<AcceptedChange> {
     this.#adoptExternalTags();
     // `host` is the default host for health checks. Finding it is slow, because it lists the
@@ -173,7 +181,11 @@ export class AgentServices {
     return this.#driver.register({ ...change, host });
   }
 
-  /** Resolves when the current state has been broadcast. @throws {SerfError} */
+  /**
+   * Resolves when the current state has been broadcast.
+   *
+   * @throws {SerfError}
+   */
   async announce(options?: { readonly isRepeated: boolean }): Promise<void> {
     if (!this.#isClosed) await this.#running?.announcer.announce(options);
   }

@@ -74,7 +74,11 @@ export function now(): Now {
   return { monotonicMs: performance.now(), unixMs: Date.now() };
 }
 
-/** Computes the result of a change without committing it. @throws {RejectedChangeError} */
+/**
+ * Computes the result of a change without committing it.
+ *
+ * @throws {RejectedChangeError}
+ */
 export function applyOrThrow(state: MemberState, change: MemberChange): AcceptedChange {
   const outcome = applyChange(state, change, now());
   if (outcome.faults !== undefined) throw new RejectedChangeError(outcome.faults);
@@ -115,7 +119,11 @@ export class MemberDriver {
     return this.#state;
   }
 
-  /** Applies a change at once. @throws {RejectedChangeError} */
+  /**
+   * Applies a change at once.
+   *
+   * @throws {RejectedChangeError}
+   */
   apply(change: MemberChange): AcceptedChange {
     const before = this.#state;
     const accepted = applyOrThrow(before, change);

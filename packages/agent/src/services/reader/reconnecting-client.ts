@@ -105,7 +105,11 @@ export class ReconnectingClient {
     this.#firstAttempt();
   }
 
-  /** Runs one connection until it ends. @throws the error that ended the connection. */
+  /**
+   * Runs one connection until it ends.
+   *
+   * @throws the error that ended the connection.
+   */
   async #runConnection(client: RpcClient, onReady: () => void): Promise<void> {
     let unsubscribe = (): void => {};
     // Use a removable listener instead of awaiting `client.closed`. A client that the caller

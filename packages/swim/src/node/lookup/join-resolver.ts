@@ -3,7 +3,11 @@ import type { JoinTarget } from "../../exchange/join.ts";
 import { resolveJoinAddress } from "./resolve-join-address.ts";
 import type { Transport } from "../transport/transport.ts";
 
-/** Resolves `[name/]host[:port]` to endpoints. @throws {SwimError} if resolution fails. */
+/**
+ * Resolves `[name/]host[:port]` to endpoints.
+ *
+ * @throws {SwimError} if resolution fails.
+ */
 export type JoinResolver = (
   text: string,
   signal: AbortSignal | undefined,

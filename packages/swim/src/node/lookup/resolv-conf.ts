@@ -36,7 +36,9 @@ export function firstNameServer(resolverFile: string): Endpoint | undefined {
 }
 
 /**
- * Returns the first name server in the file. @throws the system error if the file is unreadable.
+ * Returns the first name server in the file.
+ *
+ * @throws the system error if the file is unreadable.
  */
 export async function readFirstNameServer(path: string): Promise<Endpoint | undefined> {
   return firstNameServer(await readStart(path));

@@ -61,7 +61,9 @@ export interface TransportSimulation {
   /** Returns a random number in [0, 1). It is never used for keys or nonces. */
   readonly random: () => number;
   /**
-   * Resolves `[name/]host[:port]`. @throws {SwimError} if the simulated network has no such host.
+   * Resolves `[name/]host[:port]`.
+   *
+   * @throws {SwimError} if the simulated network has no such host.
    */
   resolve(text: string): readonly JoinTarget[];
 }
