@@ -137,7 +137,7 @@ async function ownership(start) {
   );
   const writers = () =>
     members.filter(({ output }) => /writes the report(?![^]*stops)/.test(output));
-  await waitBeside(
+  await waitWithOutput(
     () =>
       writers().length === 1 &&
       members.every(({ output }) => output.includes("user:42 belongs to")),
@@ -147,7 +147,7 @@ async function ownership(start) {
 
   writer.killGroup();
 
-  await waitBeside(() => writers().some((member) => member !== writer), members);
+  await waitWithOutput(() => writers().some((member) => member !== writer), members);
 }
 
 async function health(start) {
@@ -180,7 +180,7 @@ async function workers(start) {
   const seed = await freeAddress();
   const watcher = await startWatcher(start, seed);
   const primary = start("workers.mjs", "127.0.0.1", seed);
-  await waitBeside(
+  await waitWithOutput(
     () => watcher.output.match(/^member-join .*-\d+$/gm)?.length === 2,
     [watcher, primary],
   );
@@ -188,29 +188,32 @@ async function workers(start) {
   for (const [, pid] of watcher.output.matchAll(/^member-join .*-(\d+)$/gm))
     process.kill(Number(pid), "SIGINT");
 
-  await waitBeside(() => watcher.output.match(/^member-leave/gm)?.length === 2, [watcher, primary]);
+  await waitWithOutput(
+    () => watcher.output.match(/^member-leave/gm)?.length === 2,
+    [watcher, primary],
+  );
 }
 
 async function service(start) {
   const seed = await freeAddress();
   const watcher = await startWatcher(start, seed);
   const program = start("service.mjs", "web", "127.0.0.1:0", seed);
-  await waitBeside(() => program.output.includes("serves"), [program]);
+  await waitWithOutput(() => program.output.includes("serves"), [program]);
 
   // Send SIGINT twice, because `node --watch` and nodemon forward a second signal while the service
   // is draining. The service must still leave gracefully.
   program.killGroup("SIGINT");
-  await waitBeside(() => watcher.output.includes("draining web\n"), [watcher]);
+  await waitWithOutput(() => watcher.output.includes("draining web\n"), [watcher]);
   program.killGroup("SIGINT");
 
   await program.succeeds();
-  await waitBeside(() => watcher.output.includes("member-leave web\n"), [watcher]);
+  await waitWithOutput(() => watcher.output.includes("member-leave web\n"), [watcher]);
 }
 
 async function client(start) {
   const bind = await freeAddress();
   const server = start("service.mjs", "web", bind);
-  await waitBeside(() => server.output.includes("serves"), [server]);
+  await waitWithOutput(() => server.output.includes("serves"), [server]);
 
   const program = start("client.mjs", bind);
 
@@ -229,11 +232,11 @@ async function besideAgent(start) {
   };
   const agent = startAgent();
   const program = start(env, "beside-agent.mjs");
-  await waitBeside(() => program.output.includes("registered"), [program, agent]);
+  await waitWithOutput(() => program.output.includes("registered"), [program, agent]);
 
   agent.killGroup();
   const restarted = startAgent();
-  await waitBeside(() => /registered[^]*registered/.test(program.output), [program, restarted]);
+  await waitWithOutput(() => /registered[^]*registered/.test(program.output), [program, restarted]);
   assert.match(await callStock(), /^in stock/);
 
   program.killGroup("SIGTERM");
@@ -273,7 +276,7 @@ async function values(start, project) {
 /** Starts a member that prints membership events. */
 export async function startWatcher(start, bind) {
   const watcher = start("watcher.mjs", bind);
-  await waitBeside(() => watcher.output.includes("member-join watcher"), [watcher]);
+  await waitWithOutput(() => watcher.output.includes("member-join watcher"), [watcher]);
   return watcher;
 }
 
@@ -290,7 +293,7 @@ export function startProgram([command, ...args], cwd, extraEnv = {}) {
   const program = {
     output: "",
     async succeeds() {
-      await waitBeside(() => status !== undefined, [program]);
+      await waitWithOutput(() => status !== undefined, [program]);
       assert.equal(status, 0, program.output);
     },
     killGroup(signal = "SIGKILL") {
@@ -313,7 +316,7 @@ export function startProgram([command, ...args], cwd, extraEnv = {}) {
  * Waits until `condition`, which may be async, is true. On timeout, the error message includes the
  * output of `programs`.
  */
-export function waitBeside(condition, programs) {
+export function waitWithOutput(condition, programs) {
   return until(condition, WAIT_TIMEOUT_MS).catch((cause) => {
     const outputs = programs.map(({ output }) => output).join("\n---\n");
     throw new Error(`${cause.message}. Program output:\n${outputs}`, { cause });

@@ -7,7 +7,7 @@ import { cpSync, mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout } from "node:timers/promises";
 import { freePort } from "@x/test-support";
-import { freeAddress, startProgram, startWatcher, waitBeside } from "./node-program.mjs";
+import { freeAddress, startProgram, startWatcher, waitWithOutput } from "./node-program.mjs";
 import { root } from "./prepare.mjs";
 
 const NAMES = ["ip-10-0-1-185.eu-west-1.compute.internal", "second", "third"];
@@ -82,7 +82,7 @@ async function proxy({ start, seed, watcher }) {
     watcher,
     async start(name, bind) {
       const program = start("service.mjs", name, bind, seed);
-      await waitBeside(() => program.output.includes("serves"), [program]);
+      await waitWithOutput(() => program.output.includes("serves"), [program]);
       return program;
     },
     request: async () => assert.ok(NAMES.includes((await call(port, "/")).trim())),
@@ -124,7 +124,7 @@ async function injectFaults(service) {
     each.program.killGroup(signal);
   };
   const hasFailed = ({ name }) =>
-    waitBeside(() => watcher.output.includes(`member-failed ${name}\n`), [watcher]);
+    waitWithOutput(() => watcher.output.includes(`member-failed ${name}\n`), [watcher]);
   try {
     for (const each of processes) {
       each.isUp = false;
@@ -143,7 +143,7 @@ async function injectFaults(service) {
     await service.duringPause?.(ports);
     paused.program.killGroup("SIGCONT");
     paused.isUp = true;
-    await waitBeside(() => service.hasCaughtUp?.(ports) ?? true, [paused.program]);
+    await waitWithOutput(() => service.hasCaughtUp?.(ports) ?? true, [paused.program]);
     // Keep sending requests while the resumed process rejoins the cluster.
     await setTimeout(2_000);
   } finally {
@@ -162,7 +162,7 @@ async function call(port, path, options = {}) {
 }
 
 async function listening(program, port) {
-  await waitBeside(
+  await waitWithOutput(
     () =>
       fetch(`http://127.0.0.1:${port}/`)
         .then(

@@ -57,7 +57,7 @@ describe.skipIf(chromiumPath === undefined)("the dashboard with 2,000 members", 
   });
 
   it("reports a possible network partition", async () => {
-    server.tellPartition(members.filter(({ status }) => status === "failed"));
+    server.emitPartition(members.filter(({ status }) => status === "failed"));
     const timeline = page.getByRole("region", { name: "Timeline" });
     await timeline.getByText("100 members failed together: possible network partition").waitFor();
   });

@@ -1,6 +1,6 @@
 /**
- * `node shop.mjs ID PORT AGENT`: a web server that responds with its ID. It registers itself through
- * the Consul-compatible API. AGENT is the agent's `-consul-addr`.
+ * `node shop.mjs ID PORT AGENT`: a web server that responds with its ID. It registers itself
+ * through the Consul-compatible API. AGENT is the agent's `-consul-addr`.
  */
 import { once } from "node:events";
 import { createServer } from "node:http";

@@ -346,12 +346,12 @@ describe("JoinQueue (Serf specification §6.2)", () => {
     joins.join([target], { ignoreOldEvents: true }, 0, () => undefined);
     joins.join([target], { ignoreOldEvents: false }, 0, () => undefined);
     expect(parts.swim.joins).toHaveLength(1);
-    expect(joins.takeOldEvents([])).toBe("skip-all");
+    expect(joins.takeOldEventPolicy([])).toBe("skip-all");
 
     parts.swim.joins[0]?.settled({ joinedCount: 1, failures: [] });
 
     expect(parts.swim.joins).toHaveLength(2);
-    expect(joins.takeOldEvents([])).toBe("replay");
+    expect(joins.takeOldEventPolicy([])).toBe("replay");
   });
 
   it.each(["leaving", "left", "shutdown"] as const)("rejects a join in state %s", (state) => {

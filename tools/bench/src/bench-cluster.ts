@@ -104,7 +104,10 @@ export class BenchCluster {
     return this.members.at(index % this.members.length) ?? this.first;
   }
 
-  /** Kills an agent, restarts it with the same name and ports, and waits until the cluster has converged. */
+  /**
+   * Kills an agent, restarts it with the same name and ports, and waits until the cluster has
+   * converged.
+   */
   async restart(member: BenchMember): Promise<void> {
     const { program, node, bindPort, rpcPort } = member.agent;
     await member.agent.kill();

@@ -14,7 +14,7 @@ export async function measure(
   random: () => number,
 ): Promise<FaultFigures> {
   const { members } = cluster;
-  const failuresBefore = new Map(members.map((member) => [member, member.calledFailed.length]));
+  const failuresBefore = new Map(members.map((member) => [member, member.declaredFailed.length]));
   const cpuBefore = total(members.map(({ cpuMs }) => cpuMs));
   const datagramsBefore = total(members.map(({ host }) => host.datagramsSent));
   const start = performance.now();
@@ -61,7 +61,7 @@ function countFalsePositives(
 ): number {
   const names = new Set(healthy.map(({ name }) => name));
   return healthy.flatMap((member) =>
-    member.calledFailed.slice(before.get(member)).filter((name) => names.has(name)),
+    member.declaredFailed.slice(before.get(member)).filter((name) => names.has(name)),
   ).length;
 }
 

@@ -17,7 +17,7 @@ export class FaultMember {
    * The names of the members that this agent has declared failed, with one entry for each time that
    * a `member-failed` event named the member.
    */
-  readonly calledFailed: string[] = [];
+  readonly declaredFailed: string[] = [];
   readonly #program: Program;
   readonly #directory: string;
   #process: ChildProcess | undefined;
@@ -124,7 +124,7 @@ export class FaultMember {
       for await (const event of client.events("user,member-failed")) {
         if (event.kind === "user") this.heard.add(event.name);
         else if ("members" in event) {
-          this.calledFailed.push(...event.members.map(({ name }) => name));
+          this.declaredFailed.push(...event.members.map(({ name }) => name));
         }
       }
     } catch (error) {

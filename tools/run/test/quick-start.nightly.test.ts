@@ -1,6 +1,7 @@
 /**
- * Runs the README's quick start from an archive of the last commit, on a host that has only Node, npm
- * and standard utilities. The host imitates some properties of macOS, but its kernel is still Linux.
+ * Runs the README's quick start from an archive of the last commit, on a host that has only Node,
+ * npm and standard utilities. The host imitates some properties of macOS, but its kernel is still
+ * Linux.
  */
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";

@@ -36,7 +36,7 @@ export interface Spread {
  * A line in the HTML report's log of the watched member, which is the member named by the
  * scenario's `watch` setting.
  */
-export interface StoryLine {
+export interface WatchLogLine {
   readonly atMs: number;
   readonly by: string;
   readonly text: string;
@@ -61,7 +61,7 @@ export interface MeasurementOptions {
 export class Measurements {
   readonly samples: Sample[] = [];
   readonly spreads: Spread[] = [];
-  readonly story: StoryLine[] = [];
+  readonly story: WatchLogLine[] = [];
   /**
    * For each active or recently ended fault, the names of the members that it affects. Declaring
    * one of these members dead does not count as a false positive.
@@ -71,7 +71,7 @@ export class Measurements {
   /**
    * How many times a running member was declared dead while it was affected by an injected fault.
    */
-  troubledDeaths = 0;
+  faultAffectedDeaths = 0;
   suspicions = 0;
   refutations = 0;
   queryAnswers: { readonly asked: number; answers: number }[] = [];
@@ -183,7 +183,7 @@ export class Measurements {
   #died(observer: string, subject: string, nowMs: number): void {
     if (this.#recordReceipt("crash", subject, observer, nowMs)) return;
     if (!this.#attached().views.isUp(subject)) return;
-    if ([...this.troubles].some((names) => names.includes(subject))) this.troubledDeaths += 1;
+    if ([...this.troubles].some((names) => names.includes(subject))) this.faultAffectedDeaths += 1;
     else this.falseDeaths += 1;
   }
 

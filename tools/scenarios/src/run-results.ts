@@ -16,7 +16,7 @@ export interface Figures {
   readonly suspicions: number;
   readonly refutations: number;
   readonly falseDeaths: number;
-  readonly troubledDeaths: number;
+  readonly faultAffectedDeaths: number;
   /** The mean number of UDP datagrams that a member sent per second. */
   readonly datagramsPerMemberSecond: number;
   /** The mean number of bytes that a member sent per second, over both UDP and TCP. */
@@ -56,7 +56,7 @@ export function figuresOf(outcome: Outcome): Figures {
     suspicions: measurements.suspicions,
     refutations: measurements.refutations,
     falseDeaths: measurements.falseDeaths,
-    troubledDeaths: measurements.troubledDeaths,
+    faultAffectedDeaths: measurements.faultAffectedDeaths,
     datagramsPerMemberSecond: rounded(total.datagramsSent / memberSeconds),
     bytesPerMemberSecond: rounded(
       (total.datagramBytesSent + total.streamBytesSent) / memberSeconds,
@@ -108,7 +108,10 @@ export function figuresText(results: Figures): string {
       `${results.agreeing} of ${results.up}, ${ms(results.agreedMs)} after the last fault`,
     ],
     ["suspicions", `${results.suspicions}, refuted ${results.refutations}`],
-    ["false deaths", `${results.falseDeaths}, of members in trouble ${results.troubledDeaths}`],
+    [
+      "false deaths",
+      `${results.falseDeaths}, of members in trouble ${results.faultAffectedDeaths}`,
+    ],
     [
       "traffic",
       `${results.datagramsPerMemberSecond} datagrams, ${results.bytesPerMemberSecond} bytes per member and second`,

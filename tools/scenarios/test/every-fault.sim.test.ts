@@ -31,7 +31,7 @@ describe("random scenarios with every kind of fault and mixed protocol versions"
         if (scenario.network.udpBlocked === true) campaign.count("UDP blocked");
         campaign.count("suspicions", measurements.suspicions);
         campaign.count("refutations", measurements.refutations);
-        campaign.count("deaths", measurements.troubledDeaths + measurements.falseDeaths);
+        campaign.count("deaths", measurements.faultAffectedDeaths + measurements.falseDeaths);
         campaign.count("news", measurements.spreads.length);
       });
     },

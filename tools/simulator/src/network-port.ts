@@ -12,7 +12,7 @@ export interface StreamHandle {
    * Whether the core should still receive this stream's events. It becomes false when the core
    * closes or resets the stream, or when the stream fails.
    */
-  readonly isHeard: boolean;
+  readonly deliversEvents: boolean;
   /** Notifies the stream that the core has handled an event. */
   handleDelivered(event: StreamEvent): void;
 }

@@ -254,7 +254,7 @@ export class SimulatedMember<
         this.core.handleDatagramFailure(input.failure, nowMs);
         break;
       case "stream":
-        if (!input.stream.isHeard) return this.#arm();
+        if (!input.stream.deliversEvents) return this.#arm();
         this.core.handleStream(input.event, nowMs);
         input.stream.handleDelivered(input.event);
         break;

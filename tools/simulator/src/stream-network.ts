@@ -107,7 +107,7 @@ export class StreamNetwork {
   close(port: NetworkPort, streamId: StreamId): void {
     const side = this.#find(port, streamId);
     if (side === undefined) return;
-    side.isHeard = false;
+    side.deliversEvents = false;
     if (side.state === "dialling") return this.#release(side);
     side.state = "closing";
     side.isEndPending = true;
@@ -118,7 +118,7 @@ export class StreamNetwork {
   reset(port: NetworkPort, streamId: StreamId): void {
     const side = this.#find(port, streamId);
     if (side === undefined) return;
-    side.isHeard = false;
+    side.deliversEvents = false;
     this.#release(side);
     this.#sendReset(side);
   }
@@ -129,7 +129,7 @@ export class StreamNetwork {
    */
   abandon(port: NetworkPort, scope: "process" | "machine"): void {
     for (const side of this.#sides[port.index]?.values() ?? []) {
-      side.isHeard = false;
+      side.deliversEvents = false;
       if (scope === "process" && this.#canPump(side)) {
         const rest = side.takePending();
         this.#sendAll(side, rest.subarray(0, port.random.below(rest.length + 1)));
@@ -249,7 +249,7 @@ export class StreamNetwork {
       offset += chunk.length;
       if (side.peer !== undefined) side.peer.unreadBytes += chunk.length;
       this.#schedule(side, (peer) => {
-        if (peer.state === "open" && peer.isHeard) {
+        if (peer.state === "open" && peer.deliversEvents) {
           peer.port.traffic.streamBytesReceived += chunk.length;
           this.#notify(peer, { kind: "data", streamId: peer.streamId, bytes: chunk });
         } else {
@@ -324,7 +324,7 @@ export class StreamNetwork {
   }
 
   #notify(side: StreamSide, event: StreamEvent): void {
-    if (side.isHeard) side.port.receiveStreamEvent(event, side);
+    if (side.deliversEvents) side.port.receiveStreamEvent(event, side);
   }
 
   /** Whether TCP can make progress. Both directions must work, because data needs ACKs. */
@@ -369,7 +369,7 @@ export class StreamNetwork {
 
   #find(port: NetworkPort, streamId: StreamId): StreamSide | undefined {
     const side = this.#sides[port.index]?.get(streamId);
-    return side?.isHeard === true ? side : undefined;
+    return side?.deliversEvents === true ? side : undefined;
   }
 
   #cancelTimers(side: StreamSide): void {

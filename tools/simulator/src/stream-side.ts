@@ -38,7 +38,7 @@ export class StreamSide implements StreamHandle {
   retryCount = 0;
   retry: TimedEvent | undefined = undefined;
   dialDeadline: TimedEvent | undefined = undefined;
-  isHeard = true;
+  deliversEvents = true;
   readonly #delivered: (side: StreamSide, event: StreamEvent) => void;
 
   constructor(options: {
@@ -61,7 +61,7 @@ export class StreamSide implements StreamHandle {
   }
 
   handleDelivered(event: StreamEvent): void {
-    if (event.kind === "failed") this.isHeard = false;
+    if (event.kind === "failed") this.deliversEvents = false;
     if (event.kind === "data") this.unreadBytes -= event.bytes.length;
     this.#delivered(this, event);
   }

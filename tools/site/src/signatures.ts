@@ -1,4 +1,6 @@
-/** Prints exported declarations without their bodies and private members, as a `.d.ts` file would. */
+/**
+ * Prints exported declarations without their bodies and private members, as a `.d.ts` file would.
+ */
 import ts from "typescript-5";
 import { checker, descriptionOf, exportedSymbol, isPublic } from "./typescript-program.ts";
 

@@ -3,7 +3,9 @@ import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { root } from "../../run/workspace.mjs";
 
-/** Converts a pattern to the source of a regular expression, with `wildcard` in place of each `*`. */
+/**
+ * Converts a pattern to the source of a regular expression, with `wildcard` in place of each `*`.
+ */
 function patternSource(pattern: string, wildcard: string): string {
   return pattern.replaceAll(/[^\w*]/g, String.raw`\$&`).replaceAll(/\*+/g, wildcard);
 }
@@ -30,8 +32,8 @@ const ALL_FILES = filesUnder("").sort();
 /**
  * Lists the files that `.gitignore` does not exclude, as paths relative to the project's root.
  *
- * @param pathspecs - as for `git ls-files`: `*` also matches `/`, and a directory matches all of its
- *   files. Default: every file.
+ * @param pathspecs - as for `git ls-files`: `*` also matches `/`, and a directory matches all of
+ *   its files. Default: every file.
  */
 export function files(...pathspecs: readonly string[]): string[] {
   const sources = pathspecs.map((pathspec) => patternSource(pathspec, ".*"));

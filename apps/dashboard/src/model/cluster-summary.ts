@@ -156,7 +156,7 @@ export function caveatsOf({ counts, status }: ClusterModel): readonly string[] {
 }
 
 /** A status sentence about service health, for the headline. */
-export interface ServiceFact extends Pick<Summary, "tone" | "sentence"> {
+export interface ServiceStatus extends Pick<Summary, "tone" | "sentence"> {
   /**
    * Whether the sentence reports an outage, meaning a service with no usable instance. The headline
    * shows outages before member failures.
@@ -165,7 +165,7 @@ export interface ServiceFact extends Pick<Summary, "tone" | "sentence"> {
 }
 
 /** Summarises service health, most severe first. Empty if no services are known. */
-export function serviceFactsOf(model: ClusterModel): readonly ServiceFact[] {
+export function serviceFactsOf(model: ClusterModel): readonly ServiceStatus[] {
   const { counts, status } = model;
   const services = knownServices(model);
   const [worst] = services;
@@ -186,8 +186,8 @@ export function serviceFactsOf(model: ClusterModel): readonly ServiceFact[] {
  * If anything is wrong, only the sentences about problems are returned, most severe first. A
  * sentence such as "All 5 members are alive" could make a user overlook that a service is down.
  */
-export function factsOf(model: ClusterModel): readonly (Summary | ServiceFact)[] {
-  const rank = (item: Summary | ServiceFact): number =>
+export function factsOf(model: ClusterModel): readonly (Summary | ServiceStatus)[] {
+  const rank = (item: Summary | ServiceStatus): number =>
     "isOutage" in item && item.isOutage ? -1 : TONE_ORDER.indexOf(item.tone);
   const statuses = [...serviceFactsOf(model), summaryOf(model)];
   const problems = statuses.filter(({ tone }) => tone !== "calm");
@@ -225,7 +225,7 @@ function knownServices({ services, status }: ClusterModel): readonly ServiceView
  * their traffic goes to the same kind of last-resort fallback, such as critical instances, or if it
  * goes nowhere.
  */
-function outagesOf(services: readonly ServiceView[]): readonly ServiceFact[] {
+function outagesOf(services: readonly ServiceView[]): readonly ServiceStatus[] {
   return [undefined, ...LAST_RESORTS].flatMap((lastResort) => {
     const affected = services.filter(
       (each) => each.usableCount === 0 && each.lastResort === lastResort,
@@ -242,7 +242,7 @@ function outagesOf(services: readonly ServiceView[]): readonly ServiceFact[] {
   });
 }
 
-function degradationsOf(services: readonly ServiceView[]): readonly ServiceFact[] {
+function degradationsOf(services: readonly ServiceView[]): readonly ServiceStatus[] {
   const affected = services.filter(({ health }) => health === "degraded");
   const [only] = affected;
   if (only === undefined) return [];

@@ -7,7 +7,7 @@ import {
   caveatsOf,
   factsOf,
   type Quiet,
-  type ServiceFact,
+  type ServiceStatus,
   type Summary,
 } from "../model/cluster-summary.ts";
 import type { TimelineEntry } from "../model/timeline.ts";
@@ -216,7 +216,7 @@ function Subject({ entry }: { readonly entry: TimelineEntry }): ComponentChild {
 }
 
 /** Formats a status as plain text, for screen readers and the disconnected view. */
-function plainText(fact: Summary | ServiceFact): string {
+function plainText(fact: Summary | ServiceStatus): string {
   if (!("named" in fact)) return fact.sentence;
   const { named, sentence, unnamedCount } = fact;
   const names = named.map(({ name }) => name).join(", ");

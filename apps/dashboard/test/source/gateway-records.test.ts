@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { readHappening, readStatus } from "../../src/source/http/gateway-records.ts";
+import { readActivity, readStatus } from "../../src/source/http/gateway-records.ts";
 
 describe("gateway record parsing", () => {
   it.each(["member-suspected", "suspicion-refuted", "member-partition", "member-partition-healed"])(
@@ -7,7 +7,7 @@ describe("gateway record parsing", () => {
     (event) => {
       const time = "2026-01-02T03:04:05.000Z";
 
-      expect(readHappening({ event, time, members: [{ name: "a" }, { name: "b" }] }, 0)).toEqual(
+      expect(readActivity({ event, time, members: [{ name: "a" }, { name: "b" }] }, 0)).toEqual(
         expect.objectContaining({ kind: event, atMs: Date.parse(time), names: ["a", "b"] }),
       );
     },
@@ -22,6 +22,6 @@ describe("gateway record parsing", () => {
   });
 
   it("ignores unknown kinds of event", () => {
-    expect(readHappening({ event: "member-promoted", members: [] }, 0)).toBeUndefined();
+    expect(readActivity({ event: "member-promoted", members: [] }, 0)).toBeUndefined();
   });
 });

@@ -101,7 +101,7 @@ export class FakeGateway {
   }
 
   /** Emits a partition event for the members. */
-  tellPartition(members: readonly FakeMember[]): void {
+  emitPartition(members: readonly FakeMember[]): void {
     this.tell("/v1/events", [
       { event: "member-partition", members: members.map((each) => this.#listed(each)) },
     ]);

@@ -19,7 +19,7 @@ export interface ReconnectingWriterOptions {
    * when the receiver goes away.
    */
   readonly reopen: () => Promise<Writable>;
-  readonly lossLine: (count: number) => string;
+  readonly formatDroppedLine: (count: number) => string;
 }
 
 /**
@@ -52,9 +52,9 @@ export class ReconnectingWriter {
       return;
     }
     if (this.#droppedCount > 0) {
-      const lossLine = this.#options.lossLine(this.#droppedCount);
+      const notice = this.#options.formatDroppedLine(this.#droppedCount);
       this.#droppedCount = 0;
-      this.#pending.add(lossLine, Buffer.byteLength(lossLine));
+      this.#pending.add(notice, Buffer.byteLength(notice));
     }
     this.#pending.add(line, bytes);
     this.#flush();

@@ -72,7 +72,7 @@ function singleSink(
 ): LogSink {
   const lines = new ReconnectingWriter(output, {
     reopen,
-    lossLine: (count) => format(lossRecord(count)),
+    formatDroppedLine: (count) => format(lossRecord(count)),
   });
   return { write: (record) => lines.write(format(record)), close: () => lines.close() };
 }

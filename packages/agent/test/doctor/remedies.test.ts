@@ -19,7 +19,7 @@ describe("the doctor's remedy", () => {
         setAside: [],
       };
 
-      expect(brief({ host: { ...host, unwritable }, fileFaults: fileErrors })).toEqual([
+      expect(brief({ host: { ...host, unwritable }, stateFileErrors: fileErrors })).toEqual([
         `file-not-writable a: ${command}`,
       ]);
     },

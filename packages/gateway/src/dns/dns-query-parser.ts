@@ -61,8 +61,8 @@ export interface DnsQuery {
 }
 
 /** An invalid packet. `code` is the response code, or `undefined` to drop the packet. */
-export class DnsFault extends Error {
-  override readonly name = "DnsFault";
+export class DnsQueryError extends Error {
+  override readonly name = "DnsQueryError";
   readonly code: number | undefined;
 
   constructor(code: number | undefined) {
@@ -71,28 +71,28 @@ export class DnsFault extends Error {
   }
 }
 
-/** @throws {DnsFault} if the packet is malformed or is not a standard query. */
+/** @throws {DnsQueryError} if the packet is malformed or is not a standard query. */
 export function parseQuery(packet: Buffer): DnsQuery {
   // Never reply to a response, because that could cause a packet loop.
   if (packet.length < HEADER_BYTES || (packet.readUInt16BE(2) & 0x8000) !== 0) {
-    throw new DnsFault(undefined);
+    throw new DnsQueryError(undefined);
   }
   const flags = packet.readUInt16BE(2) & 0x7900;
-  if ((flags & 0x7800) !== 0) throw new DnsFault(responseCode.notImplemented);
-  if (packet.readUInt16BE(4) !== 1) throw new DnsFault(responseCode.formatError);
+  if ((flags & 0x7800) !== 0) throw new DnsQueryError(responseCode.notImplemented);
+  if (packet.readUInt16BE(4) !== 1) throw new DnsQueryError(responseCode.formatError);
   const labels: string[] = [];
   let offset = HEADER_BYTES;
   for (;;) {
     const length = packet[offset];
     // The first name of a packet cannot be compressed, since no other name comes before it.
     if (length === undefined || length > LABEL_BYTE_LIMIT) {
-      throw new DnsFault(responseCode.formatError);
+      throw new DnsQueryError(responseCode.formatError);
     }
     const start = offset + 1;
     offset = start + length;
     // The type and the class follow the name.
     if (offset + 4 > packet.length || offset - HEADER_BYTES > NAME_BYTE_LIMIT) {
-      throw new DnsFault(responseCode.formatError);
+      throw new DnsQueryError(responseCode.formatError);
     }
     if (length === 0) break;
     labels.push(decodeName(packet, start, offset));

@@ -3,7 +3,7 @@ import { unmappedAddress } from "@x/swim/address/internal";
 import type { ClusterCatalogue, ServiceList } from "../agent/cluster-agent.ts";
 import { dnsLimits } from "./dns-limits.ts";
 import {
-  DnsFault,
+  DnsQueryError,
   type DnsQuery,
   parseQuery,
   recordType,
@@ -85,7 +85,7 @@ export class DnsResponder {
     try {
       question = parseQuery(packet);
     } catch (error) {
-      if (!(error instanceof DnsFault)) throw error;
+      if (!(error instanceof DnsQueryError)) throw error;
       return error.code === undefined ? undefined : writeErrorResponse(packet, error.code);
     }
     const answer: DnsResponse =

@@ -102,7 +102,7 @@ export class HttpGate {
    * Like `waitForTimeSlice`, but always yields to the event loop first. If several requests resume
    * at the same moment, this makes them build their responses one at a time.
    */
-  takeTurnAlone(): Promise<void> {
+  yieldThenWaitForTimeSlice(): Promise<void> {
     return this.#timeSlicer.takeAlone();
   }
 

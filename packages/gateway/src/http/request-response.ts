@@ -16,7 +16,7 @@ export interface HttpRequest {
   readonly body: () => AsyncIterable<Uint8Array>;
   readonly client: HttpClient;
   /** When the server's certificate expires, in milliseconds since 1970; absent without HTTPS. */
-  readonly certificateEndMs?: number | undefined;
+  readonly certificateExpiryMs?: number | undefined;
 }
 
 /** The other end of a connection. */

@@ -11,7 +11,7 @@ export interface Call<Query, Body> {
   /** The agent, redacted according to the client's permissions. */
   readonly agent: ClusterAgent;
   /** The certificate's expiry time in Unix milliseconds; `undefined` without HTTPS. */
-  readonly certificateEndMs: number | undefined;
+  readonly certificateExpiryMs: number | undefined;
   /** The path parameters. */
   readonly params: Readonly<Record<string, string>>;
   readonly query: Query;

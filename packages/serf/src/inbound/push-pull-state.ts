@@ -96,7 +96,11 @@ export class PushPullState {
    *
    * @param joins - supplies the policy for old events, or `false` if the push/pull is not a join.
    */
-  merge(bytes: Uint8Array, joins: Pick<JoinQueue, "takeOldEvents"> | false, nowMs: number): void {
+  merge(
+    bytes: Uint8Array,
+    joins: Pick<JoinQueue, "takeOldEventPolicy"> | false,
+    nowMs: number,
+  ): void {
     const state = attempt(() => decodeMessageOf("push-pull", bytes));
     if (state instanceof WireError) {
       this.#context.report({ kind: "remote-state-rejected", message: state.message });
@@ -111,7 +115,7 @@ export class PushPullState {
     // not count as a sync with the cluster.
     const isSync = registry.size > 1 && (state.statusTimes?.size ?? 0) > 0;
     const mergeContext = {
-      oldEvents: joins === false ? undefined : joins.takeOldEvents(state.statusTimes ?? []),
+      oldEvents: joins === false ? undefined : joins.takeOldEventPolicy(state.statusTimes ?? []),
       // Ignore an implausibly high event clock. The peer's clock can become the minimum Lamport
       // time that this member delivers, so a huge value would block all events without an event ID.
       clockTime: isClockPlausible ? state.eventLamportTime : undefined,

@@ -77,7 +77,7 @@ export class JoinQueue {
    *
    * @param listed - the members in the state, by name.
    */
-  takeOldEvents(listed: Iterable<readonly [name: string, ...unknown[]]>): OldEventPolicy {
+  takeOldEventPolicy(listed: Iterable<readonly [name: string, ...unknown[]]>): OldEventPolicy {
     const { size } = this.#context.registry;
     const isIgnoring = this.#current?.ignoresOldEvents ?? this.#stillIgnoresOldEvents;
     if (size > 1) this.#stillIgnoresOldEvents = false;

@@ -2,8 +2,8 @@
  * Scatter-gather queries, the counterpart of `Query` and `handleQueryResponse` in HashiCorp Serf.
  *
  * In addition, a query tracks which members should respond, retries those that have not
- * (`reask.ts`), and ends as soon as all have responded. A query for a few named members is sent
- * directly instead of gossiped (`direct-query.ts`).
+ * (`gossip-query-retry.ts`), and ends as soon as all have responded. A query for a few named
+ * members is sent directly instead of gossiped (`direct-query.ts`).
  *
  * Deviation: responses are matched by Lamport time and query ID. In HashiCorp Serf, two queries
  * with the same Lamport time overwrite each other.
@@ -36,7 +36,7 @@ import {
   type QueryParameters,
   timeoutMsOf,
 } from "./query-parameters.ts";
-import { scheduleReasks } from "./reask.ts";
+import { scheduleRetries } from "./gossip-query-retry.ts";
 import { runsOnce } from "./retransmission.ts";
 import type { SerfContext } from "../serf-context.ts";
 import type { LamportTime } from "../serf-event.ts";
@@ -342,7 +342,7 @@ export class Queries {
       return;
     }
     this.#deliverLocally(message, encoded, nowMs);
-    if (parameters.probe === undefined) return scheduleReasks(context, query, nowMs);
+    if (parameters.probe === undefined) return scheduleRetries(context, query, nowMs);
     const onResponse = (response: QueryResponseMessage): void =>
       this.handleResponse(response, context.nowMs);
     sendProbe(context, parameters.probe, message, onResponse, nowMs);

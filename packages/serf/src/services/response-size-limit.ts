@@ -29,8 +29,8 @@ export function answerBytes(memberName: string): number {
 /**
  * Responds to a query, letting `buildResponse` use as many bytes as the query allows.
  *
- * @param buildResponse - builds a payload of at most `byteLimit` bytes, or returns `undefined` if it
- *   cannot serve the request.
+ * @param buildResponse - builds a payload of at most `byteLimit` bytes, or returns `undefined` if
+ *   it cannot serve the request.
  * @param onFailure - called if sending fails, for example after the deadline. The requester is
  *   expected to retry.
  * @returns whether `buildResponse` produced a payload.

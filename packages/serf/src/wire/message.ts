@@ -105,8 +105,8 @@ export const QueryFlag = {
    */
   direct: 0x100,
   /**
-   * Set on a query retry that is sent to many members (`queries/reask.ts`). It tells the recipients
-   * to add jitter to their responses.
+   * Set on a query retry that is sent to many members (`queries/gossip-query-retry.ts`). It tells
+   * the recipients to add jitter to their responses.
    */
   askedMany: 0x200,
   /**

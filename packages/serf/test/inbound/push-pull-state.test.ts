@@ -130,7 +130,7 @@ describe("PushPullState (Serf specification §8.4, §8.5)", () => {
 
     parts.pushPull.merge(
       state({ eventLamportTime: 46n, events }),
-      { takeOldEvents: () => "skip-all" },
+      { takeOldEventPolicy: () => "skip-all" },
       0,
     );
     parts.pushPull.merge(state({ eventLamportTime: 46n, events }), false, 0);
@@ -138,14 +138,14 @@ describe("PushPullState (Serf specification §8.4, §8.5)", () => {
     expect(parts.settle().story()).toEqual([]);
   });
 
-  it("passes the state's members to the join's takeOldEvents callback", () => {
+  it("passes the state's members to the join's takeOldEventPolicy callback", () => {
     const names: string[] = [];
-    const takeOldEvents = (listed: Iterable<readonly [string, ...unknown[]]>): "deliver" => {
+    const takeOldEventPolicy = (listed: Iterable<readonly [string, ...unknown[]]>): "deliver" => {
       for (const [name] of listed) names.push(name);
       return "deliver";
     };
 
-    new SerfParts().pushPull.merge(listing("a", "b"), { takeOldEvents }, 0);
+    new SerfParts().pushPull.merge(listing("a", "b"), { takeOldEventPolicy }, 0);
 
     expect(names).toEqual(["a", "b"]);
   });
@@ -155,7 +155,7 @@ describe("PushPullState (Serf specification §8.4, §8.5)", () => {
 
     parts.pushPull.merge(
       state({ eventLamportTime: 2n ** 64n - 1n }),
-      { takeOldEvents: () => "skip-all" },
+      { takeOldEventPolicy: () => "skip-all" },
       0,
     );
     parts.receive({
@@ -395,7 +395,7 @@ describe("a remote clock above MAX_UNCHECKED_TIME", () => {
   it.each([
     [
       "is adopted on a join, even several steps ahead",
-      { takeOldEvents: () => "deliver" },
+      { takeOldEventPolicy: () => "deliver" },
       2n * STEP_LIMIT,
       true,
     ],

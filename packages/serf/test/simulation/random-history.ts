@@ -77,13 +77,13 @@ class History {
       onEvent: (name, event, nowMs) => {
         const life = this.#lives.get(name);
         if (life !== undefined) this.checker.hear(life, event, nowMs);
-        else if (event.kind === "user") this.checker.atPlainMember.add(event.name);
+        else if (event.kind === "user") this.checker.eventsAtStandardPeer.add(event.name);
         this.#lists.hear(name, event);
       },
     });
     this.#recorder = new DatagramReplayer(this.#cluster, random.fork("recorder"));
     this.#mayBeAbsent = random.chance(0.15);
-    this.checker.hasPlainMember = random.chance(0.2);
+    this.checker.hasStandardPeer = random.chance(0.2);
     const networks = random.fork("network");
     this.#poorNetwork = networks.chance(0.5) ? networks.pick(POOR_NETWORKS) : undefined;
     if (this.#poorNetwork === undefined) return;
@@ -101,7 +101,7 @@ class History {
     const random = this.#random;
     const { simulation } = this.#cluster;
     for (let count = 2 + random.below(3); count > 0; count -= 1) this.#startNew();
-    if (this.checker.hasPlainMember) this.#startStandardPeer();
+    if (this.checker.hasStandardPeer) this.#startStandardPeer();
     this.#generateTraffic(random.pick([200, 1_000, 10_000]));
     this.#watch();
     for (let count = 0; count < ACTION_COUNT; count += 1) {

@@ -17,7 +17,7 @@ import { encodeName } from "../wire/utf8.ts";
 
 const VERSION_COUNT = 6;
 
-export interface Refusal {
+export interface ClaimRejection {
   readonly reason: ClaimRefusal;
   readonly message: string;
 }
@@ -52,7 +52,7 @@ export class ClaimValidator {
    * a member with incarnation 0 can never be declared dead, and a member whose name does not fit in
    * a packet stays suspect forever.
    */
-  validateAlive(claim: AliveMessage): Refusal | undefined {
+  validateAlive(claim: AliveMessage): ClaimRejection | undefined {
     if (claim.incarnation === 0) {
       return { reason: "incarnation-zero", message: "incarnation 0 is invalid" };
     }
@@ -81,7 +81,7 @@ export class ClaimValidator {
     { options, table }: CoreContext,
     known: number | undefined,
     claim: AliveMessage,
-  ): Refusal | undefined {
+  ): ClaimRejection | undefined {
     if (known !== undefined) {
       const record = table.record(known);
       const hasMoved = record.port !== claim.port || !record.hasAddress(claim.address);
@@ -103,7 +103,7 @@ export class ClaimValidator {
    * Rejects an address outside the allowed networks. Called for new members and for address
    * changes.
    */
-  validateNetwork(address: Uint8Array): Refusal | undefined {
+  validateNetwork(address: Uint8Array): ClaimRejection | undefined {
     if (this.#networks.allows(address)) return undefined;
     return {
       reason: "network-not-allowed",
@@ -120,7 +120,7 @@ export class ClaimValidator {
    *
    * Deviation: memberlist accepts any incarnation.
    */
-  validateAccusation(incarnation: number, known: number): Refusal | undefined {
+  validateAccusation(incarnation: number, known: number): ClaimRejection | undefined {
     if (incarnation !== MAX_INCARNATION && incarnation - known <= this.#incarnationJumpLimit) {
       return undefined;
     }
@@ -130,7 +130,7 @@ export class ClaimValidator {
     };
   }
 
-  #validateName(name: string): Refusal | undefined {
+  #validateName(name: string): ClaimRejection | undefined {
     // A UTF-16 code unit encodes to 1–3 bytes, so only borderline names need an exact byte count.
     const tooLong =
       name.length > this.#nameBytesLimit ||
@@ -150,7 +150,7 @@ export class ClaimValidator {
  * Checks the protocol version range. Missing versions are handled later: they are an error for a
  * new member, while a known member keeps its previous versions.
  */
-function validateVersions(versions: Uint8Array): Refusal | undefined {
+function validateVersions(versions: Uint8Array): ClaimRejection | undefined {
   const [min = 0, max = 0] = versions;
   if (versions.length < 3 || (min > 0 && max > 0 && min <= max)) return undefined;
   return {
@@ -164,7 +164,7 @@ export function hasAllVersions(versions: Uint8Array): boolean {
   return versions.length >= VERSION_COUNT;
 }
 
-function validateAddress(claim: AliveMessage): Refusal | undefined {
+function validateAddress(claim: AliveMessage): ClaimRejection | undefined {
   const { address } = claim;
   if ((address.length === 4 || address.length === 16) && isMemberAddress(address)) return undefined;
   return { reason: "invalid-address", message: "the address is not a valid member address" };

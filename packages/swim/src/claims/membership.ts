@@ -9,7 +9,7 @@
  *
  * Source: behaviour specification §3.
  */
-import { ClaimValidator, hasAllVersions, type Refusal } from "./claim-validator.ts";
+import { ClaimValidator, hasAllVersions, type ClaimRejection } from "./claim-validator.ts";
 import type { CoreContext } from "../core-context.ts";
 import { wasRecentlyUnreachable } from "./partitioned-accuser.ts";
 import type { Dissemination } from "../gossip/dissemination.ts";
@@ -416,7 +416,7 @@ export class Membership {
     this.#context.outbox.emit(event);
   }
 
-  #reportRefusal(name: string, refusal: Refusal, origin: ClaimOrigin): void {
+  #reportRefusal(name: string, refusal: ClaimRejection, origin: ClaimOrigin): void {
     this.#context.outbox.report({ kind: "claim-refused", name, source: origin.source, ...refusal });
   }
 
@@ -430,7 +430,7 @@ function channelOf({ encoded }: ClaimOrigin): ClaimChannel {
   return encoded === undefined ? "state" : "gossip";
 }
 
-function vetoRefusal(reason: string | undefined): Refusal | undefined {
+function vetoRefusal(reason: string | undefined): ClaimRejection | undefined {
   return reason === undefined ? undefined : { reason: "vetoed", message: reason };
 }
 

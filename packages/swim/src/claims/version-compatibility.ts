@@ -25,7 +25,7 @@ type Versions = Uint8Array;
 type CommonRange = [number, number, number, number];
 
 export type VersionCompatibility =
-  | { readonly kind: "agreed"; readonly isLeftOut: (node: PushPullNode) => boolean }
+  | { readonly kind: "agreed"; readonly isSkipped: (node: PushPullNode) => boolean }
   | { readonly kind: "refused"; readonly name: string; readonly message: string };
 
 /**
@@ -47,7 +47,7 @@ export function checkVersionCompatibility(
   }
   return {
     kind: "agreed",
-    isLeftOut: ({ versions }) => !hasAllVersions(versions) || !fits(versions, range),
+    isSkipped: ({ versions }) => !hasAllVersions(versions) || !fits(versions, range),
   };
 }
 

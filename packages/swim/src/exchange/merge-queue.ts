@@ -17,12 +17,12 @@ import { WireState, type PushPullMessage, type PushPullNode } from "../wire/inde
 export interface IncomingState {
   readonly message: PushPullMessage;
   readonly endpoint: Endpoint;
-  readonly isLeftOut: (node: PushPullNode) => boolean;
+  readonly isSkipped: (node: PushPullNode) => boolean;
   /**
    * The number of records at the start of the message to merge without rebroadcasting them, because
    * the rest of the cluster already has them.
    */
-  readonly oldCount?: number;
+  readonly skipGossipCount?: number;
   readonly merged: (nowMs: number) => void;
 }
 
@@ -55,7 +55,7 @@ export class MergeQueue {
   /**
    * Queues a remote state for merging.
    *
-   * @param incoming.isLeftOut - whether a record must be skipped because of its protocol versions.
+   * @param incoming.isSkipped - whether a record must be skipped because of its protocol versions.
    * @param incoming.merged - called once, after all records and the delegate state are merged.
    */
   add(incoming: IncomingState, nowMs: number): void {
@@ -99,7 +99,7 @@ export class MergeQueue {
   #mergeNode(entry: PushPullNode, merge: Merge, nowMs: number): void {
     const { options, outbox } = this.#context;
     const { endpoint } = merge;
-    if (merge.isLeftOut(entry)) {
+    if (merge.isSkipped(entry)) {
       const message =
         "its protocol versions are missing, or the other members do not understand them";
       const { name } = entry;
@@ -107,7 +107,7 @@ export class MergeQueue {
       return;
     }
     const { incarnation, name: node } = entry;
-    const origin = { source: endpoint, skipsGossip: merge.next <= (merge.oldCount ?? 0) };
+    const origin = { source: endpoint, skipsGossip: merge.next <= (merge.skipGossipCount ?? 0) };
     switch (entry.state) {
       case WireState.alive: {
         const { address, meta, versions } = entry;

@@ -205,10 +205,10 @@ export class PushPull {
           }
           settled(undefined, mergedMs);
         };
-        const oldCount =
+        const skipGossipCount =
           isFirstJoin && options.eagerGossip ? reply.nodes.length - REBROADCAST_RECORD_LIMIT : 0;
         const message = purpose === "catch-up" ? withoutSuspects(reply, options.name) : reply;
-        this.#merges.add({ message, endpoint, ...checked, oldCount, merged }, repliedMs);
+        this.#merges.add({ message, endpoint, ...checked, skipGossipCount, merged }, repliedMs);
       },
     };
     void new StreamExchange(this.#context, this.#streams, request, nowMs);

@@ -1,5 +1,6 @@
 /**
- * Measures failure detection: the time from a fault until every other member has logged the failure.
+ * Measures failure detection: the time from a fault until every other member has logged the
+ * failure.
  *
  * Each of the compared agent variants (subjects) reuses one cluster for all runs, which settles
  * while the other variants are measured. The clusters are never closed explicitly. Their agents are

@@ -10,7 +10,7 @@ import { condaProgram } from "../../../interop/src/conda-programs.ts";
 import { ourProgram, referenceProgram } from "../../../interop/src/programs.ts";
 import { pause } from "../cluster.ts";
 import type { TestHost } from "../namespace-network.ts";
-import type { Disturbance, Extras } from "./injected-faults.ts";
+import type { FaultScenario, Extras } from "./injected-faults.ts";
 import { Machine } from "./machine.ts";
 import { consulProduct, type Machines, type Product, serfProduct } from "./discovery-products.ts";
 import type { Outcome } from "./request-table.ts";
@@ -50,7 +50,7 @@ export interface Plan {
    * agent with `TUNED_CONFIG`). Other names are ignored.
    */
   readonly clusters: readonly string[];
-  readonly chosen: readonly Disturbance[];
+  readonly chosen: readonly FaultScenario[];
   readonly runs: number;
   /** The directory for log files. */
   readonly folder: string;
@@ -147,7 +147,7 @@ function victimOf({ webs }: Site, turn: number): Machine {
   return webs[turn % webs.length] as Machine;
 }
 
-async function measure(site: Site, disturbance: Disturbance, victim: Machine): Promise<Outcome> {
+async function measure(site: Site, disturbance: FaultScenario, victim: Machine): Promise<Outcome> {
   // Add jitter so that faults start at a random phase of the health check interval.
   await pause(1_000 * Math.random());
   let extras: Extras = {};

@@ -22,7 +22,7 @@ import { answers } from "./load-generator.ts";
 export type Extras = Readonly<Partial<Record<FigureName | "reloads", number>>>;
 
 /** A fault scenario, which produces one row of the results table. */
-export interface Disturbance {
+export interface FaultScenario {
   readonly name: string;
   readonly title: string;
   /** Selects the products that the fault applies to. Default: all products. */
@@ -137,7 +137,7 @@ async function withServices(
   await declare();
 }
 
-export const disturbances: readonly Disturbance[] = [
+export const disturbances: readonly FaultScenario[] = [
   {
     name: "service-killed",
     title: "A service crashes",

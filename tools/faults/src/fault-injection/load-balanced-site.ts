@@ -8,7 +8,7 @@ import type { Machine } from "./machine.ts";
 import { DNS_PORT, type Machines, type Product, serf } from "./discovery-products.ts";
 import { serverCountInTraefik, startTraefik, traefikOn } from "./traefik.ts";
 import { answers, type Routes, type Target } from "./load-generator.ts";
-import { type CheckAnswer, WEB_SERVER } from "./web-server.ts";
+import { type CheckResponse, WEB_SERVER } from "./web-server.ts";
 
 /** Must match the port in the HAProxy recipe's template. */
 const HAPROXY_PORT = 8080;
@@ -85,7 +85,7 @@ export class Site {
   }
 
   /** Changes every web server's health check response. Client requests are unaffected. */
-  async answerChecks(response: CheckAnswer): Promise<void> {
+  async answerChecks(response: CheckResponse): Promise<void> {
     for (const { host } of this.webs) {
       await (await fetch(`http://${host.address}/answer-checks/${response}`)).text();
     }

@@ -1,5 +1,5 @@
 /** The kind of response that a web server sends for `/health`. */
-export type CheckAnswer = "usual" | "busy" | "unavailable" | "folded" | "upgrade-once";
+export type CheckResponse = "usual" | "busy" | "unavailable" | "folded" | "upgrade-once";
 
 /**
  * The source of a standalone web server, which takes its port as an argument. SIGUSR2 toggles all

@@ -1,7 +1,7 @@
 /** Scenarios that verify the settings and flags of `serf agent`. */
 import { connectRpc } from "@x/agent/rpc-client";
 import { freePort, until } from "@x/test-support";
-import { answerTo, bytes, listen, memberOf, worked } from "./scenario-helpers.ts";
+import { queryResponses, bytes, listen, memberOf, worked } from "./scenario-helpers.ts";
 import type { Scenario } from "./scenario.ts";
 
 const keys = ["YWFhYWFhYWFhYWFhYWFhYQ==", "YmJiYmJiYmJiYmJiYmJiYg=="];
@@ -90,12 +90,13 @@ const member: Scenario = {
         await worked(client.userEvent("long", bytes("x".repeat(600)))),
         await worked(client.userEvent("too-long", bytes("x".repeat(800)))),
       ],
-      "key query_size_limit": await answerTo(client, {
+      "key query_size_limit": await queryResponses(client, {
         ...query,
         name: "count",
         payload: bytes("x".repeat(1_100)),
       }),
-      "key query_response_size_limit": (await answerTo(client, { ...query, name: "long" })).length,
+      "key query_response_size_limit": (await queryResponses(client, { ...query, name: "long" }))
+        .length,
     };
     agent.signal("SIGTERM");
     const exitCode = await agent.ends();

@@ -18,7 +18,7 @@ export async function memberOf(client: RpcClient, name: string): Promise<RpcMemb
 }
 
 /** Sends a query and returns the concatenated response payloads. */
-export async function answerTo(client: RpcClient, query: RpcQuery): Promise<string> {
+export async function queryResponses(client: RpcClient, query: RpcQuery): Promise<string> {
   let text = "";
   for await (const reply of client.query(query)) {
     if (reply.kind === "response") text += Buffer.from(reply.payload).toString();

@@ -84,7 +84,7 @@ export function compareWithSentinel(recipe: () => RedisGroup, faults: readonly F
 
       table[name] = { "with WAIT": lostByUs.length, plain: lostByPlain.length, ...lost };
       expect(lostByUs.filter((mark) => !lostByPlain.includes(mark))).toEqual([]);
-      if (fault.mayLoseMarks !== true) expect(lostByUs).toEqual([]);
+      if (fault.mayLoseConfirmedWrites !== true) expect(lostByUs).toEqual([]);
       expect(lost.dns).toBeLessThanOrEqual(fault.lossLimit ?? lost.sentinel + WRITES_OF_ONE_CHECK);
     },
   );

@@ -17,7 +17,7 @@ export interface Fault {
    * Whether writes that a replica has confirmed may be lost in this scenario, as they may be with
    * plain Sentinel too.
    */
-  readonly mayLoseMarks?: boolean;
+  readonly mayLoseConfirmedWrites?: boolean;
   /**
    * The maximum number of unconfirmed writes (those sent without Redis's `WAIT`) that may be lost
    * by clients that find the primary through DNS. The default is the number of writes lost by
@@ -126,7 +126,7 @@ export const ORDERS: readonly (readonly [Role, Role, Role])[] = [
 export function powerOutage(order: readonly [Role, Role, Role]): Fault {
   return {
     name: `a power cut, and the return of ${order.join(", ")}`,
-    mayLoseMarks: order[2] === "primary",
+    mayLoseConfirmedWrites: order[2] === "primary",
     async happen(group, primary, mark) {
       const [replica, stale] = group.othersThan(primary);
       // Sentinel would promote a random one of the restarted replicas. Make it prefer the stale

@@ -8,7 +8,9 @@ import { root } from "../../workspace.mjs";
 
 const NOBODY = 65_534;
 
-/** The programs on the `PATH` besides Node: npm, and utilities that both macOS and Linux provide. */
+/**
+ * The programs on the `PATH` besides Node: npm, and utilities that both macOS and Linux provide.
+ */
 const PROGRAMS =
   `npm npx awk basename bash cat chmod cp cut date dd dirname echo env false grep head
   id ln ls mkdir mkfifo mv od printenv printf readlink rm sed seq sh sleep sort tail tee test touch
@@ -45,8 +47,8 @@ export class MinimalHost {
   }
 
   /**
-   * Unpacks the last commit and installs its dependencies. The installation uses the caller's network
-   * and npm configuration, because the emulated host cannot reach a registry.
+   * Unpacks the last commit and installs its dependencies. The installation uses the caller's
+   * network and npm configuration, because the emulated host cannot reach a registry.
    */
   install(): void {
     for (const path of [this.#project, this.#bin, join(this.#directory, "private")]) {
@@ -73,7 +75,10 @@ export class MinimalHost {
     execFileSync("chown", ["-hR", `${NOBODY}:${NOBODY}`, this.#directory]);
   }
 
-  /** Starts a shell command in new network and PID namespaces. Killing it kills all of its descendants. */
+  /**
+   * Starts a shell command in new network and PID namespaces. Killing it kills all of its
+   * descendants.
+   */
   start(command: string): RunningProgram {
     const namespaces = ["--net", "--pid", "--mount-proc", "--kill-child"];
     // The final `exit` stops the shell from replacing itself with the command. The shell thus

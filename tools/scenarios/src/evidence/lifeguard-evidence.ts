@@ -52,7 +52,7 @@ export function lifeguardEvidence(): string {
 }
 
 /** The parameters of a simulation in which some members' packets are delayed. */
-export interface SlowStory {
+export interface SlowMemberScenario {
   readonly seed: number;
   readonly swim: SwimKnobs;
   readonly members?: number;
@@ -67,7 +67,7 @@ export interface SlowStory {
  * dead. `all` counts these events at every member, and `atHealthy` counts only the events at
  * healthy members.
  */
-export function slowMembers(scenario: SlowStory): { all: number; atHealthy: number } {
+export function slowMembers(scenario: SlowMemberScenario): { all: number; atHealthy: number } {
   const { seed, swim, members = MEMBERS, behindMs = DELAY_MS, durationMs = DURATION_MS } = scenario;
   const slow = Array.from({ length: scenario.slow ?? SLOW }, (_, index) => `m${1 + index * 7}`);
   const counted = { all: 0, atHealthy: 0 };

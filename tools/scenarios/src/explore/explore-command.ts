@@ -3,7 +3,7 @@ import { stderr, stdout } from "node:process";
 import { readArguments } from "../arguments.ts";
 import { ProgressLine } from "../progress.ts";
 import { exploreAll } from "./model-checker.ts";
-import { exploreSwim, type Failure, type Sightings } from "./random-exploration.ts";
+import { exploreSwim, type Failure, type EventCounts } from "./random-exploration.ts";
 import { runSeed } from "./random-scenario.ts";
 import type { Budget } from "./three-member-model.ts";
 
@@ -18,7 +18,7 @@ export function exploreCommand(args: readonly string[]): number {
 }
 
 function random({ from = 1, seeds = 300 }: Readonly<Record<string, number>>): number {
-  const nothing: Sightings = { faults: 0, suspicions: 0, refutations: 0, deaths: 0 };
+  const nothing: EventCounts = { faults: 0, suspicions: 0, refutations: 0, deaths: 0 };
   const [swim, serf] = [{ ...nothing }, { ...nothing }];
   const line = new ProgressLine();
   let failureCount = 0;
@@ -33,7 +33,7 @@ function random({ from = 1, seeds = 300 }: Readonly<Record<string, number>>): nu
     );
   }
   line.clear();
-  const text = (sightings: Sightings): string =>
+  const text = (sightings: EventCounts): string =>
     Object.entries(sightings)
       .map(([what, count]) => `${count} ${what}`)
       .join(", ");
@@ -45,14 +45,14 @@ function random({ from = 1, seeds = 300 }: Readonly<Record<string, number>>): nu
   return failureCount === 0 ? 0 : 1;
 }
 
-function exploreSerf(seed: number, sightings: Sightings): Failure | undefined {
+function exploreSerf(seed: number, sightings: EventCounts): Failure | undefined {
   const result = runSeed(seed);
   if ("smallest" in result) return result;
-  const { falseDeaths, refutations, suspicions, troubledDeaths } = result.measurements;
+  const { falseDeaths, refutations, suspicions, faultAffectedDeaths } = result.measurements;
   sightings.faults += result.scenario.faults.length;
   sightings.suspicions += suspicions;
   sightings.refutations += refutations;
-  sightings.deaths += falseDeaths + troubledDeaths;
+  sightings.deaths += falseDeaths + faultAffectedDeaths;
   return undefined;
 }
 

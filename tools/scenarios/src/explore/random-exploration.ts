@@ -22,7 +22,7 @@ import {
  * Event counts summed over the explored seeds. They show whether the random faults actually caused
  * suspicions, refutations and deaths.
  */
-export interface Sightings {
+export interface EventCounts {
   suspicions: number;
   refutations: number;
   deaths: number;
@@ -37,7 +37,7 @@ export interface Failure {
 }
 
 /** Runs one seed and adds its event counts to `sightings`. Returns the failure, if any. */
-export function exploreSwim(seed: number, sightings: Sightings): Failure | undefined {
+export function exploreSwim(seed: number, sightings: EventCounts): Failure | undefined {
   const random = new SeededRandom(seed).fork("exploration");
   const memberCount = 3 + random.below(7);
   const members = Array.from({ length: memberCount }, (_, index) => `m${index}`);

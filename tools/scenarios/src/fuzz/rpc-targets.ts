@@ -119,6 +119,6 @@ export function rpcResponseTarget(): FuzzTarget {
     allowing([WireError], () => {
       for (const piece of pieces(bytes, random)) table.handleBytes(piece);
     });
-    table.close(new RpcError("client-closed", "client closed"), { wasWanted: false });
+    table.close(new RpcError("client-closed", "client closed"), { isLocalClose: false });
   };
 }

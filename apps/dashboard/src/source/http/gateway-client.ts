@@ -5,8 +5,8 @@
  */
 
 /** A gateway request that was rejected or failed. `message` tells the user what to do. */
-export class GatewayFault extends Error {
-  override readonly name = "GatewayFault";
+export class GatewayError extends Error {
+  override readonly name = "GatewayError";
   /** The HTTP status, or 0 if there was no response. */
   readonly status: number;
   /** The response body. For key operations, it lists the members that failed. */
@@ -103,7 +103,7 @@ export class GatewayClient {
     if (gatewayError !== undefined) throw gatewayError;
     const { status, statusText } = response;
     if (PROXY_STATUSES.has(status)) throw this.#unreachableError();
-    throw new GatewayFault(
+    throw new GatewayError(
       status,
       `The server responded with ${`${status} ${statusText}`.trim()}.`,
     );
@@ -119,9 +119,9 @@ export class GatewayClient {
     });
   }
 
-  #unreachableError(cause?: unknown): GatewayFault {
+  #unreachableError(cause?: unknown): GatewayError {
     const text = `${this.serverName} is not responding. Is it still running?`;
-    return new GatewayFault(0, text, undefined, cause);
+    return new GatewayError(0, text, undefined, cause);
   }
 
   /**
@@ -141,23 +141,23 @@ export class GatewayClient {
 /**
  * Parses a response body or a stream record as JSON.
  *
- * @throws {GatewayFault} if the text is not JSON, for example because it is a proxy's login page.
+ * @throws {GatewayError} if the text is not JSON, for example because it is a proxy's login page.
  */
 function parsed(text: string): unknown {
   try {
     return JSON.parse(text);
   } catch (error) {
     const message = "Unexpected response, possibly from a proxy. Reload this page.";
-    throw new GatewayFault(502, message, undefined, error);
+    throw new GatewayError(502, message, undefined, error);
   }
 }
 
 /** Parses an error response. Returns `undefined` if it did not come from the gateway. */
-function parseError(status: number, text: string): GatewayFault | undefined {
+function parseError(status: number, text: string): GatewayError | undefined {
   try {
     const fields = JSON.parse(text) as { readonly detail?: unknown };
     if (typeof fields.detail === "string") {
-      return new GatewayFault(status, fields.detail, fields);
+      return new GatewayError(status, fields.detail, fields);
     }
   } catch {
     // The gateway's errors are JSON, so this response must come from a proxy in front of it.

@@ -99,7 +99,7 @@ export function recordId(record: unknown): number | undefined {
 }
 
 /** Converts a record from the event stream. Returns `undefined` for an unknown kind of event. */
-export function readHappening(record: unknown, defaultMs: number): Activity | undefined {
+export function readActivity(record: unknown, defaultMs: number): Activity | undefined {
   const fields = fieldsOf(record);
   const kind = textOf(fields["event"]);
   const atMs = timeOf(fields["time"]) ?? defaultMs;

@@ -13,14 +13,14 @@ import type {
   Question,
   SourceObserver,
 } from "../cluster-source.ts";
-import { GatewayClient, GatewayFault, type RequestOptions } from "./gateway-client.ts";
+import { GatewayClient, GatewayError, type RequestOptions } from "./gateway-client.ts";
 import {
   fieldsOf,
   readAnswer,
   readCoordinates,
   readDiagnosis,
   readStats,
-  readHappening,
+  readActivity,
   readKeyResult,
   readMembers,
   readServices,
@@ -186,7 +186,7 @@ export class HttpSource implements ClusterSource {
     try {
       return readKeyResult(await this.#client.json(method, path, { body }));
     } catch (error) {
-      if (error instanceof GatewayFault && "members" in fieldsOf(error.fields)) {
+      if (error instanceof GatewayError && "members" in fieldsOf(error.fields)) {
         return readKeyResult(error.fields);
       }
       throw error;
@@ -256,7 +256,7 @@ export class HttpSource implements ClusterSource {
   /**
    * Reads the agent's status and statistics.
    *
-   * @throws {GatewayFault} 401 if the token is missing or wrong, 503 if the agent does not respond.
+   * @throws {GatewayError} 401 if the token is missing or wrong, 503 if the agent does not respond.
    */
   async #pollStatus(observer: SourceObserver): Promise<AgentStatus> {
     const signal = AbortSignal.timeout(STATUS_TIMEOUT_MS);
@@ -265,7 +265,7 @@ export class HttpSource implements ClusterSource {
     // Fail before fetching the statistics if the agent is down, because the gateway would return
     // stale values.
     if (status.fault !== undefined) {
-      throw new GatewayFault(503, `The agent is not responding: ${status.fault}.`);
+      throw new GatewayError(503, `The agent is not responding: ${status.fault}.`);
     }
     const stats = readStats(await this.#client.json("GET", "v1/agent", { signal }));
     observer.statsRead(stats, this.nowMs());
@@ -337,7 +337,7 @@ export class HttpSource implements ClusterSource {
       if (timeMs !== undefined) log.eventsBegin(timeMs);
       // A `gap` record, which reports lost events, may have no timestamp. It then takes the time of
       // the previous event.
-      const activity = readHappening(record, this.#lastEventMs ?? startMs);
+      const activity = readActivity(record, this.#lastEventMs ?? startMs);
       if (activity?.kind === "member-suspected") this.#hasSuspicionEvents = true;
       // Ignore a gap before the first event. It only means that the gateway had already evicted
       // older events when the page was opened.
@@ -398,9 +398,9 @@ export class HttpSource implements ClusterSource {
   }
 }
 
-function asGatewayError(error: unknown): GatewayFault {
-  if (error instanceof GatewayFault) return error;
-  return new GatewayFault(0, `The dashboard could not process a response (${String(error)}).`);
+function asGatewayError(error: unknown): GatewayError {
+  if (error instanceof GatewayError) return error;
+  return new GatewayError(0, `The dashboard could not process a response (${String(error)}).`);
 }
 
 /** Adds a full stop, which the gateway's messages may lack. */

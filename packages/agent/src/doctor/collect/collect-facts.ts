@@ -26,7 +26,7 @@ import {
 import { at, formatNameList } from "../facts/quoting.ts";
 import { testConnection, testConnections, type ConnectionTestTarget } from "./connection-test.ts";
 import { readFirewallChains } from "./firewall-chains.ts";
-import { isPrompt, pingAll } from "./reachability-query.ts";
+import { isOnTime, pingAll } from "./reachability-query.ts";
 import { watchHost } from "./host-resources.ts";
 import { fetchPrograms } from "./member-versions.ts";
 import type { DoctorTarget } from "./doctor-target.ts";
@@ -120,7 +120,7 @@ async function examineOnce(
     callers,
     network: own && { interfaces: localAddresses(), tcp: own.tcp, sourceAddress, chains },
     host: await readHost?.({ self, members }),
-    fileFaults: readStateFileErrors(agent),
+    stateFileErrors: readStateFileErrors(agent),
     settings: doctorTarget.process?.config,
     log,
     ...services,
@@ -151,7 +151,7 @@ async function testNetwork(
   if (others.length > TARGET_LIMIT) {
     const acks = await heard;
     const rank = ({ name, status }: ObservedMember): number =>
-      (status === "left" ? 2 : Number(isPrompt(acks, name))) + Math.random();
+      (status === "left" ? 2 : Number(isOnTime(acks, name))) + Math.random();
     const ranked = others.map((member) => ({ member, rank: rank(member) }));
     ranked.sort((one, other) => one.rank - other.rank);
     targets = ranked.slice(0, TARGET_LIMIT).map(({ member }) => member);

@@ -10,7 +10,7 @@ import {
   keyMismatchAddresses,
   readLog,
 } from "../facts/log-parser.ts";
-import { type Acks, isPrompt, pingAll, type PingOptions } from "./reachability-query.ts";
+import { type Acks, isOnTime, pingAll, type PingOptions } from "./reachability-query.ts";
 import type { PathTestInput, DoctorTarget } from "./doctor-target.ts";
 
 const RELAY_FACTOR = 3;
@@ -65,7 +65,7 @@ export async function queryPaths(
   const direct = await heard;
   const relayFactor = Math.min(RELAY_FACTOR, alive.length - 1);
   const relayed = alive.every((name) => direct.has(name)) ? direct : await ping({ relayFactor });
-  const prompt = alive.filter((name) => name !== self.name && isPrompt(direct, name));
+  const prompt = alive.filter((name) => name !== self.name && isOnTime(direct, name));
   const withoutLarge = await findLargeLosses(prompt, ping, self.name);
 
   const log = readLog(doctorTarget.log());
@@ -77,7 +77,7 @@ export async function queryPaths(
       return { udp: isSendingForbidden(log) ? "outward-lost" : "lost" };
     }
     const arePingsLost = (lostPings.get(name) ?? 0) >= minLostPings;
-    if (ack === undefined || (!ack.isPrompt && arePingsLost)) {
+    if (ack === undefined || (!ack.isOnTime && arePingsLost)) {
       return { udp: "inward-lost", worksWithOthers: true };
     }
     if (arePingsLost) return { udp: "outward-lost", worksWithOthers: true };
@@ -130,11 +130,11 @@ async function findLargeLosses(
       if (error instanceof RpcError && error.code === "remote") return undefined;
       throw error;
     }
-    const late = suspects.filter((name) => !isPrompt(large, name));
+    const late = suspects.filter((name) => !isOnTime(large, name));
     // Control test: keep only the members that ack a small query on time. The rest are busy, or
     // lose packets of every size.
     const small = late.length === 0 ? large : await ping({ only: late });
-    suspects = late.filter((name) => isPrompt(small, name));
+    suspects = late.filter((name) => isOnTime(small, name));
   }
   return new Set(suspects);
 }

@@ -24,7 +24,7 @@ export type Acks = ReadonlyMap<string, Ack>;
 export interface Ack {
   readonly delayMs: number;
   /** Whether the ack arrived quickly enough to rule out a retransmission. */
-  readonly isPrompt: boolean;
+  readonly isOnTime: boolean;
 }
 
 /** Options for `pingAll`. */
@@ -56,8 +56,8 @@ const ATTEMPTS_IF_LATE = 3;
 const TIMELY_ACK_FRACTION = 0.4;
 
 /** Whether the member's ack arrived on time. */
-export function isPrompt(acks: Acks, name: string): boolean {
-  return acks.get(name)?.isPrompt === true;
+export function isOnTime(acks: Acks, name: string): boolean {
+  return acks.get(name)?.isOnTime === true;
 }
 
 /**
@@ -75,7 +75,7 @@ export async function pingAll(
   const timeoutMs = queryTimeoutMs(names.length) * timeFactor;
   const attempts = only === undefined ? ATTEMPTS_IF_LATE : 1;
   for (let attempt = 0; attempt < attempts; attempt += 1) {
-    const waiting = new Set(awaited.filter((name) => !isPrompt(acks, name)));
+    const waiting = new Set(awaited.filter((name) => !isOnTime(acks, name)));
     if (waiting.size === 0) break;
     if (attempt >= ATTEMPTS && !awaited.every((name) => acks.has(name))) break;
     const startMs = performance.now();
@@ -84,7 +84,7 @@ export async function pingAll(
       const delayMs = performance.now() - startMs;
       if (kind !== "ack") continue;
       if (delayMs < (acks.get(from)?.delayMs ?? Infinity)) {
-        acks.set(from, { delayMs, isPrompt: delayMs < timeoutMs * TIMELY_ACK_FRACTION });
+        acks.set(from, { delayMs, isOnTime: delayMs < timeoutMs * TIMELY_ACK_FRACTION });
       }
       waiting.delete(from);
       // Stop early, because HashiCorp Serf keeps a query open until its timeout even if all members

@@ -139,7 +139,7 @@ export interface Examination extends Omit<PathTests, "paths"> {
   readonly callers: readonly string[];
   /** The network of the agent's machine. Absent if the doctor runs on another machine. */
   readonly network: LocalNetwork | undefined;
-  readonly fileFaults?: StateFileErrors | undefined;
+  readonly stateFileErrors?: StateFileErrors | undefined;
   /**
    * The agent's files and resource limits. This field and `settings` are absent if the agent's
    * process was not found.

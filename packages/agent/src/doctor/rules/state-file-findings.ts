@@ -5,8 +5,12 @@ import type { Finding } from "./finding.ts";
 import { remedy } from "./remedies.ts";
 
 /** Reports failed writes, failed reloads, and files that were quarantined or skipped at startup. */
-export function stateFileFindings({ fileFaults, host, self }: Examination): readonly Finding[] {
-  const { unwritten = [], setAside = [], broken = [], reloadFailedAt } = fileFaults ?? {};
+export function stateFileFindings({
+  stateFileErrors,
+  host,
+  self,
+}: Examination): readonly Finding[] {
+  const { unwritten = [], setAside = [], broken = [], reloadFailedAt } = stateFileErrors ?? {};
   // The path of a service state file is the path of the snapshot or tags file plus a suffix. If the
   // snapshot or tags file is unwritable too, do not report the state file. `hostFindings` already
   // reports the same cause, with a better remedy.

@@ -103,9 +103,10 @@ export class ResponseDispatcher {
    * Fails all pending calls and ends all streams. Call it when the connection has closed.
    *
    * @param error - the error that pending calls fail with.
-   * @param wasWanted - true if the connection was closed locally, so streams end without an error.
+   * @param isLocalClose - true if the connection was closed locally, so streams end without an
+   *   error.
    */
-  close(error: RpcError, { wasWanted }: { readonly wasWanted: boolean }): void {
+  close(error: RpcError, { isLocalClose }: { readonly isLocalClose: boolean }): void {
     const calls = [...this.#calls.values()];
     const sinks = [...this.#sinks.values()];
     if (this.#expected.kind === "body") calls.push(this.#expected.call);
@@ -113,7 +114,7 @@ export class ResponseDispatcher {
     this.#calls.clear();
     this.#sinks.clear();
     for (const call of calls) call.onLost(error);
-    for (const sink of sinks) sink.onLost(wasWanted ? undefined : error);
+    for (const sink of sinks) sink.onLost(isLocalClose ? undefined : error);
   }
 
   #handleValue(value: Uint8Array): void {

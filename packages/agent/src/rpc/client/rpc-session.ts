@@ -260,7 +260,7 @@ export class RpcSession {
   #settle(reason: RpcError): void {
     if (this.#isClosed) return;
     this.#isClosed = true;
-    this.#dispatcher.close(reason, { wasWanted: this.#isCloseRequested });
+    this.#dispatcher.close(reason, { isLocalClose: this.#isCloseRequested });
   }
 }
 

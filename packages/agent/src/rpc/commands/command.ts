@@ -197,24 +197,24 @@ const responseHeaderFields = new MsgpackFields(Object.keys(recordFields.response
  *
  * Source: RPC specification §2, last rule.
  *
- * @returns the header. `namesNothing` is true if the value has neither `Command` nor `Seq`. Such a
+ * @returns the header. `isStrayBody` is true if the value has neither `Command` nor `Seq`. Such a
  *   value is really a stray request body (§11 item 3).
  * @throws {WireError} if the value is not a header.
  */
 export function decodeRequestHeader(
   value: Uint8Array,
   previous: RequestHeader,
-): RequestHeader & { readonly namesNothing: boolean } {
+): RequestHeader & { readonly isStrayBody: boolean } {
   const reader = new MsgpackReader(value);
-  if (reader.takeNil()) return { Command: "", Seq: 0n, namesNothing: false };
+  if (reader.takeNil()) return { Command: "", Seq: 0n, isStrayBody: false };
   let { Command, Seq } = previous;
-  let namesNothing = true;
+  let isStrayBody = true;
   reader.readRecord(requestHeaderFields, (index) => {
-    namesNothing = false;
+    isStrayBody = false;
     if (index === 0) Command = reader.readString();
     else Seq = reader.readUnsigned64();
   });
-  return { Command, Seq, namesNothing };
+  return { Command, Seq, isStrayBody };
 }
 
 /**
@@ -225,11 +225,11 @@ export function decodeResponseHeader(value: Uint8Array): ResponseHeader | undefi
   const reader = new MsgpackReader(value);
   let Seq = 0n;
   let error = "";
-  let namesNothing = true;
+  let isStrayBody = true;
   reader.readRecord(responseHeaderFields, (index) => {
-    namesNothing = false;
+    isStrayBody = false;
     if (index === 0) Seq = reader.readUnsigned64();
     else error = reader.readString();
   });
-  return namesNothing ? undefined : { Seq, Error: error };
+  return isStrayBody ? undefined : { Seq, Error: error };
 }

@@ -52,8 +52,8 @@ export function createServiceCalls(own: AgentServices, serf: RunningSerf): Servi
     (id, options) =>
       withServiceErrors(async () => {
         const { warnings } = await own.register({ kind, id });
-        const { instancesFault } = await own.save();
-        for (const text of [...warnings, ...writeErrorWarnings(instancesFault)])
+        const { instancesWriteError } = await own.save();
+        for (const text of [...warnings, ...writeErrorWarnings(instancesWriteError)])
           options?.onWarning?.(text);
       });
   return {
@@ -62,8 +62,8 @@ export function createServiceCalls(own: AgentServices, serf: RunningSerf): Servi
         const change = { services: copyOf(entries), replacesChecks, isLimited };
         const { added, warnings } = await own.register({ kind: "register", ...change });
         const { definitionWarnings } = await import("../../services/internal.ts");
-        const { hasFiles, instancesFault } = await own.save();
-        const lost = hasFiles ? writeErrorWarnings(instancesFault) : [NOT_PERSISTED_WARNING];
+        const { hasFiles, instancesWriteError } = await own.save();
+        const lost = hasFiles ? writeErrorWarnings(instancesWriteError) : [NOT_PERSISTED_WARNING];
         return {
           ids: added.map(({ fields }) => fields.id),
           warnings: [...added.flatMap(definitionWarnings), ...warnings, ...lost],
@@ -79,8 +79,8 @@ export function createServiceCalls(own: AgentServices, serf: RunningSerf): Servi
           (each, at) => each.state !== before.saved.reports[at]?.state,
         );
         if (!hasChanged && state.tags === before.tags) return;
-        const [{ instancesFault }] = await Promise.all([own.save(), own.tagsApplied()]);
-        for (const text of writeErrorWarnings(instancesFault)) options?.onWarning?.(text);
+        const [{ instancesWriteError }] = await Promise.all([own.save(), own.tagsApplied()]);
+        for (const text of writeErrorWarnings(instancesWriteError)) options?.onWarning?.(text);
       }),
     drain: (request = {}) =>
       withServiceErrors(async () => {
@@ -95,7 +95,7 @@ export function createServiceCalls(own: AgentServices, serf: RunningSerf): Servi
         const isEndless = writeError === undefined && request.forMs !== undefined;
         return {
           warnings: isEndless
-            ? writeErrorWarnings(stored.instancesFault, NO_EXPIRY_WARNING)
+            ? writeErrorWarnings(stored.instancesWriteError, NO_EXPIRY_WARNING)
             : writeErrorWarnings(writeError),
         };
       }),
@@ -140,7 +140,7 @@ export function createServiceCalls(own: AgentServices, serf: RunningSerf): Servi
  * drains are stored as tags, whereas instance drains are stored in the instances file.
  */
 function drainWriteError(drain: DrainTarget | undefined, stored: Stored): string | undefined {
-  return drain?.id === undefined ? stored.tagsFault : stored.instancesFault;
+  return drain?.id === undefined ? stored.tagsWriteError : stored.instancesWriteError;
 }
 
 function writeErrorWarnings(

@@ -29,12 +29,12 @@ export interface Stored {
    * The write error of the tags file or the drain file, if any. These files persist member and
    * service drains.
    */
-  readonly tagsFault: string | undefined;
+  readonly tagsWriteError: string | undefined;
   /**
    * The write error of the instances file, if any. That file persists registrations, heartbeats,
    * instance drains and the expiry times of drains.
    */
-  readonly instancesFault: string | undefined;
+  readonly instancesWriteError: string | undefined;
 }
 
 /** The state files of one agent. Nothing is written before the first `save`. */
@@ -85,8 +85,8 @@ export class ServiceStore {
 
   /** Whether member and service drains will survive a restart, judging by the last write. */
   get persistsTags(): boolean {
-    const { hasFiles, tagsFault } = this.#stored;
-    return hasFiles && tagsFault === undefined;
+    const { hasFiles, tagsWriteError } = this.#stored;
+    return hasFiles && tagsWriteError === undefined;
   }
 
   /** The state file errors, as entries for the agent's statistics. `serf doctor` reads them. */
@@ -159,8 +159,8 @@ export class ServiceStore {
       file?.fault && `the agent cannot write ${file.path}: ${file.fault}`;
     return {
       hasFiles: this.#found.keeps !== "nothing",
-      tagsFault: faultOf(this.#tags) ?? faultOf(this.#drains),
-      instancesFault: faultOf(this.#instances),
+      tagsWriteError: faultOf(this.#tags) ?? faultOf(this.#drains),
+      instancesWriteError: faultOf(this.#instances),
     };
   }
 }

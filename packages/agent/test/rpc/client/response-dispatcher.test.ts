@@ -83,7 +83,7 @@ describe("ResponseDispatcher (RPC specification §12)", () => {
     });
     feed({ Error: "", Seq: 1 });
 
-    table.close(new RpcError("client-closed", "client closed"), { wasWanted: false });
+    table.close(new RpcError("client-closed", "client closed"), { isLocalClose: false });
 
     expect(callbacks).toEqual([
       [2n, "client-closed"],

@@ -209,19 +209,19 @@ describe("decodeRequestHeader", () => {
     expect(decodeRequestHeader(encode({ Command: "stats" }), previous)).toEqual({
       Command: "stats",
       Seq: 7n,
-      namesNothing: false,
+      isStrayBody: false,
     });
     expect(decodeRequestHeader(encode({ Seq: 9 }), previous)).toEqual({
       Command: "members",
       Seq: 9n,
-      namesNothing: false,
+      isStrayBody: false,
     });
   });
 
   it("is case-sensitive", () => {
     const header = decodeRequestHeader(encode({ command: "stats", seq: 1 }), previous);
 
-    expect(header).toEqual({ Command: "members", Seq: 7n, namesNothing: true });
+    expect(header).toEqual({ Command: "members", Seq: 7n, isStrayBody: true });
   });
 
   it("accepts the positional form", () => {

@@ -58,13 +58,13 @@ const metricsRoute = route({
   needs: "read",
   summary: "Metrics of the agent and its cluster, for Prometheus",
   replies: { 200: { description: "Prometheus text format", type: "text/plain" } },
-  async answer({ agent, waitForTimeSlice, certificateEndMs }) {
+  async answer({ agent, waitForTimeSlice, certificateExpiryMs }) {
     const catalogue = (await withFallback(currentList(agent), undefined))?.catalogue;
     const { link, stats, missing } = await agentState(agent);
     await waitForTimeSlice();
     const snapshot = agent.metrics();
     const text = formatMetrics({ link, stats, catalogue, missingCount: missing.length, snapshot });
-    return textResponse(text + certificateGauge(certificateEndMs), METRICS_TYPE);
+    return textResponse(text + certificateGauge(certificateExpiryMs), METRICS_TYPE);
   },
 });
 

@@ -97,7 +97,7 @@ export class HttpApp {
 
   async #call(request: HttpRequest, { path, search }: RequestTarget): Promise<HttpResponse> {
     const { gate } = this;
-    const { headers, client, certificateEndMs } = request;
+    const { headers, client, certificateExpiryMs } = request;
     const { route, params } = this.#routes.find(request.method, path);
     const isOpen = route.needs === "nothing";
     const { role, rights, agent } = isOpen ? gate.admission("reader") : await this.#admit(request);
@@ -113,12 +113,12 @@ export class HttpApp {
       // parameters that validation would reject.
       ...readInput(route, isOpen ? "" : search, bodyText),
       agent,
-      certificateEndMs,
+      certificateExpiryMs,
       params,
       rights,
       accept: headerValue(headers, "accept") ?? "",
       lastEventId,
-      waitForTimeSlice: () => gate.takeTurnAlone(),
+      waitForTimeSlice: () => gate.yieldThenWaitForTimeSlice(),
       hold: (open) => gate.hold(client, open),
       stream: (open) => this.#stream(request, open, lastEventId),
     });
@@ -166,7 +166,7 @@ export class HttpApp {
     if (name !== "") throw noSuchPath(path);
     const { agent } = await this.#admit(request);
     const members = await agent.members().catch(() => []);
-    await this.gate.takeTurnAlone();
+    await this.gate.yieldThenWaitForTimeSlice();
     return fallbackPage(members, agent.link.fault, apiRoutes);
   }
 }

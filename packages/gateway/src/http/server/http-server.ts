@@ -207,11 +207,11 @@ function serve(
       const { method = "GET", url: target = "/", headers } = request;
       const body = (): AsyncIterable<Uint8Array> => request.iterator({ destroyOnReturn: false });
       try {
-        const certificateEndMs = certificate?.endMs;
+        const certificateExpiryMs = certificate?.endMs;
         // Do not store the response in a local variable, which would keep a large body in memory
         // until it has been sent completely.
         await app
-          .answer({ method, target, headers, body, client, certificateEndMs })
+          .answer({ method, target, headers, body, client, certificateExpiryMs })
           .then((answer) => sendResponse(answer, response, client, limits));
       } catch (error) {
         if (!request.socket.destroyed) log.logError(error);

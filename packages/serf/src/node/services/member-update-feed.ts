@@ -42,7 +42,9 @@ export class MemberNewsFeed {
   readonly #stop: () => void;
   #revision = Number.NaN;
 
-  /** @param onUpdate - called immediately with the full list, and then with each batch of changes. */
+  /**
+   * @param onUpdate - called immediately with the full list, and then with each batch of changes.
+   */
   constructor(serf: WatchedSerf, clock: Clock, onUpdate: (update: MemberNews<Member>) => void) {
     this.#serf = serf;
     this.#onUpdate = onUpdate;

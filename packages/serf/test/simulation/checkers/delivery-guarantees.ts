@@ -85,7 +85,7 @@ export class DeliveryGuaranteeChecker {
    * peer forwards old events to new members. It also forwards events without their event IDs, so a
    * receiver may deliver an event and still count it as lost.
    */
-  hasPlainMember = false;
+  hasStandardPeer = false;
   /**
    * How long two members must be connected before the checker expects them to have exchanged their
    * events. Runs with a permanent network fault set a longer time.
@@ -95,7 +95,7 @@ export class DeliveryGuaranteeChecker {
    * The names of the events that the standard-gossip peer received. The handoff check skips these
    * events, because that peer forwards them as HashiCorp Serf would.
    */
-  readonly atPlainMember = new Set<string>();
+  readonly eventsAtStandardPeer = new Set<string>();
   #queryCount = 0;
   readonly #lives: Life[] = [];
   readonly #byName = new Map<string, Sent>();
@@ -254,7 +254,7 @@ export class DeliveryGuaranteeChecker {
     const dropped = sent.filter(
       (one) =>
         one.name !== EQUAL &&
-        !this.atPlainMember.has(one.name) &&
+        !this.eventsAtStandardPeer.has(one.name) &&
         // Skip events older than the retention period. The sender has evicted them, so it cannot
         // hand them off, and its peers report them as lost.
         sentMs(one) + RETENTION_MS > life.endMs &&
@@ -279,7 +279,7 @@ export class DeliveryGuaranteeChecker {
     // by a standard-gossip peer has no event ID and reveals no earlier events, so with such a peer
     // the sender itself must still be connected.
     const isKnown = ({ index, sender }: Sent): boolean =>
-      (!this.hasPlainMember || company.includes(sender)) &&
+      (!this.hasStandardPeer || company.includes(sender)) &&
       company.some(
         (other) =>
           index <= (other.receiver.lastIndex.get(sender) ?? -1) && !isLateReturn(other, sender),
@@ -301,7 +301,7 @@ export class DeliveryGuaranteeChecker {
         `${title} has lost ${leastCount} or more${example}, and reports ${lostCount}`,
       );
     }
-    if (lostCount > missingCount(most) && !this.hasPlainMember) {
+    if (lostCount > missingCount(most) && !this.hasStandardPeer) {
       this.#problems.push(
         `${title} has lost ${missingCount(most)} at most, and reports ${lostCount}`,
       );
@@ -322,7 +322,7 @@ export class DeliveryGuaranteeChecker {
     if (receiver.mayHaveLostMore && hasWrongMergeTime) return true;
     const holders = new Map([...sent.holders].filter(([holder]) => holder === sent.sender));
     const mayLackEventId =
-      this.hasPlainMember && !isWithinReach(receiver, { ...sent, holders }, this.exchangeMs);
+      this.hasStandardPeer && !isWithinReach(receiver, { ...sent, holders }, this.exchangeMs);
     return mayLackEventId && receiver.lostCount > 0;
   }
 
@@ -367,7 +367,7 @@ export class DeliveryGuaranteeChecker {
    * the cluster, order is guaranteed only until the first fault.
    */
   #keepsOrder(nowMs: number): boolean {
-    return !this.hasPlainMember || this.isCalm(-Infinity, nowMs);
+    return !this.hasStandardPeer || this.isCalm(-Infinity, nowMs);
   }
 
   /**
@@ -378,7 +378,7 @@ export class DeliveryGuaranteeChecker {
    * each sender's new events start, and a seed that is behind may treat old events as new.
    */
   #isOldFor({ lives: [first] }: Receiver, sent: Sent): boolean {
-    if (first === undefined || this.hasPlainMember) return false;
+    if (first === undefined || this.hasStandardPeer) return false;
     const { acceptedMs, sender } = sent;
     const islands = first.island === sender.island ? [] : [first.island, sender.island];
     const metMs = Math.max(first.startMs, ...islands.map((one) => one?.mergedMs ?? 0));

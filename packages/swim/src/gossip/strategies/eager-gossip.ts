@@ -183,7 +183,7 @@ export class EagerGossip implements GossipStrategy {
   ): void {
     const collector = this.#collector;
     const isActiveCollector = this.#isActiveCollector(nowMs);
-    const delayMs = collector.isFullWith(count)
+    const delayMs = collector.addToBatch(count)
       ? MIN_ROUND_INTERVAL_MS
       : collector.batchDelayMs(nowMs);
     if (usesCollector && !isActiveCollector) {

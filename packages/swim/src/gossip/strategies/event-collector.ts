@@ -59,7 +59,7 @@ export class EventCollector {
   }
 
   /** Adds `count` events to the current batch and returns whether the batch is full. */
-  isFullWith(count: number): boolean {
+  addToBatch(count: number): boolean {
     this.#batchedCount += count;
     return this.#batchedCount >= MAX_BATCH_EVENTS;
   }

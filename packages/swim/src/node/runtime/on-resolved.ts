@@ -2,8 +2,8 @@
  * Cancellable subscriptions to a long-lived promise, such as a member's `closed` or `ready`.
  *
  * A callback passed to `then` cannot be removed, so a pending promise retains everything that the
- * callback references. The same is true of `await` and `Promise.race`. This module calls `then` only
- * once per promise, and keeps the listeners in a set from which they can be removed.
+ * callback references. The same is true of `await` and `Promise.race`. This module calls `then`
+ * only once per promise, and keeps the listeners in a set from which they can be removed.
  */
 
 type Listeners = Set<() => Promise<void>>;

@@ -39,9 +39,9 @@ describe("EventCollector", () => {
   it("is full after a few packets of events, until the next round", () => {
     const collector = new EventCollector();
 
-    expect(Array.from({ length: 10 }, () => collector.isFullWith(10))).toContain(true);
+    expect(Array.from({ length: 10 }, () => collector.addToBatch(10))).toContain(true);
     collector.noteRound();
-    expect(collector.isFullWith(10)).toBe(false);
+    expect(collector.addToBatch(10)).toBe(false);
   });
 
   it("assumes that a batch is in flight only shortly after a high event rate", () => {

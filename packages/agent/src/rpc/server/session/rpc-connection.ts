@@ -30,7 +30,7 @@ import type { Access } from "../requests/services-token-access.ts";
 import type { Authenticator } from "./authenticator.ts";
 import type { ConnectionDirective } from "./connection-directive.ts";
 import type { ConnectionLimits } from "../streams/connection-limits.ts";
-import { preAuthLimits, REFUSAL_LIMIT, SessionHandshake } from "./session-handshake.ts";
+import { preAuthLimits, PRE_AUTH_COMMAND_LIMIT, SessionHandshake } from "./session-handshake.ts";
 import { ConnectionOutbox } from "../streams/connection-outbox.ts";
 import { ConnectionStreams } from "../streams/connection-streams.ts";
 import type { PublishedEvent } from "../streams/event-stream.ts";
@@ -281,7 +281,7 @@ export class RpcConnection {
     // Some clients send a body after `members`, which takes none. That body is read as a header
     // without fields, so ignore it. HashiCorp Serf would run the previous command again (RPC
     // specification §11 item 3).
-    if (header.namesNothing && this.#handshake.isHandshakeDone) return;
+    if (header.isStrayBody && this.#handshake.isHandshakeDone) return;
     this.#header = { Command: header.Command, Seq: header.Seq };
     const { Command: name, Seq: seq } = header;
     if (!this.#handshake.isHandshakeDone && name !== "handshake") {
@@ -345,14 +345,14 @@ export class RpcConnection {
 
   /**
    * Rejects a command that was sent before authentication. Only the first such command is logged,
-   * and the connection is closed once there have been `REFUSAL_LIMIT` of them.
+   * and the connection is closed once there have been `PRE_AUTH_COMMAND_LIMIT` of them.
    */
   #rejectUnauthenticated(seq: bigint): void {
     const { isFirst, isLast } = this.#handshake.refuseCommand();
     this.#outbox.addReply(seq, AUTHENTICATION_REQUIRED);
     if (isFirst) this.#log("WARN", "Client sending commands before auth");
     if (!isLast) return;
-    const limit = REFUSAL_LIMIT;
+    const limit = PRE_AUTH_COMMAND_LIMIT;
     this.#log("WARN", `Closing client after ${limit} commands before auth: ${this.#client}`);
     this.#finish();
   }

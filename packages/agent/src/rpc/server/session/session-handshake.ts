@@ -18,7 +18,7 @@ import type { Authenticator } from "./authenticator.ts";
 export const preAuthLimits: FrameLimits = { ...requestLimits, valueBytesLimit: 4 * 1024 };
 
 /** The connection is closed once the client has sent this many commands without authenticating. */
-export const REFUSAL_LIMIT = 8;
+export const PRE_AUTH_COMMAND_LIMIT = 8;
 
 /** Tracks a client's progress through the handshake and authentication. */
 export class SessionHandshake {
@@ -80,10 +80,13 @@ export class SessionHandshake {
 
   /**
    * Counts a command that was rejected because the client has not authenticated. `isLast` means
-   * that the count has reached `REFUSAL_LIMIT`, so the connection must be closed.
+   * that the count has reached `PRE_AUTH_COMMAND_LIMIT`, so the connection must be closed.
    */
   refuseCommand(): { readonly isFirst: boolean; readonly isLast: boolean } {
     this.#rejectedCount += 1;
-    return { isFirst: this.#rejectedCount === 1, isLast: this.#rejectedCount === REFUSAL_LIMIT };
+    return {
+      isFirst: this.#rejectedCount === 1,
+      isLast: this.#rejectedCount === PRE_AUTH_COMMAND_LIMIT,
+    };
   }
 }

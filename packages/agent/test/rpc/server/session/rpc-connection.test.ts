@@ -1,6 +1,6 @@
 import { describe, expect, it, vi } from "vitest";
 import { PublishedEvent } from "../../../../src/rpc/server/streams/event-stream.ts";
-import { REFUSAL_LIMIT } from "../../../../src/rpc/server/session/session-handshake.ts";
+import { PRE_AUTH_COMMAND_LIMIT } from "../../../../src/rpc/server/session/session-handshake.ts";
 import { ConnectionHarness } from "../../../support/connection-harness.ts";
 import { member, queryEvent, userEvent } from "../../../support/scripted-backend.ts";
 
@@ -94,10 +94,11 @@ describe("RpcConnection with an authentication key", () => {
   it("closes after several rejected commands, logging only two lines", () => {
     const bench = new ConnectionHarness({ authKey: "s3cret" }).shake();
 
-    for (let Seq = 1; Seq <= REFUSAL_LIMIT + 3; Seq += 1) bench.send({ Command: "members", Seq });
+    for (let Seq = 1; Seq <= PRE_AUTH_COMMAND_LIMIT + 3; Seq += 1)
+      bench.send({ Command: "members", Seq });
 
     expect(bench.takeErrors()).toEqual(
-      Array.from({ length: REFUSAL_LIMIT }, () => "Authentication required"),
+      Array.from({ length: PRE_AUTH_COMMAND_LIMIT }, () => "Authentication required"),
     );
     expect(bench.takeActions()).toEqual([
       { kind: "log", level: "WARN", text: "agent.ipc: Client sending commands before auth" },

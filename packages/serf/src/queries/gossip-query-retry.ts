@@ -29,7 +29,11 @@ const SAMPLE_COUNT = 4;
 const MEMBERS_PER_LIMIT = 256;
 
 /** Schedules the retransmissions of a query that has just been sent. */
-export function scheduleReasks(context: SerfContext, query: OutstandingQuery, nowMs: number): void {
+export function scheduleRetries(
+  context: SerfContext,
+  query: OutstandingQuery,
+  nowMs: number,
+): void {
   const { options, timers } = context;
   if (options.reaskMemberLimit === 0) return;
   const sampled: string[] = [];
