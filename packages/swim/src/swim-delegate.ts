@@ -20,8 +20,8 @@ export type NewsVerdict =
   /** The delegate has already seen the message. */
   | { readonly kind: "duplicate" }
   /**
-   * SWIM must not forward the message. It may be invalid, stale or meant only for this member. The
-   * delegate also returns this verdict for a message that can wait for a gossip round.
+   * SWIM must not forward the message immediately. The message is invalid, stale, meant only for
+   * this member, or able to wait for a gossip round.
    */
   | { readonly kind: "refused" };
 

@@ -186,8 +186,9 @@ export interface SwimOptions {
    */
   readonly lostMemberLimit: number;
   /**
-   * The delay in milliseconds before the first attempt to reconnect to a reaped member. The delay
-   * doubles after each attempt, up to 64 times this value. 0 disables these attempts. Default 30 s.
+   * The delay in milliseconds before the first attempt to reconnect to a lost (failed and reaped)
+   * member. The delay doubles after each attempt, up to 64 times this value. 0 disables these
+   * attempts. Default 30 s.
    */
   readonly lostMemberRetryMs: number;
   /**
@@ -312,13 +313,13 @@ export interface SwimOptions {
    */
   readonly strangerAnswersPerSecond: number;
   /**
-   * Protects against forged suspect and dead messages. Such a message is rejected if its
-   * incarnation exceeds the member's known incarnation by more than this limit. Real incarnations
-   * grow slowly, by one per refutation or metadata change. The range is 1 to 4,294,967,295. Default
-   * 1,048,576.
+   * Protects against forged suspect and dead messages. Real incarnations grow slowly, by one per
+   * refutation or metadata change. A suspect or dead message is therefore rejected if its
+   * incarnation exceeds the accused member's known incarnation by more than this limit. The range
+   * is 1 to 4,294,967,295. Default 1,048,576.
    *
-   * A restarted member does not know its previous incarnation. It therefore refutes messages about
-   * itself regardless of this limit, provided that their incarnation is below 2³¹.
+   * There is one exception, because a restarted member does not know its previous incarnation: it
+   * refutes any message about itself whose incarnation is below 2³¹, regardless of this limit.
    */
   readonly incarnationJumpLimit: number;
   /**

@@ -266,9 +266,9 @@ export class Swim implements ProtocolCore<SwimEvent, SwimReport> {
   }
 
   /**
-   * Stops gossiping to a dead member that is not expected to return. Dead members normally keep
-   * receiving gossip for a while, so that they can refute. However, the address of a deliberately
-   * removed member may be reassigned to another cluster.
+   * Stops gossiping to a dead member. Dead members normally keep receiving gossip for a while, so
+   * that they can refute their death. Call this for a member that was removed on purpose: it is not
+   * expected to return, and its address may be reassigned to another cluster.
    *
    * @internal
    */

@@ -25,12 +25,12 @@ import { MedianRttEstimator } from "./median-rtt-estimator.ts";
 import type { RefinementOptions, VivaldiOptions } from "./vivaldi-options.ts";
 
 /**
- * The smallest error estimate used to compute the outlier cap. That cap limits the gap between a
- * sample's measured and estimated RTT, and shrinks with the local error estimate. With the default
- * options, this minimum keeps the cap at 0.4 times the median RTT or more.
+ * The lower bound on the error estimate when it is used to compute the outlier cap.
  *
- * An accurate member must still be able to move, because an apparent outlier may mean that its own
- * position is wrong.
+ * The outlier cap limits the gap between a sample's measured and estimated RTT, and shrinks with
+ * the local error estimate. If the cap shrank too far, a member that seemed accurate could hardly
+ * move, even when the apparent outliers meant that its own position was wrong. With the default
+ * options, this bound keeps the cap at 0.4 times the median RTT or more.
  */
 const MIN_OUTLIER_RTTS = 0.4;
 

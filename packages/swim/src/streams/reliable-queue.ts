@@ -2,9 +2,9 @@
  * Limits how many user messages are sent over TCP at once. Each message needs its own connection,
  * so an unlimited burst could use up this member's sockets and delay its acks.
  *
- * The queue also applies backpressure. If more messages are waiting for the same receiver, a send
- * finishes only when the receiver has read the message and closed the connection. Otherwise a burst
- * could fill the receiver's listen backlog, and other members would be unable to connect.
+ * A burst could also fill the receiver's listen backlog, so that other members could not connect to
+ * it. The queue therefore applies backpressure: while further messages are waiting for the same
+ * receiver, a send finishes only when the receiver has read the message and closed the connection.
  *
  * Deviation: memberlist's `SendReliable` opens a connection immediately for every call.
  */

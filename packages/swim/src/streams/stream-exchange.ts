@@ -144,10 +144,10 @@ export class StreamExchange implements StreamSession {
  */
 const LARGE_STATE_MEMBERS = 2_000;
 /**
- * Encoding a push/pull with more delegate state than this is deferred, so that pings that have
- * arrived in the meantime are acked first. The value is roughly the size of Serf's state in a
- * cluster of `LARGE_STATE_MEMBERS` members. Counting member records is not enough, because some
- * push/pulls carry the delegate state without the member list.
+ * The size of delegate state above which encoding a push/pull is deferred, so that waiting pings
+ * are acked first. The limit on members, `LARGE_STATE_MEMBERS`, is not enough, because some
+ * push/pulls carry delegate state but no member records. This value is roughly the size of Serf's
+ * state in a cluster of that many members.
  */
 const LARGE_USER_STATE_BYTES = 50_000;
 /** User messages above this size are sent uncompressed, to save CPU time. */
@@ -158,8 +158,8 @@ const MEMBER_BYTES = 128;
 const SEGMENT_BYTES = 1_200;
 
 /**
- * Whether it is worth compressing a message. It is not worth it for a large user message, which
- * costs too much CPU time, or for a push/pull that already fits in one TCP segment.
+ * Whether a message is worth compressing. Two kinds are not: a large user message, which takes too
+ * much CPU time to compress, and a push/pull that already fits in one TCP segment.
  *
  * Deviation: memberlist compresses every TCP message.
  */

@@ -6,9 +6,9 @@
  * table entries. The code width depends only on the number of data codes since the last clear, so
  * the decoder can derive it.
  *
- * The encoder and decoder work in short blocks, with one function call per block. All codes in a
- * block have the same width. A single loop over the whole input would be slower: V8 would optimise
- * the loop for the first, long call alone, and later calls would take 50% longer.
+ * A single loop over the whole input would be slow: V8 would optimise it for the first long input
+ * alone, and later inputs would take 50% longer. The encoder and decoder therefore work in short
+ * blocks, with one function call per block. All codes in a block have the same width.
  *
  * Source: wire specification §7; T. Welch, "A technique for high-performance data compression",
  * IEEE Computer 17 (6), 1984.
@@ -368,9 +368,9 @@ export class LzwDecompression {
         }
         let from = starts[code] ?? 0;
         const end = written + (starts[code + 1] ?? 0) - from + 1;
-        // Copy the entry's string from earlier in the output. The last byte of the source can be
-        // the first byte of the destination (LZW's KwKwK case), so write that byte first. Then copy
-        // eight bytes at a time. Any bytes copied past `end` are overwritten later.
+        // Copy the entry's string from earlier in the output, eight bytes at a time. Any bytes
+        // copied past `end` are overwritten later. The first byte is copied separately beforehand,
+        // because in LZW's KwKwK case the source ends with the first byte of the destination.
         output[written] = output[from] ?? 0;
         for (let to = written; to < end; to += 8, from += 8) {
           view.setInt32(to, view.getInt32(from, true), true);

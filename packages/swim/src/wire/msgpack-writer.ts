@@ -182,8 +182,8 @@ export class MsgpackWriter {
   }
 
   /**
-   * Writes a signed integer as memberlist's codec does. Values of 128 and above use int16 or a
-   * wider signed type, so 200 is encoded as `d1 00 c8`.
+   * Writes a signed integer as some versions of memberlist's codec do. Values of 128 and above use
+   * int16 or a wider signed type, so 200 is encoded as `d1 00 c8`.
    *
    * @throws {RangeError} unless the value is a safe integer or a signed 64-bit bigint.
    */

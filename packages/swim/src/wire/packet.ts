@@ -259,8 +259,8 @@ function decrypt(bytes: Uint8Array, settings: PacketSettings): Uint8Array {
   try {
     return open(bytes, keyring, settings.label, requiredAead(settings));
   } catch (error) {
-    // The packet may be plaintext. Its first byte cannot show this, because 0 and 1 are both
-    // encryption versions and message types. The only test is to try decrypting it.
+    // Decryption may have failed because the packet is plaintext. The first byte cannot reveal that
+    // in advance, because 0 and 1 are valid both as encryption versions and as message types.
     if (!(error instanceof WireError)) throw error;
     if (!settings.verifyIncoming) return bytes;
     // Depending on its contents, a plaintext packet makes `open` throw different errors. Report all
@@ -375,9 +375,9 @@ class PacketWalk {
 
   #expand(part: Uint8Array): Uint8Array {
     const rest = this.#limits.datagramExpandedBytes - this.#expandedBytes;
-    // Count the worst-case output size against `datagramExpandedBytes` first, and correct the count
-    // if decompression succeeds. This way, invalid data counts towards the limit too. It has to,
-    // because data that is invalid only at the very end costs as much CPU time as valid data.
+    // Data that turns out to be invalid at the very end costs as much CPU time as valid data, so a
+    // failed decompression must count towards `datagramExpandedBytes` too. Count the worst-case
+    // output size first, and replace it with the actual size if decompression succeeds.
     this.#expandedBytes += Math.min(rest, MAX_EXPANSION_RATIO * part.length);
     const expanded = openCompressEnvelope(part, rest);
     this.#expandedBytes = this.#limits.datagramExpandedBytes - rest + expanded.length;

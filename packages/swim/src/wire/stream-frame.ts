@@ -74,9 +74,9 @@ export function encodeStream(
 }
 
 /**
- * Compresses a message if that makes it shorter and the receiver would accept the result. Receivers
- * apply `decompressedBytes` and `frameBytes` to compressed messages, so a message that would exceed
- * either limit is left uncompressed.
+ * Compresses a message if that makes it shorter and the receiver would accept the result. A
+ * receiver rejects a compressed message that is larger than `frameBytes`, or that expands to more
+ * than `decompressedBytes`.
  */
 function compressWithin(bytes: Uint8Array, limits: PacketSettings["limits"]): Uint8Array {
   if (bytes.length > limits.decompressedBytes) return bytes;

@@ -26,9 +26,10 @@ export interface SubscribeOptions {
    */
   readonly bufferLimit?: number;
   /**
-   * Whether this consumer leaves the events buffered during startup to another consumer. Normally,
-   * those events are replayed to the first consumer and then discarded. A consumer that ignores
-   * user events sets this option, so that it does not take them away from the application.
+   * Whether this consumer skips the replay of the events that were buffered during startup. Those
+   * events are normally replayed to the first consumer and then discarded. If that consumer ignored
+   * user events, the application would never see the buffered ones. Such a consumer sets this
+   * option to leave the replay to the next consumer.
    *
    * @internal
    */

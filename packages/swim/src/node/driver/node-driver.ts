@@ -45,8 +45,8 @@ type Notice<Event, Report> =
 const MAX_TIMER_MS = 0x7fff_ffff;
 
 /**
- * How early the timer may fire. If the core's next deadline moves to less than this after the
- * timer's due time, the driver keeps the timer instead of rescheduling it.
+ * How early the timer may fire. If the pending timer is due less than this long before the core's
+ * next deadline, the driver keeps the timer instead of rescheduling it.
  */
 const NEGLIGIBLE_WAIT_MS = 100;
 
@@ -265,12 +265,13 @@ export class NodeDriver<Event, Report> implements AsyncDisposable {
   }
 
   /**
-   * Schedules the timer for the core's next deadline.
+   * Schedules the timer for the core's next deadline. If that deadline has moved later, for example
+   * because an ack cancelled a ping's timeout, the pending timer would fire early:
    *
-   * If the existing timer would fire only slightly before that deadline, it is kept. One spurious
-   * wake-up is cheaper than rescheduling on every datagram. A timer that would fire much too early
-   * is rescheduled. This happens, for example, when an ack cancels a ping's timeout. If such timers
-   * were left to fire, they would account for about 8% of the CPU time that an idle process uses.
+   * - A timer that is only slightly early is kept, because one spurious wake-up is cheaper than
+   *   rescheduling on every datagram.
+   * - A timer that is much too early is rescheduled. Letting such timers fire would account for
+   *   about 8% of an idle process's CPU time.
    */
   #arm(): void {
     if (this.#isClosed) return;

@@ -23,9 +23,12 @@ export class PauseDetector {
   readonly #core: { nextDeadlineMs(): number };
   readonly #isRealTime: boolean;
   /**
-   * The last time at which the core had no overdue timers, or the driver was handling them. A
-   * deadline before this time counts as overdue only from this time. This matters because a core
-   * with immediate work may report a deadline far in the past, which would look like a pause.
+   * The last time at which the core was on schedule: either no timer was overdue, or the driver was
+   * handling the timers.
+   *
+   * A core with immediate work may report a deadline far in the past, which would look like a
+   * pause. Lateness is therefore measured from the deadline or from `#onTimeMs`, whichever is
+   * later.
    */
   #onTimeMs: number;
   #wallOffsetMs: number;

@@ -1,10 +1,11 @@
 /**
  * Refreshes the member list after a process pause, for callers that must not act on a stale list.
  *
- * During the pause, peers may have declared this member failed, and new members may have joined.
- * Packets queued in the sockets may be as old as the pause, so the list counts as fresh only after
- * a push/pull that started after the pause. If peers have declared this member failed, that
- * push/pull also lets it refute the claim.
+ * During the pause, new members may have joined, and peers may have declared this member failed.
+ * Reading the packets queued in the sockets is not enough to catch up, because they may date from
+ * the start of the pause. The list therefore counts as fresh only once a push/pull that started
+ * after the pause has succeeded. That push/pull also lets this member refute any claim that it has
+ * failed.
  */
 import type { Swim } from "../../swim.ts";
 import type { NodeDriver } from "./node-driver.ts";
@@ -43,12 +44,15 @@ export class PauseRecovery {
   }
 
   /**
-   * Refreshes the member list if it is stale after a pause, by starting a push/pull. Nothing is
-   * retried in the background, so the caller must poll this function. The list stops being stale
-   * once a push/pull has succeeded or no live peers remain.
+   * Starts a push/pull if the member list is stale after a pause. The list stops being stale once a
+   * push/pull has succeeded or no live peers remain. Nothing is retried in the background, so the
+   * caller must poll this function.
    *
-   * @returns the milliseconds since the list was refreshed, 0 while it is still stale, or
-   *   `Infinity` if this member has never been paused while it had peers.
+   * @returns one of these values:
+   * - 0 while the list is stale.
+   * - The milliseconds since the refresh, once the list has been refreshed.
+   * - `Infinity` if this member has never been paused while it had peers, or if the driver is
+   *   closed.
    */
   readonly catchUp = (): number => {
     const driver = this.#driver;

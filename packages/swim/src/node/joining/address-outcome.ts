@@ -86,8 +86,8 @@ export function unresolvedOutcome(text: string, message: string): AddressOutcome
 function kindOf({ code, wireCode }: JoinFailure): AddressOutcomeKind {
   if (code === "refused") return "refused";
   if (code === "timed-out" || code === "unreachable") return "unanswered";
-  // If the peer closes the connection before reading all our data, we see a TCP reset instead of a
-  // normal close. Treat both alike.
+  // A peer with a different label closes the connection without responding. If it has not read all
+  // our data by then, we see a TCP reset instead of a normal close.
   if (code === "closed" || code === "reset") return "other-label";
   return KEY_ERROR_CODES.has(wireCode) ? "wrong-key" : "failed";
 }

@@ -1,9 +1,9 @@
 /**
  * Decides when a newly started member is ready. Both the library and the agent use this gate.
  *
- * A new member knows only itself, so if it has seeds, its member list is probably incomplete. It
- * becomes ready when it finds a peer, discovers that it is the only seed, or times out. The timeout
- * allows the first member of a cluster to start.
+ * A new member knows only itself. If it has seeds, other members probably exist, so its member list
+ * is incomplete. The member therefore becomes ready only when it finds a peer, discovers that it is
+ * the only seed, or times out. The timeout allows the first member of a cluster to start.
  */
 import { durationText } from "../../formatting/duration.ts";
 import type { Clock } from "../runtime/clock.ts";

@@ -42,13 +42,16 @@ export class SeedTracker {
   }
 
   /**
-   * Replaces the tracked seed list, and returns the targets to contact. Seeds that are already live
-   * members are never returned.
+   * Replaces the tracked seed list, and returns the seeds to contact. Two kinds of seed are
+   * skipped:
    *
-   * A seed that left gracefully is normally skipped too. It may have been removed on purpose and
-   * restarted on its own, and a join would pull it back into the cluster. If none of the seeds is a
-   * live member, seeds that left are returned after all. In that case, a restarted seed cannot find
-   * the cluster through the seed list, so the cluster must contact it.
+   * - Seeds that are already live members.
+   * - Seeds that left gracefully, provided that another seed is a live member. A seed that left may
+   *   have been removed on purpose and restarted on its own, and a join would pull it back into the
+   *   cluster.
+   *
+   * If no seed is a live member, a restarted seed cannot find the cluster through the seed list.
+   * The cluster must then contact the seeds that left.
    */
   refreshCandidates(
     targets: readonly JoinTarget[],
@@ -90,10 +93,9 @@ export class SeedTracker {
   note(outcome: AddressOutcome): void {
     const seed = this.#seeds.get(outcome.address);
     if (seed === undefined) return;
-    // Back off only from addresses that respond, because retrying an unreachable address is cheap.
-    // An address that responds costs more. If it belongs to another cluster, that member logs every
-    // attempt. If it leads to a known member, as a load balancer does, every attempt is a full
-    // push/pull.
+    // Retrying an unreachable address is cheap, so back off only from addresses that respond.
+    // Retrying those has a cost: a member of another cluster logs every attempt, and a load
+    // balancer in front of known members turns every attempt into a full push/pull.
     const isUnreachable = outcome.kind === "unanswered" || outcome.kind === "refused";
     seed.outcome = outcome;
     seed.backoffRounds = isUnreachable ? 1 : Math.min(MAX_BACKOFF_ROUNDS, seed.backoffRounds * 2);

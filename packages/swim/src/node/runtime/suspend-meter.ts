@@ -1,14 +1,15 @@
 /**
  * Measures how long the machine has been suspended.
  *
- * On Linux, the monotonic clock stops during a suspend, which could make a member lose events. A
- * member tells its peers how long ago it joined, and they use that age to decide which past events
- * it should receive. If the age left out the suspend, the member would seem to have joined later
- * than it did, and would miss events sent during the suspend.
+ * A member tells its peers how long ago it joined, and they use that age to decide which past
+ * events it should receive. On Linux, the monotonic clock stops during a suspend. With that clock
+ * alone, the member would seem to have joined later than it did, and would miss events sent during
+ * the suspend.
  *
- * The wall clock keeps running during a suspend, but also jumps when it is set. The uptime keeps
- * running and cannot be set, but is coarse and slow to read. We therefore watch for wall-clock
- * jumps, and count only the part of a jump that the uptime confirms.
+ * Two other clocks keep running during a suspend, and so jump ahead of the monotonic clock. The
+ * wall clock is precise, but also jumps when it is set. The system uptime cannot be set, but is
+ * coarse and slow to read. We therefore watch for wall-clock jumps, and count only the part of a
+ * jump that the uptime confirms.
  */
 
 /**
@@ -70,8 +71,9 @@ export class SuspendMeter {
     this.#dateLeadMs += jumpMs;
     this.#uptimeLeadMs += gainMs;
     if (jumpMs > 0 && gainMs > MIN_SUSPEND_MS) {
-      // Prefer the wall clock's jump, which is more precise. If that jump is much larger than the
-      // uptime's gain, the wall clock was also set forward, so use the uptime's gain instead.
+      // Both the wall clock (`jumpMs`) and the uptime (`gainMs`) have jumped ahead. Prefer
+      // `jumpMs`, which is more precise. If it is much larger than `gainMs`, the wall clock was
+      // also set forward, so use `gainMs`.
       this.#suspendedMs += jumpMs <= gainMs + MIN_SUSPEND_MS ? jumpMs : gainMs;
     }
   }

@@ -258,9 +258,9 @@ function sharedCells(): Int32Array {
 }
 
 /**
- * Splits options into plain values, which can be cloned to the worker, and functions and `signal`,
- * which need proxies. This function validates nothing. Invalid values are passed on as plain
- * values, so that the member in the worker reports them.
+ * Splits options into two groups. Functions and `signal` cannot be cloned to the worker, so they
+ * get proxies. All other values go into `plain`, even if they are invalid, because the member in
+ * the worker validates them.
  */
 function splitOptions(options: object): {
   plain: unknown;
@@ -285,9 +285,10 @@ function splitOptions(options: object): {
 }
 
 /**
- * Makes an argument safe to post to the worker, by replacing each value that cannot be cloned with
- * `{}`. This leaves validation to the member in the worker. If the replaced value belongs to a
- * known option, the member throws an error that names the option. An unknown option is ignored.
+ * Makes an argument safe to post to the worker. Posting a value that cannot be cloned would throw,
+ * so each such value is replaced with `{}`. The member in the worker then validates the options as
+ * usual: it rejects `{}` with an error that names the option, or ignores the option if it is
+ * unknown.
  */
 function toCloneable(argument: unknown): unknown {
   const copy = (value: unknown): unknown => {

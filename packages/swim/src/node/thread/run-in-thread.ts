@@ -23,8 +23,8 @@ export async function runInThread(
   { signal, log, ...options }: { readonly signal?: AbortSignal; readonly log?: Logger },
   listener: RunListener,
 ): Promise<void> {
-  // The caller's signal may cancel only startup, but the `run` call lasts as long as the member.
-  // Give that call its own signal, which follows the caller's signal until startup ends.
+  // The caller's signal must cancel only startup, but the `run` call lasts until the member stops.
+  // So give `run` a separate signal, and forward aborts to it only until the member has started.
   const starting = new AbortController();
   const abort = (): void => starting.abort(signal?.reason);
   const onDropped = (option: string, droppedCount: number): void => {

@@ -119,9 +119,10 @@ function callback(
     const { payload, members = [] } = first ?? {};
     const contentBytes = textBytes(first) + textBytes(given.slice(1)) + (payload?.length ?? 0);
     const bytes = MESSAGE_BYTES + contentBytes + MEMBER_BYTES * members.length;
-    // The first drop posts one `dropped` marker, and further drops only increase its count. Keep
-    // dropping until the parent has read that count. If another message got through in between,
-    // drops after that message would be reported as if they had happened before it.
+    // When the backlog is full, drop the message. The first drop posts a `dropped` marker, and
+    // later drops only increase the marker's count. Keep dropping until the parent has read that
+    // count, even if the backlog has room again. Otherwise a message could be posted between two
+    // drops, and the parent would report both drops before that message.
     const hasGap = Atomics.load(backlog, Backlog.droppedCount) > 0;
     if (hasGap || Atomics.load(backlog, Backlog.bytes) >= BACKLOG_LIMIT_BYTES) {
       if (Atomics.add(backlog, Backlog.droppedCount, 1) === 0)
