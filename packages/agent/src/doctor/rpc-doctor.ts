@@ -15,9 +15,9 @@ import type { Diagnosis } from "./rules/finding.ts";
 /** Options of `diagnose`. */
 export interface DiagnoseOptions {
   /**
-   * The agent's RPC address, for use in the suggested commands. If the agent is HashiCorp Serf, the
-   * address is also used to find its process. That agent's files and resource limits can be checked
-   * only if the address is on this machine.
+   * The agent's RPC address, for use in the suggested commands. For a HashiCorp Serf agent, the
+   * doctor also uses the address to find the agent's process and check its files and resource
+   * limits. This works only if the address is on this machine.
    */
   readonly rpcAddress?: string;
   /** Cancels the call. */

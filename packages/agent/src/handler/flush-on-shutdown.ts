@@ -9,8 +9,9 @@ const FLUSH_TIMEOUT_MS = 10_000;
  * Stops the member, closes the RPC server, and gives handler scripts up to 10 s to process their
  * queued events.
  *
- * @param closeRpc - closes the RPC server. It is normally called before the member stops. If events
- *   are queued, it is called after the scripts have run, because they may use RPC.
+ * @param closeRpc - closes the RPC server. If no events are queued, it is called before the member
+ *   stops. Otherwise it is called after the scripts have processed the events, because a script may
+ *   need the RPC server.
  * @throws any error from closing the member.
  */
 export async function stopAndFlushEvents(

@@ -112,9 +112,9 @@ export class ReadinessTracker {
    * read however large the cluster is.
    */
   get knowledge(): AgentKnowledge {
-    // `#hasExchanged` tells the catalogue that a push/pull has completed. If the agent expects no
-    // peers, set it straight away, so that the catalogue does not wait for one. Never do so with
-    // mDNS discovery, which may find a peer at any time.
+    // The catalogue waits for the first push/pull, which `#hasExchanged` signals. An agent that
+    // expects no peers would keep it waiting for nothing, so set the flag straight away. The
+    // exception is an agent with mDNS discovery, which may find a peer at any time.
     this.#hasExchanged ||= this.#options.config.discover === "" && !this.#expectsPeers();
     const [isReady, hasExchanged] = [this.#options.serf.isReady, this.#hasExchanged];
     return { isReady, isInDoubt: this.#hasReachedNoPeer(), reason: this.#reason(), hasExchanged };

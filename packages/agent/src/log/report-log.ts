@@ -157,9 +157,9 @@ export class ReportLog {
   }
 
   /**
-   * Returns the rate limit key for a conflict over a member name. Both the `memberlist` and the
-   * `serf` component log each conflict, so the key includes the component to count their lines
-   * separately.
+   * Returns the rate limit key for a conflict over a member name. Each conflict is logged twice, by
+   * the `memberlist` and `serf` components. The key includes the component, so that each has its
+   * own limit.
    */
   #conflictKey(component: LogComponent, name: string): string {
     const own = `${component} ${name}`;

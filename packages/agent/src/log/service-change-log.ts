@@ -23,9 +23,9 @@ import {
 interface LastSeen {
   readonly tags: Tags;
   /**
-   * Determines what is logged when the catalogue reports a change to this member's instances. The
-   * catalogue also reports a change when it first fetches the member's service document, and that
-   * must not be logged as a change of health.
+   * What to log when the catalogue reports a change to this member's instances. Not every such
+   * change is a change of health: the catalogue also reports one when it first fetches the member's
+   * service document. The history of the member's tags tells the cases apart:
    *
    * - `first`: the member is newly discovered and its tags have not changed since. Log only drains.
    * - `logged`: the member's current state was already logged from its tags. Log nothing.
@@ -72,9 +72,9 @@ export class ServiceChangeLog {
     const [old, now] = [tagInstanceFacts(before), tagInstanceFacts(report.member)];
     this.#logDrainLines(drainLines(old, now));
     if (seen === undefined) return;
-    // States are logged per service if a member has no service document, and as totals if it has
-    // one. If the member switches between the two, ignore its old states. Otherwise they would be
-    // logged as "no longer announced".
+    // States are logged per service for a member without a service document, and as totals for a
+    // member with one. When a member gains or loses its document, the old and new states cannot be
+    // compared. Ignore the old states, or they would be logged as "no longer announced".
     const isSameForm = hasDocument(before.tags) === hasDocument(tags) || now.states.size === 0;
     this.#logStateLines(stateLines(isSameForm ? old : { ...old, states: new Map() }, now));
   }

@@ -93,8 +93,8 @@ export function emptyServices(catalogue: CatalogueView, drain: ConfirmRequest): 
 
 /**
  * Whether the catalogue shows the drain. An instance that is absent from the catalogue does not
- * count as drained. An announcement from before the drain could still arrive, and the instance
- * would then receive traffic.
+ * count as drained, because a delayed announcement from before the drain could still add it and
+ * send it traffic.
  */
 function showsDrain(catalogue: CatalogueView, { member, service, id }: ConfirmRequest): boolean {
   if (id === undefined)

@@ -111,9 +111,10 @@ function hasDocument({ member }: ServiceInstance): boolean {
 /**
  * Fetches instance details with two kinds of query, and merges the results.
  *
- * @param instances - those that are declared by port tags get their check output from one query per
- *   service.
- * @param singles - the instances that get their own details query, highest priority first.
+ * @param instances - the instances to fetch check output for, with one query per service. Instances
+ *   from service documents are skipped.
+ * @param singles - the instances to fetch full details for, with one query each, highest priority
+ *   first.
  */
 async function fetchDetails<Instance extends QueriedInstance>(
   instances: readonly Instance[],

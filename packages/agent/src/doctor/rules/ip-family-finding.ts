@@ -44,22 +44,23 @@ export function findIpFamilyMismatch(
   const sameFamily = paths.filter(
     ({ member, tcp }) => familyOf(member.address) === own && isLiving(member) && tcp === "answers",
   );
-  // An IPv4/IPv6 mismatch is not the cause if this machine has no routable address at all, or if
-  // UDP also fails with all reachable members that use the same IP version as this agent.
+  // An IP family mismatch is not the cause in these cases:
+  // - This machine has no routable address at all.
+  // - UDP fails even with all the reachable members in this agent's own IP family.
   if (usable.length === 0 || (sameFamily.length > 0 && sameFamily.every(isUnheard)))
     return undefined;
-  // `foreign` holds the members that use the other IP version. If this machine has no address of
-  // that version, use only the TCP result to decide whether they are unreachable. The UDP test can
-  // succeed even then, because other members relay their acks.
+  // Find the unreachable members of the other IP family. If this machine has no address in that
+  // family, judge by TCP alone. The UDP test could pass without a direct path, because other
+  // members relay the acks.
   const broken = foreign.filter((path) =>
     address === undefined ? path.tcp === "unanswered" : path.tcp === "answers" && isUnheard(path),
   );
   if (broken.length === 0) return undefined;
   const { names, places } = groupOf(broken);
-  // The suggested fix runs `serf leave` before the restart. Otherwise the cluster would still list
-  // the agent at its old address, where the restarted agent may still respond. The old and new
-  // addresses would then look like two agents with the same name, and the new one would lose the
-  // conflict.
+  // Both fixes restart an agent with a new advertised address, and run `serf leave` first. Without
+  // the leave, the cluster would still list the old address, and the restarted agent may still
+  // respond there too. It would then look like two agents with the same name, and its new address
+  // would be rejected.
   const texts =
     address === undefined
       ? {

@@ -35,9 +35,10 @@ function addressFinding(examination: Examination): Finding | undefined {
   );
   if (network === undefined || isHeard || acceptsTcp === true) return undefined;
   const { interfaces, sourceAddress, tcp } = network;
-  // Check whether the advertised address is missing from this machine's interfaces. That is normal
-  // for an agent behind NAT that sets `advertise`. For such an agent, report the address only if
-  // there are other members and none of them responds.
+  // The advertised address has vanished if no local interface has it and nothing answers there. An
+  // agent behind NAT that sets `advertise` can look the same while it is healthy. So if `advertise`
+  // may be set, also require a silent peer. (Any peer in `present` is silent, or this function
+  // would have returned above.)
   const isVanished =
     !interfaces.has(self.address) &&
     tcp !== "answers" &&
@@ -76,8 +77,8 @@ export function addressFlags({ self, settings }: Examination, address: string): 
 
 /**
  * Reports that this agent has the wrong encryption key or label, if most of the responding members
- * reject it. This applies even if a few members accept it, because they may be misconfigured in the
- * same way.
+ * reject its messages. A few members that accept them do not prevent the finding, because those
+ * members may be misconfigured in the same way.
  */
 function rejectionFinding(examination: Examination, serf: AgentCommand): Finding | undefined {
   const { isEncrypted, joinAttempts, paths, self, settings } = examination;
@@ -88,9 +89,10 @@ function rejectionFinding(examination: Examination, serf: AgentCommand): Finding
     const names = members.map(({ member }) => member.name);
     if (members.length > heardCount + 1) return names;
     if (heardCount > 0) return [];
-    // With only two members, there is no majority to show which one is misconfigured. Blame this
-    // agent if it is the one trying to join. That is the case if it knows the peer only from its
-    // snapshot, or if it has no peer yet and a seed rejected its join.
+    // With at most one peer, no majority shows which side is misconfigured. Blame this agent only
+    // if it is the side that is trying to join:
+    // - It knows the rejecting peer only from its snapshot (status `missing`).
+    // - No known member rejects it, but a seed has rejected its join.
     if (members.length === 1) return members[0]?.member.status === "missing" ? names : [];
     return joinAttempts.filter((attempt) => attempt.kind === kind).map(placeOf);
   };
@@ -161,8 +163,8 @@ export function joinFindings(examination: Examination, serf: AgentCommand): read
   const present = paths.filter(({ member }) => member.status !== "left");
   const known = new Set(present.map(({ member }) => at(member)));
   const attempts = joinAttempts.filter(({ address }) => !known.has(address));
-  // An `exec:` command or its output may contain credentials, so both appear only in the evidence.
-  // `quotesLog` marks that evidence as restricted to clients that may read the log.
+  // An `exec:` command and its output may contain credentials, so they appear only in a finding's
+  // `evidence` field. Setting `quotesLog` hides that field from clients that may not read the log.
   const secret = attempts.some(isCommand) && ({ quotesLog: true } as const);
   const make = (problem: string, evidence: string, to: string[], comment: string): Finding[] => {
     const fix = remedy(serf("join", [], ...to), `here${comment}`);

@@ -47,8 +47,9 @@ const RULES: readonly LogRule[] = [
       [name = "", mine = "", theirs = ""],
       { answeringAddresses, members, network, paths, self },
     ) {
-      // If the other claimant of this agent's name does not accept connections, there is no real
-      // conflict. This agent has restarted at a new address, and received gossip about its old one.
+      // If the conflict is over this agent's own name and nothing accepts connections at `theirs`,
+      // there is no second agent. This agent has restarted at a new address, and then received
+      // gossip about its old address.
       if (name === self.name && network !== undefined && !answeringAddresses.has(theirs))
         return undefined;
       // `theirs` is the address that the agent rejected for this name. If a live member has that

@@ -21,9 +21,9 @@ export function findMisleadingAddresses(
   const isOwn = ({ member }: Path): boolean => at(member) === at(self);
   const works = (path: Path): boolean =>
     !isOwn(path) && isLiving(path.member) && path.udp === "works";
-  // A member may have the same address as this agent. If UDP works with any other member, the
-  // address really belongs to this agent. The member with the same address is then an old agent
-  // that this agent has replaced, so do not report it as misconfigured.
+  // A member that is listed at this agent's own address is either misconfigured, or an old agent
+  // that this agent has replaced. If UDP works with a member at another address, the shared address
+  // really belongs to this agent. Assume a replacement in that case, and do not report the member.
   const isSuccessor = all.some(works);
   const paths = all.filter(
     (path) =>

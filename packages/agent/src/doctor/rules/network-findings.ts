@@ -248,9 +248,9 @@ function mtuFinding(examination: Examination, group: Group, place: "here" | "the
 }
 
 /**
- * Suggests a smaller `packet_size` or a smaller interface MTU. Changing `packet_size` needs a
- * restart, so it is not suggested if large TCP messages are lost too: the agent might be unable to
- * rejoin.
+ * Suggests a smaller `packet_size` or a smaller interface MTU. If large TCP messages are lost too,
+ * `packet_size` is not suggested. Changing it needs a restart, and the agent might then be unable
+ * to rejoin, because joining uses TCP.
  */
 function mtuRemedy(
   { areStreamsLost, canShrinkPackets, network, self }: Examination,

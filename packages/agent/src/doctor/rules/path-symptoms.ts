@@ -42,10 +42,11 @@ export function symptomsOf(examination: Examination): readonly (readonly [Sympto
   const symptomOf = (path: Path): Symptom | undefined => {
     const { delayMs = 0, member, passingBytes, refusal, tcp, udp } = path;
     if (member.status === "left") {
-      // Report a member that has left only if it still appears to be running. An open TCP port is
-      // not enough evidence, because an agent of another cluster may have reused the address. Such
-      // an agent has a different name, and so fails the UDP probe. The UDP probe is not required if
-      // this agent has tried to join that address.
+      // Report a member that has left only if it still appears to be running. An open TCP port does
+      // not prove that, because an agent of another cluster may have reused the address. So also
+      // require one of these:
+      // - The UDP probe gets through, which it would not to an agent with a different name.
+      // - The examined agent has tried to join that address.
       const isSame = udp !== "lost" || joinAddresses.has(at(member));
       return tcp === "answers" && refusal === undefined && isSame ? "apart" : undefined;
     }
@@ -67,9 +68,9 @@ export function symptomsOf(examination: Examination): readonly (readonly [Sympto
     return delayMs - fastestMs >= SLOW_ACK_MS ? "slow" : undefined;
   };
   const found = paths.map(symptomOf);
-  // If this machine blocks all inbound UDP, only the members that can resend their ack over TCP are
-  // classified as `inward-lost`. The rest are classified as `lost`, but have the same problem, so
-  // reclassify them.
+  // If this machine blocks all inbound UDP, every path has the same problem, yet the symptoms
+  // differ. A member that can resend its ack over TCP shows `inward-lost`, and any other member
+  // shows `lost`. Report them all as `inward-lost`.
   const isInboundBlocked =
     found.includes("inward-lost") && paths.every(({ udp }) => udp !== "works");
   const symptoms = found.map((symptom) =>

@@ -93,8 +93,8 @@ export function openFirewall(
 }
 
 /**
- * Builds the commands that install a new encryption key and make it the primary key. They are for
- * an agent with a keyring file, which does not start if it is also given `-encrypt`.
+ * Builds the commands that install a new encryption key and make it the primary key. Suggest them
+ * for an agent that has a keyring file, because such an agent cannot be restarted with `-encrypt`.
  */
 export function installKey(serf: AgentCommand): string {
   return `${serf("keys", ["-install=KEY"])} && ${serf("keys", ["-use=KEY"])}`;

@@ -11,9 +11,9 @@ export function stateFileFindings({
   self,
 }: Examination): readonly Finding[] {
   const { unwritten = [], setAside = [], broken = [], reloadFailedAt } = stateFileErrors ?? {};
-  // The path of a service state file is the path of the snapshot or tags file plus a suffix. If the
-  // snapshot or tags file is unwritable too, do not report the state file. `hostFindings` already
-  // reports the same cause, with a better remedy.
+  // A service state file is named after the snapshot or tags file, plus a suffix. If that base file
+  // is unwritable too, skip the state file: `hostFindings` already reports the same cause, with a
+  // better remedy.
   const isExplained = (path: string): boolean =>
     host?.unwritable.some((each) => path.startsWith(each.path)) === true;
   return [

@@ -20,9 +20,11 @@ export interface ConnectRpcOptions {
    */
   readonly authKey?: string;
   /**
-   * The timeout in milliseconds. It applies separately to connecting, to the handshake with
-   * authentication, and to writing each later request. Waiting for the response to such a request
-   * never times out. Default 10,000.
+   * The timeout in milliseconds. Default 10,000. It applies separately to each of these steps:
+   *
+   * - Connecting.
+   * - The handshake and authentication together.
+   * - Writing each later request. Waiting for the response never times out.
    */
   readonly timeoutMs?: number;
   /** Aborts the connection attempt. It has no effect on the returned client. */

@@ -85,9 +85,8 @@ async function readMember(
 /**
  * Lists the instances announced in the local member's port tags.
  *
- * @param wanted - the service that the caller is looking for. A `serf check` process may announce
- *   this service in a service document, without a port tag. In that case, the service is added to
- *   the result.
+ * @param wanted - the service that the caller is looking for. It is listed even without a port tag,
+ *   if a `serf check` process announces it in a service document.
  */
 export async function instancesInTags(
   { name, tags }: { readonly name: string; readonly tags: Tags },

@@ -1,10 +1,10 @@
 /**
  * Demultiplexes an agent's messages to calls and streams by sequence number, without doing I/O.
  *
- * A response header does not say whether a body follows. The dispatcher learns that from the
- * pending call with the same sequence number. If the number matches no call or stream, the
- * dispatcher cannot know. It then expects another header, and skips the next value if that turns
- * out to be a body. (HashiCorp Serf's client loses its place in the byte stream in this case.)
+ * A response header does not say whether a body follows. The dispatcher finds out from the call or
+ * stream that has the header's sequence number. If there is none, it tries to read the next value
+ * as a header, and skips the value if it is not one. (HashiCorp Serf's client loses its place in
+ * the byte stream in this case.)
  *
  * Source: RPC specification §3, §4, §5 (which responses have a body) and §12.
  */

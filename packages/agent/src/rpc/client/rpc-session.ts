@@ -203,7 +203,8 @@ export class RpcSession {
       call.onLost(new RpcError("client-closed", "client closed"));
       return;
     }
-    // Always let `stop` through. Otherwise the agent would keep sending a stream that nobody reads.
+    // Exempt `stop` from the limit on pending calls. Otherwise the agent would keep sending a
+    // stream that nobody reads.
     if (command !== "stop" && this.#dispatcher.pendingCallCount >= CALL_LIMIT) {
       const text = `${CALL_LIMIT} calls are already pending: the agent is not keeping up`;
       call.onLost(new RpcError("too-many-calls", text));

@@ -17,8 +17,8 @@ import {
 import { joinFrames } from "./frame-codec.ts";
 
 /**
- * The size in bytes up to which `encodeValue` copies its `next` argument into `sharedWriter`. A
- * larger argument is concatenated afterwards instead, so that the writer does not have to grow and
+ * The largest `next` argument, in bytes, that `encodeValue` appends through `sharedWriter`. A
+ * larger one is concatenated with the writer's output instead, so that the writer does not grow and
  * the bytes are copied only once.
  */
 const APPENDED_BYTES_LIMIT = 1_024;

@@ -33,8 +33,8 @@ export function readDefinitionFiles(
   readonly definitions: readonly (InstanceDefinition | LoneCheck)[];
   readonly notices: readonly string[];
   /**
-   * The files whose definitions were skipped because of errors. `serf check` starts without them,
-   * but they make a reload or `serf register` fail.
+   * The files whose definitions were skipped because of errors. `serf check` tolerates such files
+   * at startup, but a reload or `serf register` fails if there are any.
    */
   readonly brokenFiles: readonly BrokenFile[];
 } {

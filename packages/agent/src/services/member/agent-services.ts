@@ -58,9 +58,9 @@ export class AgentServices {
   #started: MemberState;
   #hasSkipped = false;
   /**
-   * The running member and its tag announcer, or `undefined` until `attach` is called. No state
-   * file is written before that call. Startup may still fail, for example because another agent is
-   * already running with the same files.
+   * The running member and its tag announcer, or `undefined` until `attach` is called. Until then,
+   * no state file is written, because startup may still fail. For example, another agent may
+   * already be running with the same files.
    */
   #running: { readonly serf: RunningSerf; readonly announcer: TagAnnouncer } | undefined;
   #lastTagChange: Promise<unknown> = Promise.resolve();
@@ -286,9 +286,9 @@ export class AgentServices {
       documents,
       apply: (change) => RejectedChangeError.asRangeError(() => apply(change)),
       announce: () => this.announce({ isRepeated: true }),
-      // Withdraw the given instances, and compute the member's complete tags. The new `tags` are
-      // validated but not stored here: the caller sets them on the Serf member, and
-      // `#adoptExternalTags` later copies them into the state.
+      // Withdraw the given instances, and return `tags` combined with the tags that announce the
+      // remaining services. `tags` is validated but not stored here. The caller sets the result on
+      // the Serf member, from which `#adoptExternalTags` later copies the change into the state.
       fit: (tags, withdrawn) =>
         RejectedChangeError.asRangeError(() => {
           const changes = withdrawn.map((id): MemberChange => ({ kind: "withdraw", id }));
@@ -328,8 +328,8 @@ export class AgentServices {
     if (this.#running === undefined || this.#isClosed) return;
     const { announcer } = this.#running;
     const { tags, saved, otherTags } = this.state;
-    // The code that applies a tag or drain change announces it itself and waits for the broadcast.
-    // Only the other kinds of change are announced here.
+    // A tag or drain change is announced by its caller, which waits for the broadcast. Announce
+    // only the other kinds of change here.
     const isByCaller = ["tags", "drain", "end-drain"].includes(change.kind);
     if (tags !== before.tags && !isByCaller) {
       this.#adoptExternalTags();
@@ -359,12 +359,13 @@ export class AgentServices {
   }
 
   /**
-   * Responds to an instance details query with only the drain. This is the fallback for IDs that
-   * match none of the agent's instances: an empty ID, which means the whole member, or a service
-   * that is declared only by a tag.
+   * Responds to an instance details query whose ID matches none of the agent's instances. The
+   * response contains only the drain. What is drained depends on the ID:
    *
-   * Returns `undefined` for a service if another process, such as `serf check`, announces this
-   * member's services. That process sends the response instead.
+   * - An empty ID means the whole member.
+   * - Any other ID is taken as a service that is declared only by a tag. If another process, such
+   *   as `serf check`, announces this member's services, the result is `undefined` and that process
+   *   responds instead.
    */
   #drainResponse({ name, payload }: QueryEvent, byteLimit: number): Uint8Array | undefined {
     const { otherTags, drains } = this.state;

@@ -6,9 +6,10 @@ import { advertisedAddress } from "@x/swim/internal";
 import type { AgentNetwork } from "../../config/agent-network.ts";
 
 /**
- * Returns the default host for health checks. This is the advertised address, so that a service
- * that listens only on loopback, where other machines cannot reach it, fails its check. If the
- * advertised address is not local, as behind NAT, the result is the loopback address.
+ * Returns the default host for health checks, which is normally the advertised address. A service
+ * that listens only on loopback then fails its check, as it should, because other machines cannot
+ * reach it. If the advertised address is not on this machine, as behind NAT, the loopback address
+ * is returned instead.
  *
  * @param advertised - the member's IP address.
  */

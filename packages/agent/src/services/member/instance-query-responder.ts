@@ -32,9 +32,9 @@ export function instanceQueryResponse(
   const asked = Buffer.from(payload).toString();
   if (name === CHECK_QUERY) {
     const named = instances.filter((each) => isSameService(each.definition.fields.service, asked));
-    // This query asks for the check output behind a service's port tag. If the service has several
-    // instances, the tag shows only one of them and prefers a usable one. Match that choice by
-    // preferring a `warning` instance to a failing instance.
+    // This query asks for the check output behind a service's port tag. A port tag represents only
+    // one of the service's instances, a usable one if possible. To describe the same instance,
+    // prefer one in state `warning`, which is still usable, to one that is failing.
     const found = named.find(({ state }) => state === "warning") ?? named[0];
     if (found === undefined) return undefined;
     const state = found.state === "held" || found.state === "standby" ? "critical" : found.state;

@@ -139,9 +139,9 @@ export class MemberDriver {
   }
 
   /**
-   * Applies a complete configuration. Its new checks run once beforehand, so that a healthy
-   * instance does not lose traffic while it waits for a first result. Concurrent calls are
-   * serialised.
+   * Applies a complete configuration. Any checks that it adds are run once before it takes effect.
+   * Otherwise a healthy instance would lose traffic until their first results arrive. Concurrent
+   * calls are serialised.
    *
    * @throws {RejectedChangeError}
    */

@@ -110,9 +110,9 @@ export function createServiceCalls(own: AgentServices, serf: RunningSerf): Servi
         const { state, warnings } = own.apply(change);
         const ended = before.drains.find((each) => !state.drains.includes(each));
         const [stored] = await Promise.all([own.save(), own.announce()]);
-        // Report the write error even if no drain was left to end. This call may be the retry of a
-        // call that ended the drain but failed to save. Without a warning, the retry would look
-        // like a success.
+        // Warn about a write error even if there was no drain to end. An earlier call may have
+        // ended the drain but failed to save the change. Without the warning, a retry that also
+        // fails to save would look like a success.
         const lost = writeErrorWarnings(drainWriteError(ended ?? target, stored));
         return {
           hasEnded: state.drains.length < before.drains.length,

@@ -101,8 +101,9 @@ export class ServiceStore {
   }
 
   /**
-   * Quarantines damaged files by renaming them, so that the next write does not destroy recoverable
-   * data. If startup skipped only some entries of a file, the file is copied instead.
+   * Quarantines damaged files, so that the next write does not destroy recoverable data. A corrupt
+   * file is renamed. If startup skipped only some entries of the instances file, that file is
+   * copied and stays in use.
    */
   async setAside({ hasSkipped }: { readonly hasSkipped: boolean }): Promise<void> {
     const move = async (path: string, what: string, act: typeof rename): Promise<void> => {

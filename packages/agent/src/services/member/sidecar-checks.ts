@@ -221,9 +221,9 @@ export class SidecarChecks {
     } catch (error) {
       if (isConnectionError(error) || signal.aborted) throw error;
       this.#report(`Failed to set the tags: ${(error as Error).message}`);
-      // The update may have failed because a tag grew past the size limit when its state changed to
-      // `critical`. Delete the outdated tags, which is safer than leaving a failing service marked
-      // as passing.
+      // A service's tag gets longer when its state changes to `critical`, which can push the tags
+      // over the size limit and fail the update. The old tag would then still show the service as
+      // passing, so delete the outdated tags.
       const now = await this.#readTags(client, signal);
       const deleted = this.#ownership
         .differences(now, set)

@@ -91,8 +91,8 @@ export async function readStateFiles(config: ServicesConfig, fileTags: Tags): Pr
       return parse(decodeText(readFileSync(path)).text);
     } catch (error) {
       const { code } = error as NodeJS.ErrnoException;
-      // Treat an invalid path as a missing file. The snapshot or tags file is in the same
-      // directory, so a problem with that directory is reported when that file is opened.
+      // Treat an invalid path as a missing file. A bad directory does not go unnoticed: it also
+      // holds the snapshot or tags file, and opening that file reports the error.
       if (code === "ENOENT" || code === "ENOTDIR" || code === "ENAMETOOLONG") return missing;
       if (![RangeError, JsonError, TagsFileError].some((kind) => error instanceof kind)) {
         throw new Error(`Failed to read ${path}: ${errnoText(error)}`, { cause: error });

@@ -20,9 +20,9 @@ import {
 } from "@x/services/internal";
 
 /**
- * Limits the comma-separated service names that this process lists in `SERF_CHECK_TAG`, in
- * characters. The limit applies only when the process also needs a service document. Services
- * beyond the limit get no port tag, and appear only in the document.
+ * The maximum length, in characters, of the comma-separated list of services in `SERF_CHECK_TAG`.
+ * It applies only if this process needs a service document. A service that does not fit in the list
+ * gets no port tag, and appears only in the document.
  */
 const LIST_LENGTH = 64;
 const RESPONSE_TIMEOUT_MS = 1_000;

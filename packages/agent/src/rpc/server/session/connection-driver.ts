@@ -198,8 +198,9 @@ export class ConnectionDriver {
 
   /**
    * Schedules a write for the end of this event loop turn, so that the turn's stream records are
-   * sent together. After `RECORDS_PER_WRITE` records it writes immediately. Otherwise a large burst
-   * could overflow the streams' queues even though the socket has capacity.
+   * sent together. A large burst could overflow the streams' queues before then, even though the
+   * socket has capacity. The write therefore happens immediately once `RECORDS_PER_WRITE` records
+   * are waiting.
    */
   #schedulePump(): void {
     this.#publishedCount += 1;

@@ -63,9 +63,8 @@ export class FrameWriter {
     const fitsOneChunk = bytes.length <= CHUNK_BYTES;
     for (let at = 0; at < bytes.length; at += CHUNK_BYTES) {
       this.#socket.write(fitsOneChunk ? bytes : bytes.subarray(at, at + CHUNK_BYTES));
-      // If the chunk was buffered, follow it with an empty write, whose callback runs once the
-      // chunk has been flushed. Unbuffered chunks get no callback, because each one costs an extra
-      // tick.
+      // A write callback costs an extra tick, so use one only if the socket had to buffer the
+      // chunk. The callback of this empty write runs once the chunk has been flushed.
       if (this.#socket.writableLength > 0) this.#socket.write(NO_BYTES, this.#onProgress);
     }
   }

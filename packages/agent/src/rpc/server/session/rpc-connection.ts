@@ -278,9 +278,9 @@ export class RpcConnection {
 
   #handleHeader(value: Uint8Array, nowMs: number): void {
     const header = decodeRequestHeader(value, this.#header);
-    // Some clients send a body after `members`, which takes none. That body is read as a header
-    // without fields, so ignore it. HashiCorp Serf would run the previous command again (RPC
-    // specification §11 item 3).
+    // Some clients send a body after `members`, although that command takes none. The stray body
+    // arrives here as a header without fields. Ignore it, unlike HashiCorp Serf, which runs the
+    // previous command again (RPC specification §11 item 3).
     if (header.isStrayBody && this.#handshake.isHandshakeDone) return;
     this.#header = { Command: header.Command, Seq: header.Seq };
     const { Command: name, Seq: seq } = header;
