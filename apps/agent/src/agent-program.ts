@@ -315,8 +315,8 @@ class AgentProgram {
 const LOG_GATE_DELAY_MS = 30;
 
 /**
- * The part of the leave timeout that is added to the time for the two leave broadcasts. It covers
- * the wait for the leave to propagate through the cluster, plus a safety margin.
+ * The time allowed for a leave to propagate through the cluster, including a safety margin. The
+ * leave timeout is this value plus the timeouts of the two leave broadcasts.
  */
 const LEAVE_MARGIN_MS = 3_000;
 

@@ -29,9 +29,12 @@ export interface PreflightCheck {
    */
   readonly field?: keyof AgentConfig;
   /**
-   * Whether the check covers settings that a reload can change. A reload runs every check on the
-   * new configuration. It also runs these checks on the configuration that would take effect, in
-   * which the non-reloadable settings keep their old values.
+   * Whether the check covers settings that a reload can change. A reload runs such a check on two
+   * configurations:
+   *
+   * - The new configuration as written, on which all other checks run too.
+   * - The configuration that would take effect, in which non-reloadable settings keep their old
+   *   values.
    */
   readonly isForReload?: true;
   /**

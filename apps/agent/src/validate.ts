@@ -17,8 +17,9 @@ export interface Validation {
    */
   readonly faults: readonly string[];
   /**
-   * Warnings. Most do not prevent startup. The exception is a listen address that this machine does
-   * not have, which is only a warning because the configuration may be meant for another machine.
+   * The warnings. Only one kind describes a problem that would prevent startup here: a listen
+   * address that this machine does not have. It is not an error, because the configuration may be
+   * meant for another machine.
    */
   readonly notices: readonly string[];
 }
@@ -45,8 +46,8 @@ export async function validateConfig(
     ({ entry, text }) => `Warning: ${text}${read.origin("services", entry)}`,
   );
   const fileNotices = (await savedFileWarnings(read.config)).map((text) => `Warning: ${text}`);
-  // A file that could not be read also leaves `fileCount` at 0. That failure has its own error
-  // message, so the "no configuration file" warning is added only if loading reported no errors.
+  // Warn that there is no configuration file only if loading reported no errors. `fileCount` is
+  // also 0 if a file was given but could not be read, and that failure has its own error message.
   const lacksFile =
     options.expectsFile === true && read.fileCount === 0 && read.faults.length === 0;
   return {

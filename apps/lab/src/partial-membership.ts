@@ -33,9 +33,11 @@ export function knownTo(index: number, memberCount: number): readonly number[] {
 }
 
 /**
- * Returns how many groups the members are split into. The result is never divisible by 2 or 3, so
- * that every group has a mix of data centres and roles. Groups, data centres and roles are all
- * assigned round-robin by member index, so cycle lengths with a common factor would correlate them.
+ * Returns how many groups the members are split into.
+ *
+ * Groups, data centres and roles are all assigned round-robin by member index. If the number of
+ * groups shared a factor with the other two cycles, each group would get only some of the data
+ * centres or roles. The result is therefore never divisible by 2 or 3.
  */
 function groupCountOf(memberCount: number): number {
   let count = Math.floor(memberCount / GROUP_MEMBERS);

@@ -159,10 +159,10 @@ export class Agent {
   }
 
   /**
-   * Reads the agent's files and starts its member. To start mDNS discovery, start the RPC server or
-   * join a cluster, call the corresponding method afterwards. A process warning lists the settings
-   * that have no effect, such as `startJoin` if `startJoin()` is not called. To apply every setting
-   * in one call, use `startNode` from `@x/gateway/node`.
+   * Reads the agent's files and starts its member. mDNS discovery, the RPC server and joining each
+   * need a separate method call afterwards. Without that call, the related settings have no effect,
+   * and a process warning lists them. For example, the `startJoin` setting needs a call to
+   * `startJoin()`. To apply every setting in one call, use `startNode` from `@x/gateway/node`.
    *
    * @throws {AgentError} `setup-failed` or `start-failed`, with a message for the operator.
    * @throws {TypeError} naming a configuration field that has the wrong type.

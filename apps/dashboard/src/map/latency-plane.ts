@@ -24,11 +24,11 @@ const MEMBER_ROUNDS = 200;
 /** RTTs and position changes below this value are treated as noise. */
 const NOISE_MS = 0.05;
 /**
- * The threshold for recomputing the layout. An RTT has drifted if it has changed by more than this
- * fraction of the median RTT. The layout is recomputed once 10% of the sampled RTTs have drifted.
+ * An RTT counts as drifted if it has changed by more than this fraction of the median RTT.
  *
- * Requiring only 10% ensures that the map is also corrected for the few members whose coordinates
- * converge much later than the rest.
+ * The layout is recomputed once 10% of the sampled RTTs have drifted. That share is low because a
+ * few members' coordinates converge much later than the rest, and their positions must be corrected
+ * too.
  */
 const DRIFT_RATIO = 0.2;
 
@@ -193,9 +193,9 @@ function placeAmong(coordinate: Coordinate, landmarks: readonly Placed[], start?
   const wanted = distancesMs(coordinate, landmarks);
   const nearest = wanted.indexOf(wanted.reduce((one, other) => Math.min(one, other), Infinity));
   const { x, y } = landmarks[nearest] ?? { x: 0, y: 0 };
-  // Unless `start` is given, begin the search diagonally away from the nearest landmark. Beginning
-  // at the landmark itself would fail if all landmarks lie on one line, because the steps below
-  // could never move the member off that line.
+  // Unless `start` is given, begin the search at a diagonal offset from the nearest landmark. The
+  // offset matters if all landmarks lie on one line: a search that began on that line could never
+  // leave it.
   const awayMs = (wanted[nearest] ?? 0) * Math.SQRT1_2;
   let place: Place = start ?? { x: x + awayMs, y: y + awayMs };
   for (let round = 0; round < MEMBER_ROUNDS; round += 1) {

@@ -27,9 +27,9 @@ const FADE_IN_MS = 400;
 const NAMED_MEMBERS_LIMIT = 40;
 const PULSE_LIMIT = 60;
 /**
- * The error estimate at which a new member's network coordinate counts as converged, so that the
- * member can be placed on the map. If twice the median error of all members is higher than this
- * value, that limit applies instead.
+ * A new member is placed on the map once its network coordinate has converged, which means that the
+ * coordinate's error estimate is within a limit. The limit is this value or twice the median error
+ * of all members, whichever is higher.
  */
 const SETTLED_ERROR = 0.5;
 /**

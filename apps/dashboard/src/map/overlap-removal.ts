@@ -1,9 +1,9 @@
 /**
- * Moves overlapping dots on the latency map apart. The algorithm is greedy: each dot snaps to the
- * nearest free cell of a hexagonal grid.
+ * Moves overlapping dots on the latency map apart. Dots overlap because the members of one data
+ * centre are only a fraction of a millisecond apart.
  *
- * Older dots are placed first, so a join does not move existing members. Members in one data centre
- * are a fraction of a millisecond apart, so their dots form a disc.
+ * The algorithm is greedy: each dot snaps to the nearest free cell of a hexagonal grid, so a crowd
+ * of dots becomes a disc. Older dots are placed first, so a join does not move existing members.
  */
 
 /**

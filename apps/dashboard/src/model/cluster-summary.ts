@@ -212,9 +212,9 @@ export function titleOf(model: ClusterModel): string {
 }
 
 /**
- * Returns the services to summarise. Returns an empty array while the agent has neither
- * synchronised with its cluster nor a remembered service list. Instances that the agent has not
- * heard of yet would otherwise look like an outage.
+ * Returns the services to summarise, or an empty array while the service list is `unknown`. In that
+ * state, the agent has not synchronised with its cluster and remembers no earlier list. Instances
+ * that it has not heard of yet would look like an outage.
  */
 function knownServices({ services, status }: ClusterModel): readonly ServiceView[] {
   return status.isListUnknown === true ? [] : services.all;

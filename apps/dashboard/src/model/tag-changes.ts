@@ -17,10 +17,9 @@ export class TagChanges {
   /** Each member's tags as of its most recent event. */
   readonly #lastEventTags = new Map<string, Tags>();
   /**
-   * Each member's tags, taken from the first member list that included the member. When the first
-   * live event for a member arrives, its tags are compared with these. Later member lists are
-   * ignored, because they may already contain the change, and the comparison would then find
-   * nothing.
+   * Each member's tags, from the first member list that included the member. They serve as the
+   * previous tags when the member's first live event arrives. A later member list cannot serve this
+   * purpose, because it may already contain the change that the event reports.
    */
   readonly #listed = new Map<string, Tags>();
 
@@ -79,9 +78,11 @@ function updateText(before: Tags, after: Tags, isPast: boolean): string | undefi
     .map(([key]) => key);
   const tagText = `a change of the tag${keys.length === 1 ? "" : "s"} ${keys.join(", ")}`;
   const serviceText = serviceChange(before, after);
-  // Leave live service changes to `instance-changes.ts`, which diffs service lists. The exception
-  // is a draining instance whose health changes. Its state in the service list stays `draining`, so
-  // only the tags reveal the change.
+  // Report a service change here only if `instance-changes.ts` cannot find it by diffing service
+  // lists. There are two such cases:
+  // - The change is part of the replayed history.
+  // - The health of a draining instance changed. The service list shows it as `draining`
+  //   throughout.
   const shouldReport = isPast || serviceText.includes(" and draining");
   return (shouldReport && serviceText) || (keys.length === 0 ? "" : tagText);
 }
@@ -102,9 +103,9 @@ function serviceChange(before: Tags, after: Tags): string {
  */
 function documentChange(before: Tags, after: Tags, services: readonly string[]): string {
   const [old, now] = [readDocumentTag(before), readDocumentTag(after)];
-  // Suggest which services may be affected by listing those that the member's other tags name, such
-  // as `service.web`. This is only a hint, because the changed instance may belong to a service
-  // that appears only in the service document.
+  // As a hint at the affected service, list the services that have their own tag, such as
+  // `service.web`. The hint may be wrong, because the changed instance may belong to a service that
+  // appears only in the service document.
   const hint =
     services.length === 0 || services.length > 3 ? "" : ` (services: ${services.join(", ")})`;
   // The `serf.services` tag identifies each instance only by its position in the service document.

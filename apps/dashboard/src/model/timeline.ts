@@ -201,8 +201,9 @@ function coalesced(entry: TimelineEntry, activity: Activity): TimelineEntry {
   if (entry.kind === "key") {
     if (activity.kind !== "key") return entry;
     const { step } = activity;
-    // The step `refused` means that the preceding step failed, so it replaces that step. The failed
-    // step is in the list because the agent logs each key operation before attempting it.
+    // The agent logs each key operation before attempting it, so even an operation that fails is
+    // recorded as a step. A `refused` step reports that failure, and therefore replaces the
+    // preceding step.
     const before = step === "refused" ? entry.steps.slice(0, -1) : entry.steps;
     return { ...entry, steps: [...new Set([...before, step])] };
   }

@@ -90,8 +90,8 @@ function DrainForm({ member, model, source, instances }: DrainFormProps): Compon
   const tags = instances[0]?.tags ?? member.tags;
   const isDrained = drainReason(tags) !== undefined;
   // Find the drains that cover only one service or instance, so that each gets a button to end it.
-  // If neither a draining instance's service nor its member is drained, the instance itself must
-  // have been drained by ID.
+  // An instance can be drained through its service, through its member or by its own ID. If the
+  // first two do not apply to a draining instance, it must have been drained by ID.
   const otherDrains = new Map(
     instances
       .filter(({ state }) => state === "draining")

@@ -330,9 +330,9 @@ export function joinFailure(error: unknown): AgentError {
 }
 
 /**
- * Unwraps an error whose `cause` is a `SerfError`, and returns any other error unchanged. The cause
- * has the same message as in HashiCorp Serf. The outer error adds advice about library options,
- * which an agent's operator cannot set.
+ * Removes advice about library options from an error, because an agent's operator cannot set those
+ * options. An error with such advice wraps a `SerfError` that has HashiCorp Serf's plain message,
+ * so this function returns that `cause`. Any other error is returned unchanged.
  */
 function withoutAdvice(error: unknown): Error {
   const { cause } = error as Error;

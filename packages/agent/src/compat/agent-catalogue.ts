@@ -25,10 +25,11 @@ import {
 export interface AgentView<Member extends TaggedMember> extends MemberNews<Member> {
   readonly members?: readonly Member[];
   /**
-   * The agent's readiness, and the members that it suspects of having failed.
+   * The agent's readiness and the members that it suspects of having failed, or `undefined` if the
+   * agent does not report them.
    *
-   * If the agent does not report these, the value is `undefined` and `members` must list every
-   * member. The number of members is then used to infer whether the agent has joined a cluster.
+   * If this is `undefined`, the catalogue infers from the member count whether the agent has joined
+   * a cluster. `members` must then list every member.
    */
   readonly knowledge: (AgentKnowledge & Pick<Readiness, "suspects">) | undefined;
   readonly verdict?: ListVerdict | undefined;

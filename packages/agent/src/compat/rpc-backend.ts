@@ -20,9 +20,11 @@ export interface RpcBackend extends Omit<Backend, OptionalMember> {
   /** If absent, clients are told that the service commands are not supported. */
   readonly services?: ServiceCalls | undefined;
   /**
-   * Called when a client reads the service catalogue. The first read makes the catalogue start
-   * fetching service documents. The agent uses this call to switch its log of instance changes from
-   * member tags to the more detailed catalogue.
+   * Called when a client reads the service catalogue.
+   *
+   * The agent initially logs instance changes from member tags. After the first read, the catalogue
+   * fetches service documents and so has more detail than the tags. This call tells the agent to
+   * log the changes from the catalogue instead.
    */
   noteCatalogueReader?(): void;
   /**

@@ -1,10 +1,12 @@
 /**
  * Loads Consul-style service and check definitions from `.hcl` files.
  *
- * An `.hcl` file in a configuration directory must never prevent startup. HashiCorp Serf ignores
- * such files, so an existing directory may contain files that were not meant for the agent. An
- * invalid definition is therefore skipped with a warning. If skipping it could leave an instance
- * without its health check, the agent still starts, but `serf validate` and reloads fail.
+ * HashiCorp Serf ignores `.hcl` files, so an existing configuration directory may contain some that
+ * were not meant for the agent. An `.hcl` file in such a directory must therefore never prevent
+ * startup, and an invalid definition is skipped with a warning.
+ *
+ * If a skipped definition could leave an instance without its health check, `serf validate` and
+ * reloads fail. The agent starts even then.
  */
 import { type JsonValue, readFirstJson } from "@x/serf/node/internal";
 import {
@@ -105,14 +107,14 @@ export function readHclEntries(
 
 /**
  * Finds the services and checks in `optional` that are invalid and must be skipped. A service and
- * its checks are accepted or rejected together. If only an invalid check were skipped, a dead
- * instance could look healthy.
+ * its checks are skipped together, because a service that lost only its check could look healthy
+ * while it is dead.
  *
- * @param config - the rest of the configuration. An entry that conflicts with it is rejected. If
- *   `config.services` is itself invalid, those services are left out of the comparison.
- * @param found - collects the errors. Most are added to `notices`. The exception is an invalid
- *   check whose service is not in `optional`. That service may run without its check, so the error
- *   is added to `brokenFiles`.
+ * @param config - the rest of the configuration. An entry that conflicts with it is skipped.
+ *   Conflicts with `config.services` count only if those services are valid themselves.
+ * @param found - collects the errors, normally in `notices`. If an invalid check belongs to no
+ *   service in `optional`, its service may be defined elsewhere and run without the check. That
+ *   error goes into `brokenFiles` instead.
  * @returns the entries to skip.
  */
 export function rejectedEntries(

@@ -67,9 +67,9 @@ export class ValueOrigins {
     const flag = flagName(setting);
     if (flag !== undefined && setsField(this.#flags)) return ` (flag -${flag})`;
     const file = this.#files.findLast(({ config }) => setsField(config))?.file;
-    // The `services` setting also collects definitions from the Consul-style keys `service` and
-    // `check`, wrapped as `{ service: … }` or `{ check: … }`. For those, name the key that the user
-    // actually wrote.
+    // Name the key that the user wrote. An entry of the `services` setting may have come from the
+    // Consul-style key `service` or `check`. Such an entry has the form `{ service: … }` or
+    // `{ check: … }`, which reveals the original key.
     const [wrapperKey, other] =
       field === "services" && typeof item === "object" ? Object.keys(item ?? {}) : [];
     const written =

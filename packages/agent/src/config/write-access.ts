@@ -62,8 +62,9 @@ export async function writeAccessError(
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException;
     if (code === "EROFS") return { kind: "read-only", place, text: "read-only file system" };
-    // The error shows only that this process lacks permission. If another process will write the
-    // file, that process may still have permission, so rethrow instead of reporting `denied`.
+    // A permission error shows only that this process cannot write the file. If `writer` describes
+    // another process, that process may still have permission. In that case, rethrow the error
+    // instead of reporting `denied`.
     if ((code === "EACCES" || code === "EPERM") && writer === undefined) return denied(place);
     throw error;
   }

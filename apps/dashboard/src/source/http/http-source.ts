@@ -64,8 +64,8 @@ const RETRY_MS = { first: 500, most: 10_000 };
  */
 const LIST_AFTER_EVENT_MS = 1_000;
 /**
- * Events and log lines count as live if they are timestamped up to this long before the dashboard
- * connected. Older ones count as replayed history.
+ * Events and log lines count as replayed history if their timestamp is more than this long before
+ * the dashboard connected. All others count as live.
  */
 const PAST_MS = 2_000;
 

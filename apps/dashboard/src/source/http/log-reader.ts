@@ -16,12 +16,13 @@ import { SuspicionDeduplicator } from "./suspicion-deduplicator.ts";
  */
 const KNOWN_LIMIT = 1_024;
 /**
- * How much earlier a change can be timestamped in the log than in the event stream. This margin
- * keeps the change from being added to the timeline twice.
+ * How much earlier a change can be timestamped in the log than in the event stream. A log line is
+ * added to the timeline only if it predates the event stream by more than this margin. Otherwise
+ * the same change could be added from both sources.
  *
- * `message` applies to user events and queries, and allows for log timestamps being truncated to
- * seconds. `member` applies to member events, which agents also delay by up to three seconds to
- * coalesce them.
+ * - `message`, for user events and queries: log timestamps are truncated to seconds.
+ * - `member`, for member events: in addition, agents delay these events by up to three seconds to
+ *   coalesce them.
  */
 const EARLIER_MS = { member: 5_000, message: 2_000 };
 

@@ -192,8 +192,8 @@ async function testNetwork(
 
 /**
  * Finds the members whose agent stopped or restarted during the tests. Such a member is still
- * listed as `alive`, but passes some tests and fails others. Without this check, the doctor would
- * blame a firewall.
+ * listed as `alive`, but passes some tests and fails others. The doctor would otherwise mistake
+ * these mixed results for a firewall problem.
  *
  * @returns the members that failed a test and whose TCP port has since opened or closed.
  */
@@ -220,9 +220,9 @@ async function findUnsavedKeys(
 }
 
 /**
- * Whether a member still has the address and status that it had when it was tested, so that its
- * test results still apply. A change from alive to failed is ignored, because it only confirms the
- * results.
+ * Whether a member's test results still apply. They do if its address and status have not changed
+ * since the test. They also apply if the member has gone from alive to failed, because that only
+ * confirms them.
  */
 function isUnchangedSinceTest(tested: ObservedMember, now: ObservedMember | undefined): boolean {
   if (now === undefined) return tested.status === "missing";

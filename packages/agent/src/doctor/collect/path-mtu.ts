@@ -12,10 +12,13 @@ export interface SizeTest {
   /** The agent's `packet_size`. */
   readonly ownBytes: number;
   /**
-   * The members to which large datagrams are sent. `inward` lists the members that are asked to
-   * send large datagrams to this agent. In both cases, small datagrams are known to get through.
+   * The members to which this agent sends large datagrams. Small datagrams are known to reach them.
    */
   readonly outward: readonly string[];
+  /**
+   * The members that are asked to send large datagrams to this agent. Their small datagrams are
+   * known to arrive.
+   */
   readonly inward: readonly string[];
   /**
    * Queries all members for their version and packet size. The query may trigger handler scripts,
@@ -31,8 +34,8 @@ const DEFAULT_PACKET_BYTES = defaultAgentConfig.packetSizeBytes;
 /** The largest probe size. It stays below 9,216 bytes, because members reject larger queries. */
 const MAX_PROBE_BYTES = 9_000;
 /**
- * When a peer is asked to send a full-size datagram, the requested size is this many bytes below
- * its `packet_size`. Without this margin, the peer would switch to TCP, and UDP would go untested.
+ * The margin, in bytes, that keeps a peer's full-size test datagram below the peer's `packet_size`.
+ * Without this margin, the peer would send the message over TCP, and UDP would go untested.
  */
 const INBOUND_RESERVE_BYTES = 5;
 /**
@@ -60,10 +63,11 @@ const MAX_TIMEOUT_DOUBLINGS = 3;
  */
 const MEASURED_LIMIT = 8;
 /**
- * The maximum number of concurrent `inward` probes per peer. Each of these probes sends a request
- * over TCP, and `@x/swim` opens at most this many connections to one peer (`reliable-queue.ts`).
- * Further requests would be queued. They could then hold up later rounds, because a lost request
- * occupies its connection for ten seconds.
+ * The maximum number of concurrent `inward` probes per peer. It equals the number of TCP
+ * connections that `@x/swim` opens to one peer (`reliable-queue.ts`).
+ *
+ * Each probe sends its request over TCP, and a lost request occupies its connection for ten
+ * seconds. Additional probes would queue for a connection, and could delay later rounds.
  */
 const MAX_CONCURRENT_REQUESTS = 8;
 
@@ -115,9 +119,11 @@ export async function findPassingSizes(test: SizeTest): Promise<PassingSizes> {
 }
 
 /**
- * The result for each member that failed the full-size probe: the largest packet size that gets
- * through, or the reason why that size is unknown. `request-lost` means that the TCP request for
- * the probe did not reach the member.
+ * The result for each member that failed the full-size probe:
+ *
+ * - A number: the largest packet size that gets through.
+ * - `request-lost`: the size is unknown, because the probe's TCP request did not reach the member.
+ * - `unclear`: the test was inconclusive.
  */
 type Losses = Map<string, number | "request-lost" | "unclear">;
 
@@ -134,9 +140,9 @@ async function findLosses(
   const sizes = [fullBytes, ...CANDIDATE_SIZES.filter((bytes) => bytes < fullBytes)];
   const losses = await measure(probe, path, suspects.slice(0, MEASURED_LIMIT), sizes);
   if (path === "inward") {
-    // An `inward` probe sends a TCP request that asks the peer for a datagram, and the request is
-    // larger than that datagram. A failed probe may therefore mean that the request was lost. To
-    // rule that out, send a TCP message as large as the smallest request that failed.
+    // An `inward` probe sends the peer a TCP request for a datagram. The request is larger than the
+    // datagram, so the path may have dropped the request instead of the datagram. To tell which was
+    // lost, test TCP alone with a message as large as the request of the smallest failed probe.
     const controls = [...losses].map(async ([name, bytes]) => {
       if (typeof bytes !== "number") return;
       const packetBytes = sizes.findLast((size) => size > bytes) ?? fullBytes;

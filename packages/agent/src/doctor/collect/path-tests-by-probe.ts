@@ -25,9 +25,9 @@ type Programs = () => Promise<ReadonlyMap<string, MemberProgram>>;
 
 const RELAY_FACTOR = 3;
 /**
- * The largest cluster in which an indirect ping uses every member as a relay. Larger clusters use
- * `RELAY_FACTOR` random relays. Using every member is more reliable, because only a few of them may
- * be able to reach both the target and this agent.
+ * The largest cluster in which an indirect ping uses every member as a relay. This is the most
+ * reliable choice, because only a few members may be able to reach both the target and this agent.
+ * Larger clusters use `RELAY_FACTOR` random relays.
  */
 const FULL_RELAY_LIMIT = 16;
 /**
@@ -97,11 +97,11 @@ export async function probePaths(
       const worksWithOthers = outward || isHeard || indirectAcks.has(name);
       return { udp: stateOf({ outward, inward: isHeard }), worksWithOthers };
     }
-    // There are two kinds of evidence that this agent's datagrams reach the member:
-    // - The member acked a direct probe through relays.
-    // - The member acked the gossiped query, although its own datagrams do not arrive here. That
-    //   ack must have come over TCP. A member uses TCP for an ack only after it has received a
-    //   retransmission of the query, which this agent sends over UDP.
+    // Either of these results shows that this agent's datagrams reach the member:
+    // - This agent sent the member a probe directly, and the ack came back through relays.
+    // - The member acked the gossiped query, although the member's datagrams do not arrive here.
+    //   The ack must therefore have come over TCP. A member acks over TCP only after it receives a
+    //   retransmission of the query, and this agent sends retransmissions over UDP.
     const isReached = relayed.has(name) || (gossiped.has(name) && !inward.has(name));
     const worksWithOthers = inward.has(name) ? gossiped.has(name) : relayed.has(name);
     return { udp: stateOf({ outward: isReached, inward: inward.has(name) }), worksWithOthers };
@@ -114,19 +114,21 @@ export async function probePaths(
     testInboundTcp(probe, programs, names.slice(0, DIAL_BACK_LIMIT), inward);
   let acceptsTcp = await testDialBack(clear);
   if (acceptsTcp === undefined && lossy.length > 0 && acceptedCount() === acceptedBefore) {
-    // Repeat the inbound TCP test with the members whose paths may drop large datagrams. Those
-    // paths may drop large TCP messages too, which would look like a blocked port. So first check
-    // which members can receive the large request. Then count any new inbound connection as a
-    // success, even if the response on that connection is lost.
+    // The inbound TCP test was inconclusive, so repeat it with the members whose paths may drop
+    // large datagrams. Such a path may also drop large TCP messages, which would look like a
+    // blocked port. Two precautions prevent this mistake:
+    // - Test only the members that can receive the large request.
+    // - Count any new inbound connection as a success, even if the response on it is lost.
     const request: Probe = { path: "stream", packetBytes: STREAM_BYTES };
     const reached = await probe(lossy.slice(0, DIAL_BACK_LIMIT), request);
     const hasDialledBack = await testDialBack([...reached.keys()]);
     acceptsTcp = acceptedCount() > acceptedBefore || hasDialledBack;
   }
   const known = passing.size === 0 ? undefined : await programs();
-  // List the members whose large packets could not be tested. These include members that never
-  // responded to an `inward` probe. That probe asks the member to relay a message back to this
-  // agent, and the member rejects it unless it knows this agent's current name and address.
+  // List the members whose large packets could not be tested: either the test was inconclusive, or
+  // the member never responded to an `inward` probe. An `inward` probe asks the member to relay a
+  // message back to this agent. The member rejects that request if it does not know this agent's
+  // current name and address.
   const untested = [
     ...undecided,
     ...[...acked.keys()].filter((name) => answers(name) && !inward.has(name)),

@@ -17,17 +17,18 @@ const RELAY_FACTOR = 3;
 /** The minimum number of failed direct pings within 30 s that indicates a broken path. */
 const LOST_PINGS = 2;
 /**
- * Half of the 30 pings that an agent sends in 30 s by default. A path counts as broken only if at
- * least half of its pings fail, which is this number divided by the number of peers. With three
- * peers, for example, five pings to the same peer must fail. `LOST_PINGS` is the lower bound.
+ * Half of the 30 pings that an agent sends in 30 s by default.
+ *
+ * The path to a peer counts as broken only if at least half of the pings to that peer fail. The
+ * pings are spread over all peers, so the threshold is this number divided by the number of peers:
+ * five failures with three peers, for example. The threshold is never below `LOST_PINGS`.
  */
 const HALF_OF_PINGS = 15;
 
 /**
- * Determines the size of the large ping query, which tests whether large packets get through. The
- * query contains the agent's name, and is padded with a tag filter until the two together have this
- * length. The whole query then just fits the default size limit of 1,024 bytes, even with an IPv6
- * address.
+ * The combined length of the agent's name and the padding in the large ping query, which tests
+ * whether large packets get through. The padding is a tag filter. At this length, the whole query
+ * just fits the default size limit of 1,024 bytes, even with an IPv6 address.
  */
 const LARGE_FILTER_CHARACTERS = 860;
 /**

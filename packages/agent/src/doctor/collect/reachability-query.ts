@@ -43,9 +43,9 @@ export const PING_QUERY = "_serf_ping";
  */
 const ATTEMPTS = 2;
 /**
- * How many times the ping query is sent if all members ack it but some are late. The extra attempt
- * rules out a brief load spike. It is cheap, because it ends at the last ack instead of at the
- * timeout.
+ * How many times the ping query is sent if all members ack it but some acks are late. This is one
+ * more than `ATTEMPTS`, to rule out a brief load spike. The extra attempt is cheap, because it ends
+ * as soon as the last ack arrives instead of waiting for the timeout.
  */
 const ATTEMPTS_IF_LATE = 3;
 /**
