@@ -17,9 +17,14 @@ export interface RunningMember<Member extends ListedMember> {
   readonly ready?: Promise<void>;
   readonly isReady?: boolean;
   /**
-   * @internal Starts refreshing the member list if a process pause has made it stale. Returns the
-   *   milliseconds since the refresh finished. The result is 0 while the list is still stale, and
-   *   `Infinity` if there has been no pause. `pause-guard.ts` polls this function.
+   * Starts refreshing the member list if a process pause has made it stale. `pause-guard.ts` polls
+   * this function, which returns:
+   *
+   * - `Infinity` if there has been no pause.
+   * - 0 while the list is still stale.
+   * - Otherwise, the milliseconds since the refresh finished.
+   *
+   * @internal
    */
   readonly catchUp?: () => number;
   events(options: { readonly signal: AbortSignal }): AsyncIterable<{ readonly kind: string }>;

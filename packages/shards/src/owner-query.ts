@@ -164,9 +164,9 @@ export class OwnerQuery<Question, Answer> {
         continue;
       }
       if ("value" in reply) return reply.value;
-      // The member that responded may learn of a failure seconds later than this member. Until
-      // then, it redirects requests to the failed member. If there is enough time left, wait
-      // briefly and retry.
+      // The responder may redirect us to an owner that we know has failed, because it can learn of
+      // the failure seconds later than we do. In that case, wait briefly and retry if there is
+      // enough time left.
       const isBehind = reply.owner !== null && this.#hasFailed(reply.owner);
       if (isBehind && remainingMs() > 2 * this.#shards.lagMs) {
         await this.#shards.until(() => false, RETRY_DELAY_MS, options.signal);

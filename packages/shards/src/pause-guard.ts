@@ -10,9 +10,9 @@ import type { Clock } from "@x/swim/node";
 
 const POLL_INTERVAL_MS = 250;
 /**
- * A key lookup checks for a process pause if the last check is older than this. A member never
- * treats a stall of less than 100 ms as a pause. This value is half of that, so the first lookup
- * after a pause always checks.
+ * A key lookup polls the member for a process pause if the last poll is older than this. Only a
+ * stall of at least 100 ms counts as a pause. This value is half of that, so the first lookup after
+ * a pause always polls.
  */
 const MAX_POLL_AGE_MS = 50;
 /**
@@ -107,9 +107,9 @@ export class PauseGuard {
     this.#polledMs = this.#nowMs();
     if (wasBlocked) this.#refreshedMs = this.#polledMs;
     this.#isHolding = (member.catchUp?.() ?? Infinity) < lagMs;
-    // Also call `onChange` after this thread was blocked. A member that runs in a worker thread
-    // keeps running meanwhile, so its member list may have changed before any event has arrived
-    // here.
+    // If the member runs in a worker thread, it keeps running while this thread is blocked. Its
+    // member list may then have changed, although the events have not arrived here yet. Therefore
+    // also call `onChange` after a block.
     if (wasBlocked || this.#isHolding !== wasHolding) onChange();
   }
 }

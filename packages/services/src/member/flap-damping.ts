@@ -9,8 +9,8 @@ const FLAP_THRESHOLD = 6;
 const WINDOW_MS = 60_000;
 /**
  * How long a held instance must be stable before it is released. This limits how often consumers
- * see a change. In the worst case, an instance fails right after every release, which is two
- * changes per 20 seconds, or six a minute.
+ * see the instance change. In the worst case, it fails right after every release. Consumers then
+ * see two changes (the release and the failure) every 20 seconds, or six a minute.
  */
 const STABLE_MS = 20_000;
 

@@ -68,9 +68,9 @@ export function initialState(
 /**
  * Returns a function that looks up a persisted heartbeat by instance ID and check ID.
  *
- * Heartbeats in older files have no instance ID, so they are matched by check ID alone. Such a
- * heartbeat is ignored if its own instance could not be restored. Otherwise, another instance's
- * check with the same ID would receive it.
+ * Heartbeats in older files have no instance ID, so they are matched by check ID alone. If a check
+ * could not be restored, its heartbeat could then go to another instance's check with the same ID.
+ * To prevent this, such a heartbeat is ignored if its check ID is in `skippedChecks`.
  */
 function reportFinder(
   { reports }: SavedServices,
@@ -131,9 +131,9 @@ export function assertRestartable(state: MemberState, context: DeriveContext): v
       ? state.otherTags
       : { ...state.configuredTags, ...tagsWhere(keptTags(state), isLonger) };
   const expired = state.expired.length === 0 ? state.expired : [];
-  // A registered instance replaces any manually set `service.NAME` tag for its service. If a health
-  // check deregisters the instance, the next restart restores the manual tag. Therefore also test
-  // that the tags fit without such instances.
+  // A registered instance hides any manually set `service.NAME` tag for its service. If a health
+  // check deregisters the instance, the manual tag comes back at the next restart and needs space
+  // again. Therefore also test the tag size without the instances that hide a manual tag.
   const overridesNoTag = ({ fields }: InstanceDefinition): boolean =>
     !Object.keys(otherTags).some((tag) => isSameService(tag, serviceTagName(fields.service)));
   const others = state.registered.filter(overridesNoTag);

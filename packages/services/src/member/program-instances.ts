@@ -35,10 +35,11 @@ export interface ProgramResult {
 export const PROGRAM_SOURCES: readonly ProgramSource[] = ["state", "check"];
 
 /**
- * The health checks of an application's instance, one for each of `PROGRAM_SOURCES`. They are
- * declared as TTL checks because the agent never runs a TTL check itself. The `ttl` value has no
- * effect: only a heartbeat starts the countdown, and these checks are updated with check results
- * instead.
+ * The health checks of an application's instance, one for each of `PROGRAM_SOURCES`.
+ *
+ * The agent must not run these checks itself, so they are declared as TTL checks. They never
+ * expire, whatever the `ttl` value is. A TTL countdown starts only with a heartbeat, and the
+ * application's results are not applied as heartbeats.
  */
 const CHECKS = [{ ttl: "1h", rise: 1, fall: 1 }, { ttl: "1h" }];
 

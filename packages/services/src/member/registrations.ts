@@ -136,10 +136,12 @@ function withoutAdditions(state: MemberState, { fields: { id } }: InstanceDefini
 /**
  * Carries an instance's existing checks over when the instance is re-registered.
  *
- * Registered checks are copied, but configured checks are not. A reload must still be able to
- * update a configured check, and it may be a script check, which a registration must not contain.
- * Instead, the instance's ID is added to `heirs`, which makes the instance read those checks from
- * the configuration.
+ * - Registered checks are copied into the new registration.
+ * - Configured checks stay in the configuration. The instance's ID is added to `heirs`, which makes
+ *   the instance read them from there.
+ *
+ * Copying a configured check would stop a reload from updating it. It could also put a script check
+ * into a registration, which is forbidden.
  */
 function withRetainedChecks(
   state: MemberState,

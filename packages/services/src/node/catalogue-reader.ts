@@ -248,12 +248,13 @@ export class CatalogueReader<Member extends TaggedMember> {
   }
 
   /**
-   * Responds to a request for a service document with a cached copy. Another consumer on the same
-   * agent needs this if it started after the document's member had failed.
+   * Responds to a request for a service document with a cached copy. If a consumer on the same
+   * agent starts after a member has failed, it can no longer fetch that member's document from the
+   * member.
    *
-   * The local member's own document is never served from the cache. Consumers treat a response with
-   * that document as proof that the member's health checks are still running, which a cached copy
-   * does not prove.
+   * The local member's own document is never served from the cache. Consumers take a response with
+   * that document as proof that the member's health checks are still running, and a cached copy
+   * would be false proof.
    */
   answer(request: Uint8Array, byteLimit: number): Uint8Array | undefined {
     const hash = requestedHash(request);
@@ -348,9 +349,9 @@ export class CatalogueReader<Member extends TaggedMember> {
       this.#updateListInputs({ startMs: this.#options.clock.nowMs() });
       this.#startWaitTimer.set(this.#listInputs.startMs + this.#listInputs.waitMs);
     }
-    // Retain missing members until the list is complete. Their instances may be needed as a
-    // fallback until the documents with the replacement instances arrive. A catalogue without
-    // consumers never fetches documents, so it ignores outstanding documents here.
+    // Retain missing members until the list is complete, because their instances may be needed as a
+    // fallback until newer documents arrive. A catalogue without consumers never fetches documents,
+    // so it stops retaining the members once documents are all that the list lacks.
     this.core.keepsMissing = state !== "complete" && (isRead || reason !== "no-documents");
   }
 

@@ -39,10 +39,11 @@ const REJECTED_BACKOFF_MS = 60_000;
 const TIMEOUT_WARNING_THRESHOLD = 2;
 
 /**
- * The query options for the second, fourth and every later even-numbered attempt. With these
- * options, other members relay the response, so the document arrives in small pages. This helps if
- * the previous attempt failed because the direct network path from the member is broken. A large
- * response can only take that direct path.
+ * The query options for every second attempt, starting with the first retry.
+ *
+ * The previous attempt may have failed because the direct network path from the member is broken.
+ * With these options, other members relay the response. A large response cannot be relayed, so the
+ * document then arrives in small pages.
  */
 const THROUGH_RELAYS = { relayFactor: 2, staysDirect: true };
 

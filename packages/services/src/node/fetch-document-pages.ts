@@ -65,8 +65,10 @@ export interface DocumentFetch {
   readonly clock: Pick<Clock, "nowMs">;
   /**
    * Sends the query for one page, subject to a rate limit. `isLater` is `true` for every page after
-   * the first. Later pages count against the stricter rate limit for gossiped queries, because a
-   * direct query normally returns the whole document in one page.
+   * the first.
+   *
+   * A direct query normally returns the whole document in one page. A request for a later page is
+   * therefore treated as a gossiped query, which has a stricter rate limit.
    */
   readonly ask: (query: MemberQuery, page: { readonly isLater: boolean }) => ReturnType<AskMember>;
 }

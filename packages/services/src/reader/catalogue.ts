@@ -296,8 +296,8 @@ export class Catalogue<
   }
 
   /**
-   * Records that a request for a document got no response. The catalogue keeps waiting for the
-   * document only on behalf of members that have not announced a newer document since.
+   * Records that a request for a document got no response. If a member has since announced a newer
+   * document, the catalogue stops waiting for the requested document for that member.
    */
   noteSilence(hash: string, nowMs: number): void {
     const members = this.#members.documentCache.setFetchStatus(hash, { isAsked: false });
@@ -394,9 +394,9 @@ export class Catalogue<
     );
     for (const { refusal, ...memory } of members) {
       const own = entries.get(memory.member.name);
-      // A restarted agent loads its missing members from its state file, which may be a few seconds
-      // out of date. If this catalogue knew such a member before the restart, keep this catalogue's
-      // version of the member's announcements instead of the imported version.
+      // The imported state of a missing member comes from the restarted agent's state file, which
+      // may be a few seconds out of date. If this catalogue already knew the member before the
+      // restart, its own copy of the member's announcements is more recent, so keep that copy.
       const isOlder = memory.isAbsent === true && own !== undefined && this.#hasRestarted;
       if (isOlder && !mayBeRemembered(own.heard.member)) continue;
       const heard = isOlder

@@ -3,8 +3,9 @@
  *
  * A selected instance receives traffic until a test fails. If only the member's agent has died, the
  * instance still accepts connections and stays in rotation. If the whole machine is down, the test
- * fails and the instance is taken out. An isolated consumer runs no tests, because it may be
- * partitioned itself. Instead, it uses every instance that has not already failed a test.
+ * fails and the instance is taken out. A consumer that has lost contact with all other members runs
+ * no tests, because a failed test might only mean that the consumer itself is partitioned. Such a
+ * consumer uses every instance that has not already failed a test.
  */
 import { addressBytes } from "@x/swim/wire/internal";
 import { isIpAddress } from "../instance/instance-fields.ts";

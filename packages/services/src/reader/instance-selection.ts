@@ -154,10 +154,10 @@ export class ServiceTraffic<Member extends TaggedMember> {
     this.#heldCount += instances.filter(isHeld).length - before.filter(isHeld).length;
     if (instances.length > 0) this.#byMember.set(member, instances);
     else this.#byMember.delete(member);
-    // Once a member has been removed from the fallback, do not add it again while its instances are
-    // still failed. The exception is a new failure, in which the member loses a usable instance.
-    // This can happen because a live member with an overdue document can have old, failed instances
-    // and a usable port tag at the same time.
+    // If a member already had failed instances but is not in the fallback, it was removed earlier
+    // and must stay out. The exception is a new failure, which turns a usable instance into a
+    // failed one. A member can have failed and usable instances at once: while its new document is
+    // overdue, its old instances may be failed although a port tag is usable.
     const hasJustFailed = before.some(isUsable) && instances.every(isFailed);
     const isForgotten =
       !hasJustFailed && before.some(isFailed) && !this.#byFailedMember.has(member);

@@ -44,8 +44,9 @@ export interface AgentFacts {
   readonly exchange: "done" | "no-exchange" | "only-itself";
   readonly isReady: boolean;
   /**
-   * Whether the agent expects peers but has not reached any. Such an agent becomes ready only after
-   * its `ready_timeout`. Consumers then become ready too, instead of waiting for a second timeout.
+   * Whether the agent expects peers but has not reached any. Such an agent waits for its whole
+   * `ready_timeout` before it becomes ready. Consumers then become ready immediately, instead of
+   * adding their own startup wait to the agent's.
    */
   readonly hasReachedNoPeer: boolean;
   /** A human-readable explanation of why the agent has reached no peer. It may be empty. */

@@ -68,17 +68,17 @@ export interface MemberAnnouncements<Member extends TaggedMember> {
   /** When a pending document was first requested. */
   readonly askedMs?: number | undefined;
   /**
-   * Whether the pending document is late, or cannot be fetched because the member is not alive. If
-   * so, consumers see the instances in the latest port tags, and the remaining instances in `shown`
-   * are deprioritised.
+   * Whether the pending document is late (`isLate`), or cannot be fetched because the member is not
+   * alive. If so, consumers see the instances in the latest port tags. They also see any other
+   * instances from the `shown` announcement, but those are deprioritised.
    */
   readonly isOverdue?: boolean | undefined;
   /**
    * Whether the pending document was rejected, or was first requested at least
-   * `DOCUMENT_OVERDUE_MS` ago.
+   * `DOCUMENT_OVERDUE_MS` ago. Consumers stop expecting the document once this is set.
    *
-   * A member's failure sets `isOverdue` but not this flag. Consumers use this flag to decide
-   * whether to keep waiting, so they do wait for the document of a member that has just recovered.
+   * Unlike `isOverdue`, this flag is not set just because the member has failed. When a failed
+   * member recovers, consumers therefore still wait for its document.
    */
   readonly isLate?: boolean | undefined;
   /** Whether consumers have stopped waiting because the document was rejected or timed out. */

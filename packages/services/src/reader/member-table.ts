@@ -190,8 +190,8 @@ export class CatalogueMemberTable<Member extends TaggedMember> {
     const next = this.suspects.has(name) ? asSuspected(newest) : newest;
     const heard = this.#settings.fetchesDocuments ? next : withoutWait(next);
     const hasFailed = status === "failed" || heard.shown?.member.status === "failed";
-    // When a live member fails, overwrite any existing `failedMs`. A live member can already have a
-    // value there, for example from when its document timed out.
+    // A live member can already have a `failedMs`, for example because its document timed out. If
+    // the member itself now fails, replace that value with the current time.
     const failsNow =
       status === "failed" && this.alive.has(name) && facts.failedMs === before?.failedMs;
     const failedMs = failsNow ? nowMs : hasFailed ? (facts.failedMs ?? nowMs) : undefined;

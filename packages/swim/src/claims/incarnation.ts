@@ -12,10 +12,11 @@
 export const MAX_INCARNATION = 0xffff_ffff;
 
 /**
- * The local member refutes every accusation against it whose incarnation is below this bound, even
- * one that is far ahead of its own incarnation. Such an accusation may be genuine, because a
- * restart resets the member's incarnation to 0. The bound is half of the 32-bit range, which leaves
- * the other half for later refutations.
+ * The local member refutes every accusation against it whose incarnation is below this bound,
+ * however far that is ahead of its own incarnation. A large gap can be genuine: a restart resets
+ * the member's incarnation to 0, while peers still remember the old value.
+ *
+ * The bound is half of the 32-bit range, which leaves the other half for later refutations.
  */
 export const ALWAYS_REFUTED_BELOW = 0x8000_0000;
 

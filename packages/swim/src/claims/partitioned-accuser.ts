@@ -5,8 +5,8 @@
  * measurements.
  *
  * The trade-off is slower detection if the death is real, because each member waits for its own
- * suspicion timeout. Newly joined members do not know about the partition, so they still accept the
- * dead message.
+ * suspicion timeout. The protection does not extend to members that have only just joined. They do
+ * not know about the partition, so they accept the dead message.
  *
  * Deviation: memberlist accepts a dead message regardless of its sender.
  */

@@ -48,9 +48,10 @@ export class RejectedAliveHandler {
     const { table } = this.#context;
     const record = table.record(row);
     if (table.isLive(row)) {
-      // A restarted member can reuse an incarnation with different metadata. Send the claim to the
-      // member: if the metadata is wrong, the member refutes it with a higher incarnation, and the
-      // cluster converges on one version.
+      // A restarted member can reuse an incarnation with different metadata, so we cannot tell
+      // whether the claim or our record is current. Send the claim to the member itself. If the
+      // claim's metadata is outdated, the member refutes it with a higher incarnation, and the
+      // cluster converges on the current metadata.
       const hasConflictingMeta =
         claim.incarnation === table.incarnation(row) && !record.hasMeta(claim.meta);
       if (hasConflictingMeta) this.#notifier.echoAliveClaim(row, claim, nowMs);
@@ -59,9 +60,9 @@ export class RejectedAliveHandler {
     const hasMoved = record.port !== claim.port || !record.hasAddress(claim.address);
     const { endpoint } = hasMoved ? claimedMember(claim) : record;
     this.#notifier.notifyAccused(row, nowMs, hasMoved ? endpoint : undefined);
-    // Check by push/pull whether the member has rejoined, but only if it has a new address or was
-    // reaped before. Any other member died only recently, and stale alive claims are normal while
-    // its dead message is still spreading.
+    // If the member has the same address and was never reaped, it died only recently. Stale alive
+    // claims are normal then, because its dead message is still spreading. In any other case the
+    // member may have rejoined, so check by push/pull.
     if (!hasMoved && !table.tombstones.has(claim.node)) return;
     this.#verifyRejoin({ name: claim.node, endpoint }, channel, nowMs);
   }

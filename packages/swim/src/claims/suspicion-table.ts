@@ -1,16 +1,17 @@
 /**
  * Tracks active suspicions and their timers.
  *
- * Deviation: if a suspicion gets none of its expected confirmations, the accusation may have been
- * lost. We therefore resend the accusation to the suspect once per probe interval during the last
- * third of the timeout. The timeout is not extended, because the silent peers may be dead too, or
- * may already know of the death. See docs/evidence.md#other-optimisations for measurements.
+ * Deviation: if no peer confirms a suspicion although confirmations are expected, the accusation
+ * may have been lost. We therefore resend it to the suspect once per probe interval during the last
+ * third of the timeout. The timeout is not extended, because the lack of confirmations can have
+ * other causes: the peers may be dead too, or may already know that the suspect is dead. See
+ * docs/evidence.md#other-optimisations for measurements.
  *
- * Deviation: a late confirmation can move the deadline into the past. Instead of declaring the
- * suspect dead at once, we notify it and give it a grace period of one probe interval. Otherwise,
- * when an accusation spreads slowly, the confirmations could arrive before the refutation. If the
- * suspect's host has refused a TCP connection, the grace period is halved, like the suspicion
- * timeout.
+ * Deviation: each confirmation shortens the timeout, so a late confirmation can move the deadline
+ * into the past. If the accusation has spread slowly, the suspect would then be declared dead
+ * before its refutation could arrive. Instead, we notify the suspect and give it a grace period of
+ * one probe interval. If the suspect's host has refused a TCP connection, the grace period is
+ * halved, like the suspicion timeout.
  *
  * Deviation: only live members are expected to confirm a suspicion. memberlist also counts members
  * that have recently left or failed, so a small cluster waits for confirmations that cannot arrive.

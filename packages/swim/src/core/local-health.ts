@@ -5,9 +5,9 @@
  * itself. It then probes less often and waits longer before it suspects others.
  *
  * Deviation: we follow memberlist rather than the Lifeguard paper in two respects, so that scores
- * are comparable in a mixed cluster. The paper scales both the probe interval and the probe
- * timeout, whereas we scale only the interval. The paper penalises both a failed probe and its
- * missed nacks, whereas we count only the missed nacks if any were expected.
+ * are comparable in a mixed cluster. First, we scale only the probe interval, whereas the paper
+ * also scales the probe timeout. Second, when a probe that expected nacks fails, we penalise only
+ * the missed nacks, whereas the paper also penalises the failure itself.
  *
  * Source: Lifeguard §IV-A, arXiv:1707.00788; behaviour specification §6.
  */

@@ -35,9 +35,9 @@ type UnknownPingerListener = (pinger: Pinger, nowMs: number) => void;
 
 const NO_PAYLOAD = new Uint8Array(0);
 /**
- * The rate limit for responses to unknown senders. They must get responses, because a new member is
- * unknown until its alive message arrives. Legitimate traffic stays far below the limit, because
- * each member is pinged about once a second.
+ * The rate limit for responses to unknown senders. We cannot simply ignore these senders, because a
+ * new member is unknown until its alive message arrives. Legitimate traffic stays far below the
+ * limit, because each member is pinged about once a second.
  */
 const UNKNOWN_SENDERS_PER_SECOND = 1_000;
 

@@ -335,9 +335,11 @@ class Probe implements AckWaiter, RetransmittedProbe {
     this.#parts.pushPull.repair.noteProbeFailure(name);
     const missingCount = this.#expectedNacks - this.#nackSources.size;
     if (missingCount > 0) outbox.report({ kind: "nacks-missing", name, missingCount });
-    // A relay that sent no nack suggests a problem on our side, so each missing nack worsens our
-    // health score. If no nacks were expected, the failed probe itself worsens the score. The
-    // exception is a refused TCP connection, which shows that our network works.
+    // Update our health score, because the problem may be on our side:
+    //
+    // - If we expected nacks from relays, each missing nack worsens the score.
+    // - Otherwise, the failed probe worsens the score, unless the target refused our TCP
+    //   connection. A refusal shows that our network works.
     if (this.#expectedNacks > 0) health.apply(missingCount);
     else if (!this.#wasRefused) health.apply(1);
     const claim = { incarnation: this.#incarnation, node: name, from: options.name };

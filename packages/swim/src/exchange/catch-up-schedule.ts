@@ -1,16 +1,21 @@
 /**
- * Schedules catch-up push/pulls: extra anti-entropy that completes a new member's member list.
+ * Schedules *catch-ups*: extra push/pulls that fetch the membership updates that a member missed.
  *
- * Members that join simultaneously can miss each other's alive messages, and above 32 members the
- * next periodic push/pull can be minutes away. A new member therefore starts another push/pull
- * about a second after joining, and repeats it until two in a row find no new members. The request
- * contains only the local record, since peers already know the other records.
+ * Members that join simultaneously can miss each other's alive messages. In a cluster of more than
+ * 32 members, the next periodic push/pull can be minutes away. A new member therefore runs a
+ * catch-up about a second after joining, and repeats it until two in a row find no new members.
+ * Existing members also run a catch-up after a mass join or a partition
+ * (`gossip/strategies/catch-up-trigger.ts`).
  *
- * After a mass join or a partition, every member catches up
- * (`gossip/strategies/catch-up-trigger.ts`). Catch-ups do not replace the periodic push/pulls,
- * which failure detection needs: a suspect record in a periodic push/pull confirms the suspicion.
- * In a mass failure, probes alone would produce too few confirmations. See
- * docs/evidence.md#other-optimisations for measurements.
+ * A catch-up is not a full push/pull. Its request contains only the local record, since peers
+ * already know the other records. Suspect records about peers are dropped from its response
+ * (`withoutSuspects`).
+ *
+ * A catch-up therefore does not replace the next periodic push/pull. Failure detection needs the
+ * suspect records in periodic push/pulls, which count as confirmations of a suspicion. In a mass
+ * failure, probes alone would produce too few confirmations.
+ *
+ * See docs/evidence.md#other-optimisations for measurements.
  *
  * Deviation: memberlist waits for the next periodic push/pull.
  */
@@ -39,11 +44,11 @@ export const CATCH_UP_WITHIN_MS: number = 2 * BASE_DELAY_MS;
 const STABLE_EXCHANGES_REQUIRED = 2;
 
 /**
- * Removes suspect records from a catch-up response. The local member's record is kept, so that it
- * can refute.
+ * Removes suspect records from a catch-up response. A record about the local member is kept, so
+ * that the local member can refute the suspicion.
  *
- * Merging a suspect record counts as confirming the suspicion, and all members catch up after a
- * partition. If these records were merged, every suspicion timeout would drop to its minimum
+ * Merging a suspect record counts as confirming the suspicion. After a partition, all members catch
+ * up at about the same time. Their confirmations would cut every suspicion timeout to its minimum,
  * although nobody had probed the suspect again.
  */
 export function withoutSuspects(response: PushPullMessage, localName: string): PushPullMessage {

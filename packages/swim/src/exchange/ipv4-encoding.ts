@@ -27,9 +27,9 @@ export function adoptIpv4Encoding(
   if (known === undefined || row === undefined || membership.isLeaving) return;
   const { address, meta } = table.record(row);
   if (known.address.length === address.length || !sameAddress(known.address, address)) return;
-  // If the peer lists us as dead or left, it will soon reap that record, so its encoding matters
-  // little. In that case, keep our encoding if we already know other members, since they have
-  // accepted it.
+  // If the peer lists us as dead or left, it will soon reap that record, so the encoding in the
+  // record matters little. Any other members that we know have already accepted our own encoding.
+  // If there are such members, keep that encoding.
   const isGone = known.state === WireState.dead || known.state === WireState.left;
   if (isGone && table.size > 1) return;
   membership.announceSelf(meta, nowMs, undefined, known.address);

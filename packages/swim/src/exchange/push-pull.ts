@@ -287,8 +287,8 @@ export class PushPull {
     const { random, table, timers } = this.#context;
     if (table.size > SCALE_THRESHOLD_MEMBERS) return this.catchUpSoon(nowMs);
     if (this.#strategy.lastBurstMs < joinedMs || this.#intervalMs <= CATCH_UP_WITHIN_MS) return;
-    // There has been a burst of updates since we joined, and we may have missed some. In a small
-    // cluster, this only happens through packet loss, so a single extra push/pull is enough.
+    // There has been a burst of updates since we joined, and we may have missed some. A small
+    // cluster misses updates only through packet loss, so a single extra push/pull is enough.
     if (this.#afterJoinTimer?.isWaiting === true) return;
     this.#afterJoinTimer = timers.set(nowMs + (1 + random()) * CATCH_UP_WITHIN_MS, (dueMs) =>
       this.#startExtraExchange(dueMs),

@@ -93,7 +93,8 @@ export class Reaper {
       const incarnation = table.incarnation(row);
       this.#membership.remove(row);
       outbox.report({ kind: "member-reaped", name });
-      // If a tombstone exists, a stale claim recreated this row. Do not record the death twice.
+      // If a tombstone exists, the member was reaped once before, and a stale claim then recreated
+      // its row. Its death is already recorded.
       if (table.tombstones.has(name)) continue;
       this.#addTombstone(name, incarnation, nowMs);
       if (hasDied) this.#addLost({ name, endpoint }, changedMs, nowMs);
@@ -102,9 +103,10 @@ export class Reaper {
 
   #addTombstone(name: string, incarnation: number, nowMs: number): void {
     const { deathMemoryMs = 0, incarnationJumpLimit } = this.#context.options;
-    // Keep no tombstone if the incarnation exceeds `incarnationJumpLimit`, because it could lock
-    // the member out. A restarted member counts its incarnation from 0 again. If it runs an earlier
-    // release of this package, it rejects a dead claim that is so far ahead, and never refutes it.
+    // A restarted member counts its incarnation from 0 again, and must refute its tombstone in
+    // order to rejoin. Earlier releases of this package ignore a dead claim that is more than
+    // `incarnationJumpLimit` ahead, and so never refute it. A tombstone with such a high
+    // incarnation could lock the member out, so do not keep one.
     if (deathMemoryMs === 0 || incarnation > incarnationJumpLimit) return;
     this.#context.table.tombstones.remember(name, { incarnation, untilMs: nowMs + deathMemoryMs });
   }

@@ -1,11 +1,13 @@
 /**
- * Starts a push/pull with a dead member whose alive message has a stale incarnation, so that a
- * restarted member can refute its death even when UDP is blocked.
+ * Uses push/pull to let a restarted member refute its death even when UDP is blocked.
  *
- * Normally the member is notified over UDP and refutes over UDP. If UDP fails, it takes two
- * push/pulls: the first informs the member of its death, and the second fetches its refutation. If
- * the member really is dead and a peer merely repeated an old alive message, the connection fails
- * and nothing changes.
+ * An alive message with a stale incarnation may mean that a member listed as dead has restarted.
+ * Normally we notify the member of its death over UDP, and it refutes over UDP. If no refutation
+ * arrives, we use two push/pulls instead: the first informs the member of its death, and the second
+ * fetches its refutation.
+ *
+ * The member may also really be dead, with a peer merely repeating an old alive message. The
+ * connection then fails and nothing changes.
  *
  * Deviation: memberlist does not verify such an alive message. If it has already reaped the member,
  * it simply accepts the message.

@@ -55,9 +55,10 @@ export class Repair {
     this.#timer = timers.set(Math.max(earliestMs, wantedMs), (dueMs) => {
       const partner = this.#takePartner();
       this.#exchange(partner, dueMs);
-      // This partner was probably on the other side of a partition, so it may lack events that we
-      // missed from our own side. Schedule a second repair with a random peer, which will have
-      // completed its own repair by then.
+      // We may also have missed events from our own side of the partition. This partner was
+      // probably on the other side, so it may lack those events too. Schedule a second repair with
+      // a random peer. By then, that peer will have completed its own repair, whichever side it was
+      // on.
       if (partner !== undefined) this.request(intervalMs, dueMs);
     });
   }

@@ -8,9 +8,10 @@
  * strategy can send broadcasts earlier, skip rounds, and hold back new broadcasts that it is about
  * to send itself (`gossip-strategy.ts`).
  *
- * Deviation: packets to dead members do not count towards the retransmit limit, except that a round
- * with only dead targets counts once. memberlist counts every such packet, so in a small cluster,
- * where a dead message may be sent only twice, both transmissions can be wasted on dead members.
+ * Deviation: memberlist counts packets to dead members towards the retransmit limit. In a small
+ * cluster, that limit can be as low as two, so both transmissions of a broadcast can be wasted on
+ * dead members. We do not count these packets, except that a round with only dead targets counts as
+ * one transmission.
  *
  * Source: behaviour specification §7; SWIM §4.1. Read next: `gossip-queue.ts`.
  */
@@ -175,8 +176,9 @@ export class Dissemination {
       this.#isTarget(row, nowMs),
     );
     let packetParts: Uint8Array[] | undefined;
-    // Send to live members first. Dead members then get a copy of the previous packet, because
-    // taking a new packet would count towards the retransmit limit of its broadcasts.
+    // Each call to `takePacket` counts towards the retransmit limit of the packet's broadcasts. To
+    // avoid spending that limit on dead members, send to live members first, and then send the dead
+    // members a copy of the last packet.
     for (const row of rows.toSorted((a, b) => Number(table.isLive(b)) - Number(table.isLive(a)))) {
       if (packetParts === undefined || table.isLive(row)) {
         packetParts = this.#broadcasts.takePacket(this.#takeOptions);

@@ -49,8 +49,8 @@ export function neverConnected(error: unknown): boolean {
 function hasCause(error: unknown, matches: (error: ErrorFields) => boolean, depth = 0): boolean {
   if (typeof error !== "object" || error === null || depth > MAX_CAUSE_DEPTH) return false;
   const { cause, errors }: ErrorFields = error;
-  // Connecting to a host name with several addresses fails with an AggregateError that has one
-  // error per address. Its causes match only if all those errors match.
+  // If a host name has several addresses, a failed connection throws an AggregateError with one
+  // inner error per address. The AggregateError counts as a match if every inner error matches.
   const causes: unknown[] = Array.isArray(errors) && errors.length > 0 ? errors : [cause];
   return matches(error) || causes.every((each) => hasCause(each, matches, depth + 1));
 }

@@ -71,9 +71,12 @@ export class HttpOperation implements Operation<TaggedMember, Response> {
   }
 
   /**
-   * Sends a non-idempotent request and follows its first redirect manually, to record that the
-   * instance received the request. If `fetch` followed the redirect to a dead port, the error would
-   * look as if the request had never been sent, and a retry would run the request twice.
+   * Sends a non-idempotent request, and records whether the instance responded with a redirect.
+   *
+   * A redirect proves that the instance received the request. If `fetch` followed the redirect by
+   * itself and the new target refused the connection, the request would appear never to have been
+   * sent. A retry would then run it twice. This method therefore follows the first redirect
+   * manually.
    */
   async #sendDetectingRedirect(url: string, init: RequestInit): Promise<Response> {
     const { fetch } = this.#request;

@@ -170,15 +170,17 @@ export class BroadcastTree {
   }
 
   /**
-   * Returns the ring distance from a member back to its parent in the tree, for a broadcast that
-   * was sent by `source`. Returns `Infinity` if the tree has no path from `source` to the member.
+   * Finds the parent of a member in the tree, for a broadcast that was sent by `source`.
    *
-   * Usually `source` is the parent. If the parent uses standard gossip, `source` can be an ancestor
-   * that sent on the parent's behalf, so the search continues recursively from the parent.
+   * Usually the parent is `source` itself. However, a standard-gossip parent does not forward, so
+   * one of its ancestors sends on its behalf. For such a parent, the search for `source` continues
+   * recursively up the tree.
    *
    * @param behind - the member to examine, as a number of positions behind the local member.
    * @param minDistance - the length of the hop from the examined member to its child, or 0 for the
    *   local member. Hops get longer towards the root, so only longer hops are considered.
+   * @returns the ring distance from the examined member back to its parent, or `Infinity` if the
+   *   tree has no path from `source` to that member.
    */
   #lastHopDistance(
     source: Endpoint,

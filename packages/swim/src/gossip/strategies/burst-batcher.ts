@@ -3,10 +3,11 @@
  *
  * Under steady load, one member (the collector, `event-collector.ts`) batches everyone's events,
  * but it only starts once members have observed a high event rate. That is too late if hundreds of
- * members send an event simultaneously: every member would receive one datagram per event. So after
- * a member has forwarded a few packets in quick succession, it briefly buffers further events, in
- * one packet per target. Events from different origins can share a packet, because the receiver
- * chooses the next hops from the packet's sender, not from the origin of each event.
+ * members send an event simultaneously: every member would receive one datagram per event. Each
+ * member therefore batches as well. Once it has forwarded a few packets in quick succession, it
+ * briefly buffers further events and sends them in one packet per target. Events from different
+ * origins can share that packet, because the receiver chooses the next hops from the packet's
+ * sender, not from the origin of each event.
  *
  * Batching adds up to `BATCH_DELAY_MS` per hop, but never delays an event at its origin.
  *

@@ -36,10 +36,11 @@ import { BroadcastTree } from "./broadcast-tree.ts";
 import { PacketLossThrottle } from "./packet-loss-throttle.ts";
 
 /**
- * The maximum number of peers to which one member sends an event. A standard-gossip peer does not
- * forward along the broadcast tree, so its parent also sends to that peer's children, and they
- * count towards this limit. In a cluster of up to this size, one eager member can therefore reach
- * all other members by itself.
+ * The maximum number of peers to which one member sends an event.
+ *
+ * A standard-gossip peer does not forward along the broadcast tree, so its parent sends to that
+ * peer's children as well. A single eager member may thus have to send to every other member. This
+ * limit allows that in a cluster of up to 64 members.
  */
 const MAX_EVENT_TARGETS = 64;
 /** The minimum time between eager rounds. Broadcasts queued in the meantime are batched. */
@@ -130,9 +131,9 @@ export class EagerGossip implements GossipStrategy {
   }
 
   userBroadcastsQueued(count: number, nowMs: number): void {
-    // Events are sent to the collector for batching only while the event rate is high. Check the
-    // rate before counting these events, because the collector has not counted them either.
-    // Otherwise we could send them to a collector that has not started batching yet.
+    // Events go to the collector only while the event rate is high. Check the rate before adding
+    // the new events to it, because the collector has not seen them yet. If we added them first,
+    // our rate could be high while the collector's rate is still too low for batching.
     const usesCollector = this.#collector.isUsed(nowMs);
     this.#collector.note(count, nowMs);
     this.#scheduleEventRound({ count, usesCollector }, nowMs);
@@ -238,9 +239,10 @@ export class EagerGossip implements GossipStrategy {
   /**
    * Returns whether the rate limit allows a packet to go to standard-gossip peers.
    *
-   * A packet always costs as many tokens as if we had originated it, which is one for each of our
-   * targets in the broadcast tree. If we paid only for the actual recipients, a member that
-   * forwards to few peers could send packets at a much higher rate than the originator may.
+   * Every packet costs one token for each of our targets in the broadcast tree, even if it goes to
+   * only some of them. Forwarding a packet thus costs as much as originating one. Otherwise, a
+   * member that forwards to few peers could send packets at a much higher rate than an originator
+   * may.
    */
   #takeStandardPeerTokens(nowMs: number): boolean {
     const rows = this.#tree.targets(this.#transmissionLimit, nowMs, Infinity, MAX_EVENT_TARGETS);
@@ -302,9 +304,9 @@ export class EagerGossip implements GossipStrategy {
     // members. Use only half of the retransmit limit here, and leave the rest for periodic rounds,
     // which pick random peers.
     const limit = Math.ceil(this.#transmissionLimit / (isChurnHigh ? 2 : 1));
-    // For events, we exceed `limit` in order to reach the children of standard-gossip peers, which
-    // do not forward along the tree. Membership updates do not need these extra recipients. Every
-    // member forwards an update to all its targets, which gives enough redundancy.
+    // Standard-gossip peers do not forward along the tree. For events, we therefore send to their
+    // children too, even if that exceeds `limit`. Membership updates stay within `limit`. They
+    // already have enough redundancy, because every member forwards them to all its targets.
     const maxTargets = this.#broadcasts.depth > 0 ? limit : MAX_EVENT_TARGETS;
     const rows = this.#tree.targets(limit, nowMs, this.#subtreeSize, maxTargets);
     const subtreeSize = this.#subtreeSize;
@@ -345,9 +347,11 @@ export class EagerGossip implements GossipStrategy {
   }
 
   /**
-   * Picks recently dead members as extra recipients of an eager round. The broadcast tree excludes
-   * dead members, but a member that was wrongly declared dead must hear of it in order to refute.
-   * Dead members are picked in the same proportion as in a periodic round, which chooses at random.
+   * Picks recently dead members as extra recipients of an eager round.
+   *
+   * A member that was wrongly declared dead must hear of its death in order to refute it, but the
+   * broadcast tree excludes dead members. The ratio of dead to live recipients is the same as in a
+   * periodic round, which picks its recipients at random.
    */
   #chooseDeadTargets(liveTargetCount: number, nowMs: number): readonly MemberRecord[] {
     const { options, random, table } = this.#context;

@@ -24,9 +24,11 @@ const HALF_LIFE_MS = 500;
 const USE_COLLECTOR_THRESHOLD = 12;
 /**
  * The collector batches events while its `RateMeter` is above this value, which corresponds to
- * about twelve events per second. The collector must already be batching when members start sending
- * to it. Members measure slightly different rates, so this value is lower than
- * `USE_COLLECTOR_THRESHOLD`.
+ * about twelve events per second.
+ *
+ * The value is lower than `USE_COLLECTOR_THRESHOLD`, because the collector must already be batching
+ * when members start sending to it. The margin allows for members that measure a slightly higher
+ * rate than the collector does.
  */
 const BATCHING_THRESHOLD = 9;
 /**

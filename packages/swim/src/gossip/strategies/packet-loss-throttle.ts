@@ -3,13 +3,13 @@
  * loss or a partition.
  *
  * An isolated failure is broadcast along the tree immediately. On a lossy network, however, most
- * suspicions are false, and broadcasting each separately would add to the load. Suspicions and
- * failures are then deferred to periodic rounds, where they share packets. Suspects still have
- * several seconds to refute. Events, joins and leaves are not deferred.
+ * suspicions are false, and broadcasting each separately would add to the load. Frequent suspicions
+ * and failures are therefore deferred to periodic rounds, where they share packets. Suspects still
+ * have several seconds to refute. Events, joins and leaves are not deferred.
  *
- * Every second round is also skipped, because the many indirect pings and acks already piggyback
- * updates. The retransmit limit is unchanged. The trade-off is that real crashes are detected more
- * slowly during heavy packet loss.
+ * Every second periodic round is also skipped. Packet loss causes many indirect pings and acks, and
+ * the updates piggybacked on those make up for the skipped rounds. The retransmit limit is
+ * unchanged. The trade-off is that real crashes are detected more slowly during heavy packet loss.
  *
  * Measurements: docs/evidence.md#eager-gossip-under-load. This test fails without the mechanism:
  * `packages/swim/test/gossip/strategies/eager-gossip.test.ts`,
