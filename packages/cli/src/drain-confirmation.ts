@@ -219,9 +219,8 @@ async function collect(
   for await (const record of replies) {
     const member = progress.get(record.from);
     if (member === undefined || !waiting.has(record.from)) continue;
-    // Count one ack per member and query. Any reply counts, because it shows that the query
-    // arrived. This includes an unrelated response from an event handler that responds to every
-    // query.
+    // A member's first reply to this query counts as its ack, because any reply shows that the
+    // query arrived. Even an unrelated response from a catch-all event handler counts.
     if (silent.delete(record.from)) member.ackCount += 1;
     const response = record.kind === "response" ? parseConfirmResponse(record.payload) : undefined;
     if (response === undefined) continue;

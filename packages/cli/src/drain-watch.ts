@@ -23,8 +23,8 @@ export function watchDrain(catalogue: CatalogueView, target: DrainTarget): () =>
 
 /**
  * Returns whether the target of a drain (the local member, a service or an instance) can receive
- * traffic again. The target must both exist and not be drained. An instance that has been
- * deregistered is no longer drained, but the result is still false.
+ * traffic again. This requires that the target is not drained and still exists, so the result is
+ * false for a deregistered instance.
  */
 function isUndrained(catalogue: CatalogueView, target: DrainTarget): boolean {
   const member = catalogue.member(catalogue.self);

@@ -17,9 +17,10 @@ export function writeHelp(terminal: Terminal, text: string): void {
 /**
  * Parses the values of a repeatable `key=value` flag as tags.
  *
- * @param value - the word after `key=` in the hint that follows an error, as in "Use -tag
- *   key=regexp". The hint appears only on a terminal, because scripts may match HashiCorp Serf's
- *   exact error message.
+ * On a terminal, the error for a malformed tag ends with a hint such as "Use -tag key=regexp".
+ * Scripts get no hint, because they may match HashiCorp Serf's exact error message.
+ *
+ * @param value - the placeholder after `key=` in the hint, such as `regexp`.
  * @returns the tags, or an error message if a tag is malformed.
  */
 export function readTags(

@@ -52,9 +52,9 @@ function listProcesses(after: number | undefined): number[] {
     if (Number(readlinkSync("/proc/self")) !== process.pid) return [];
     const all = readdirSync("/proc").map(Number).filter(Number.isInteger);
     if (after === undefined) return all;
-    // Later processes have higher PIDs, until the counter wraps around. `/proc/loadavg` gives the
-    // most recently assigned PID. If that is below `after`, the counter has wrapped, so the PIDs up
-    // to `newest` are later processes too.
+    // A process that started later normally has a PID above `after`. However, PIDs wrap around,
+    // which has happened if the most recently assigned PID (`newest`) is below `after`. In that
+    // case, also include the PIDs up to `newest`.
     const newest = Number(readFileSync("/proc/loadavg", "utf8").split(" ")[4]);
     return all.filter((pid) => pid > after || (newest < after && pid <= newest));
   } catch {

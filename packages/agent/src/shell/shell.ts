@@ -52,8 +52,10 @@ export interface ShellRun extends Pick<ShellOptions, "env" | "mergesOutput"> {
   readonly timeoutMs: number;
   readonly signal?: AbortSignal | undefined;
   /**
-   * The signal that stops the command and its descendants. Default SIGKILL. After SIGTERM, any
-   * remaining processes get SIGKILL once the command has exited and its output has closed, or after
+   * The signal that stops the command and its descendants. Default SIGKILL.
+   *
+   * SIGTERM starts a grace period, after which any remaining processes get SIGKILL. The grace
+   * period ends when the command has exited and its output has closed, or at the latest after
    * `stopWaitMs`.
    */
   readonly stopSignal?: "SIGKILL" | "SIGTERM";
@@ -267,8 +269,8 @@ export function killShell(
     const args = ["/pid", String(child.pid), "/t", "/f"];
     const options = { env: system.env, windowsHide: true, timeout: TASKKILL_LIMIT_MS };
     execFile("taskkill", args, options, (error) => {
-      // If `taskkill` failed, kill only the shell and warn about its children. If that fails as
-      // well, the shell has already exited, so no warning is needed.
+      // If `taskkill` failed, kill the shell directly and warn that its children may survive. Skip
+      // the warning if `child.kill` fails too, which means that the shell has already exited.
       if (error === null || !child.kill(signal)) return;
       const detail = error.message.trim().replaceAll(/\s+/g, " ");
       process.emitWarning(

@@ -51,9 +51,9 @@ export function checkMisplacedSettings(
     );
   }
   warnOfMisplacing(call, beside, PLACES);
-  // An empty encryption key deserves a warning only if the caller meant to encrypt. Passing
-  // `encryptKey` without `keyringFile` shows that intent. Passing both as empty strings does not,
-  // because a copy of the default configuration looks like that.
+  // Warn about an empty `encryptKey` only if the caller meant to encrypt. A copy of the default
+  // configuration also has an empty `encryptKey`, but comes with an empty `keyringFile`. So assume
+  // that the caller meant to encrypt if `keyringFile` is absent.
   const meansKey =
     key !== undefined || ("encryptKey" in config && config.keyringFile === undefined);
   const protections = {

@@ -61,9 +61,9 @@ export class UnusedSettings {
   /**
    * Records that the application has called the method that applies `field`, such as `startJoin()`.
    *
-   * @param work - the promise returned by that call. The warning about the remaining settings is
-   *   postponed until the promise settles, because the application may await it before calling
-   *   their methods.
+   * @param work - the promise returned by that call. The application may await it before calling
+   *   the other methods in `CALLS`, so the warning about missing calls is postponed until the
+   *   promise settles.
    */
   noteUsed(field: LaterField, work?: Promise<unknown>): void {
     this.#waiting.delete(field);

@@ -150,9 +150,9 @@ export class Metrics {
   recorder(kind: "counter" | "sample", parts: readonly string[]): (value: number) => void {
     const name = metricName([SERVICE, ...parts]);
     const group = kind === "counter" ? "counters" : "samples";
-    // Cache the series, along with the number of the interval that it belongs to. Storing the
-    // interval object instead would keep an expired interval in memory for as long as this function
-    // is unused.
+    // Cache the series until a new interval starts. Detect that by comparing interval numbers
+    // instead of interval objects. A reference to the object would keep an expired interval in
+    // memory until the next value was recorded.
     let intervalCount = 0;
     let series: MetricSeries | undefined;
     return (value) => {

@@ -155,9 +155,9 @@ async function start(
   if (isStrict && warnings.length > 0)
     return fail(terminal, `${STRICT_ERROR} ${stillActiveNotice(target)}`);
   const hasSeenEnd = watchDrain(services, target);
-  // Also treat the drain as ended once its -for duration has passed. Watching the catalogue is not
-  // enough, because it lags slightly behind the agent. If -for equals -wait, the catalogue would
-  // still show the drain when the wait ends.
+  // The catalogue lags slightly behind the agent, so it can still show a drain that has just
+  // expired, for example if -for equals -wait. Therefore also check whether the -for duration has
+  // passed.
   const hasEnded = (): boolean => hasSeenEnd() || performance.now() >= expiryMs;
   if (confirmers !== undefined) {
     const errors = await confirm(client, { services, target, confirmers }, terminal);

@@ -22,9 +22,9 @@ const CACHE_TTL_PER_INSTANCE_MS = 50;
 type Details = Promise<readonly (InstanceDetails | undefined)[]>;
 
 /**
- * One cache of details per agent, keyed by the requested instances and their states. The outer key
- * is the agent's `events` object instead of the agent itself, so that an agent and its wrappers
- * (such as the redacted view) share one cache.
+ * One cache of details per agent. An agent is identified by its `events` object, so that the agent
+ * and its wrappers (such as the redacted view) share one cache. Within a cache, the key consists of
+ * the requested instances and their states.
  */
 const cache = new WeakMap<ClusterAgent["events"], Map<string, Details>>();
 

@@ -32,8 +32,8 @@ export interface FreshnessOptions {
  */
 export async function currentList(agent: ClusterAgent): Promise<ServiceList> {
   const list = await listOf(agent, {});
-  // An empty list may mean that the agent has never been reached. `members` throws in that case,
-  // and its result is not needed.
+  // An empty list may mean that the agent has never been reached. Call `members` only so that it
+  // throws in that case.
   if (list.state === "unknown" && list.catalogue.members().length === 0) await agent.members();
   return list;
 }

@@ -52,8 +52,8 @@ export interface RemoteAgentOptions extends RemoteAddress {
 
 /**
  * The default maximum age of the cached member list. It is long enough for a burst of requests to
- * share one RPC call. Starting a process takes longer than this, so a CLI command that runs after a
- * change never gets the outdated list.
+ * share one RPC call. It is also shorter than the time it takes to start a process, so a CLI
+ * command that is run after a change always sees that change.
  */
 const DEFAULT_AGE_MS = 5;
 
@@ -269,8 +269,8 @@ export class RemoteAgent implements ClusterAgent {
 
   #noteLoss(): void {
     this.#wasDisconnected = true;
-    // If the agent hung before the main connection was lost, close the dedicated connections too.
-    // Their calls would otherwise wait forever for a response.
+    // The main connection has been lost. If the agent had already stopped responding, calls on the
+    // dedicated connections would wait forever, so close those connections too.
     if (this.#wasSilent) void this.#closeDedicatedClients();
   }
 

@@ -82,8 +82,8 @@ export function completeAgent(agent: GatewayAgent, use: "answers" | "files"): Cl
         agent,
       ),
   };
-  // The proxy's target is a new object that inherits from `agent`. If `agent` itself were the
-  // target and were frozen, JavaScript would not let the proxy replace its properties.
+  // `agent` may be frozen, and a proxy cannot override the properties of a frozen target. So the
+  // target is a new object that inherits from `agent`.
   return new Proxy(Object.create(agent) as ClusterAgent, {
     get(_, key) {
       const value: unknown = Reflect.get(Object.hasOwn(later, key) ? later : agent, key);

@@ -20,9 +20,9 @@ export function catalogueOf(list: TemplateInput): ClusterCatalogue {
 /**
  * Loads a member list into a catalogue.
  *
- * A non-empty `list.lastResort` means that the agent may be partitioned. To pass that on, every
- * member is marked as suspected. The catalogue then assumes a partition too, and falls back to
- * recently failed members.
+ * If `list.lastResort` is not empty, the agent may be partitioned, and the catalogue should fall
+ * back to recently failed members. To trigger that fallback, this function marks every member as
+ * suspected, which the catalogue takes as a sign of a partition.
  */
 export function takeList(
   catalogue: Catalogue<ClusterMember>,

@@ -74,9 +74,9 @@ export class CatalogueView {
     const selected = (this.#parts.catalogue.service(name)?.instances ?? []).filter(
       (instance) => this.#isSelected(instance.member) && hasTags(instance),
     );
-    // `mostTrusted` drops deprioritised instances, such as those on suspected members, if other
-    // usable instances exist. It must run after the filters. Otherwise it could drop the only
-    // matching instance in favour of an instance that the filters then remove.
+    // Apply the filters before `mostTrusted`, which drops deprioritised instances (such as those on
+    // suspected members) if other usable instances exist. In the opposite order, the only matching
+    // instance could be dropped in favour of an instance that does not match.
     const trusted = new Set(mostTrusted(selected));
     return selected
       .map((instance) => ({

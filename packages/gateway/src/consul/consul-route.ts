@@ -40,9 +40,9 @@ export interface ConsulCall {
 export interface ConsulRoute {
   readonly method: "get" | "put";
   /**
-   * The permission that a client needs. The value `nothing` makes the route work without a token.
-   * Use it only where Consul needs no token either. Spring Cloud's health page, for example, relies
-   * on calling those endpoints without one.
+   * The permission that a client needs, or `nothing` if the route works without a token. Use
+   * `nothing` only for endpoints that Consul also serves without a token. Clients such as Spring
+   * Cloud's health page send no token to those endpoints.
    */
   readonly needs: RequiredPermission;
   /** The path, with at most one parameter, as in `/v1/health/service/{name}`. */

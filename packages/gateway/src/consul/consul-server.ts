@@ -41,10 +41,12 @@ import { rejectKvWrite, redactedPath, unknownPath } from "./unsupported-endpoint
 import { writeRoutes } from "./write-routes.ts";
 
 /**
- * The default limits of the Consul API. `streams` limits the number of blocking queries, and is
- * high because Prometheus keeps one open per service and scrape job. `connections` is higher still,
- * so that read-only clients have connections left for ordinary requests when their blocking queries
- * reach the limit.
+ * The default limits of the Consul API.
+ *
+ * - `streams` limits the blocking queries. It is high because Prometheus keeps one blocking query
+ *   open per service and scrape job.
+ * - `connections` is higher than `streams`, so that read-only clients can still make ordinary
+ *   requests when they have reached the limit on blocking queries.
  */
 const LIMITS = { streams: 4_096, connections: 5_120 } as const;
 /**

@@ -109,9 +109,9 @@ export function instanceChecks(health: InstanceHealth): readonly HealthCheck[] {
     ModifyIndex: instanceFingerprint(instance),
   });
   if (isLeftOut === true) return [shown(excludedInstanceCheck(instance))];
-  // Show a local instance's individual checks only if their worst state matches the instance's
-  // state in the catalogue, or the instance is drained. Otherwise show one summary check. The two
-  // states can differ during flap damping, or just before the catalogue is updated.
+  // A local instance's individual checks can disagree with its state in the catalogue, during flap
+  // damping or just before the catalogue is updated. If they do, show one summary check instead. A
+  // drained instance always keeps its individual checks.
   const worst =
     ownChecks.length === 0
       ? undefined

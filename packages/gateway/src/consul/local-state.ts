@@ -137,8 +137,8 @@ export class LocalState {
 
   /**
    * Ends the drain of an instance. If the instance is drained because its whole service is drained
-   * on this member, that drain ends too. Consul clients see both kinds as the same maintenance
-   * mode.
+   * on this member, that drain ends too. This is because Consul clients cannot tell the two drains
+   * apart: both appear as the instance's maintenance mode.
    */
   async endDrain(id: string): Promise<void> {
     const { service } = await this.find(id);

@@ -65,10 +65,9 @@ export async function hostAddresses(
   };
   take(records);
   const isEnough = (): boolean => addresses.some((each) => each.type === type);
-  // A host name can resolve to a loopback address. For example, Debian maps a machine's own name to
-  // 127.0.1.1. Such a name refers to the machine that resolves it, but remote clients cannot use
-  // the loopback address. Replace it with this machine's advertised address, unless the name is
-  // `localhost`.
+  // This machine's own host name can resolve to a loopback address, such as 127.0.1.1 on Debian.
+  // Remote clients cannot use that address, so replace it with this machine's advertised address.
+  // The name `localhost` is exempt and keeps its loopback address.
   const own = addressRecords(sources.ownAddress ?? new Uint8Array()).filter(
     (record) => isLocal || !isLoopback(record),
   );

@@ -90,7 +90,7 @@ export function parseQuery(packet: Buffer): DnsQuery {
     }
     const start = offset + 1;
     offset = start + length;
-    // The type and the class follow the name.
+    // Leave room for the four bytes of type and class that follow the name.
     if (offset + 4 > packet.length || offset - HEADER_BYTES > NAME_BYTE_LIMIT) {
       throw new DnsQueryError(responseCode.formatError);
     }

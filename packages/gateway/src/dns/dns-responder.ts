@@ -134,9 +134,9 @@ export class DnsResponder {
  * Returns the client's key for rendezvous hashing, which picks the SRV records of a truncated
  * response. The key is normally the client's IP address.
  *
- * A client on the loopback address is identified by the local member's address instead. Otherwise
- * the local clients of all machines would share one key. The member's address is also what a DNS
- * server on another machine would see for this client.
+ * The loopback address would be a poor key, because the local clients of all machines would get the
+ * same records. A loopback client's key is therefore the local member's address. DNS servers on
+ * other machines see the client at that address too, so they pick the same records for it.
  */
 function clientOf(address: string, catalogue: ClusterCatalogue | undefined): string {
   const plain = unmappedAddress(address);

@@ -1,9 +1,10 @@
 /**
  * Encodes and truncates DNS responses. Source: RFC 1035 §4.1, RFC 6891 §6.
  *
- * If the address records do not all fit, a random subset is sent, to spread the load. If the SRV
- * records do not all fit, each client always gets the same subset. That is necessary because
- * HAProxy uses a truncated response as it is, and marks a server as down if its record is missing.
+ * If the address records do not all fit, a random subset is sent, to spread the load. A random
+ * subset of SRV records would make servers flap in HAProxy, which accepts a truncated response and
+ * marks a server as down if its record is missing. So if the SRV records do not all fit, a given
+ * client always gets the same subset.
  */
 import { dnsLimits } from "./dns-limits.ts";
 import {

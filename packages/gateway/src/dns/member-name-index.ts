@@ -21,8 +21,8 @@ export class MemberNameIndex {
   readonly #groups = new Map<string, Group>();
   /**
    * How many indexed names exist below each parent name. For example, `a.b` counts towards `b`. A
-   * query for `b` must not get NXDOMAIN, even if `b` has no records (an empty non-terminal).
-   * Source: RFC 8020.
+   * name with other names below it must not get NXDOMAIN, even if it has no records of its own (an
+   * empty non-terminal). Source: RFC 8020.
    */
   readonly #parents = new Map<string, number>([["", Number.POSITIVE_INFINITY]]);
   readonly #namesByMember = new Map<string, ReadonlySet<string>>();

@@ -104,9 +104,9 @@ export class ServiceRecords {
     const hasTag = ({ serviceTags }: ClusterInstance): boolean =>
       tag === undefined || serviceTags.some((each) => each.toLowerCase() === tag);
     if (!service.instances.some(hasTag)) return undefined;
-    // `mostTrusted` drops deprioritised instances, such as those on suspected members, if other
-    // usable instances exist. Filter by tag first. Otherwise it could drop the only instance with
-    // the tag in favour of an instance without it.
+    // Filter by tag before calling `mostTrusted`, which drops deprioritised instances (such as
+    // those on suspected members) if other usable instances exist. In the opposite order, the only
+    // instance with the tag could be dropped in favour of an instance without the tag.
     const serving = service.lastResort
       ? service.serving.filter(hasTag)
       : mostTrusted(service.instances.filter(hasTag));

@@ -175,9 +175,10 @@ export class Zone {
 /**
  * Selects the records that match the query type.
  *
- * If an A or AAAA query finds CNAME records, the result has those records plus all IPv4 and IPv6
- * addresses. CNAME flattening needs both families: if only the family that was not queried has
- * addresses, the response is NODATA instead of a CNAME.
+ * If an A or AAAA query finds CNAME records, the result contains them and the addresses of both IP
+ * versions, as input for CNAME flattening. Flattening falls back to a CNAME only if the name has no
+ * address at all. For example, an AAAA query for a name with only IPv4 addresses gets an empty
+ * response (NODATA).
  */
 function recordsOfType(records: readonly DnsRecord[], type: number): readonly DnsRecord[] {
   const isAddress = (record: DnsRecord): boolean => isAddressType(record.type);

@@ -1,9 +1,10 @@
 /**
  * Protects against cross-site request forgery (CSRF) and DNS rebinding.
  *
- * Any web page can make a browser send requests to local addresses. With DNS rebinding, such a
- * request looks just like a request from a non-browser client. The `Host` header is therefore
- * checked for all clients.
+ * Any web page can make a browser send requests to local addresses. Headers such as `Origin`
+ * normally reveal these requests. With DNS rebinding, however, only the page's domain in the `Host`
+ * header gives them away. That header is therefore checked for all clients, even those that do not
+ * look like browsers.
  *
  * Source: https://www.w3.org/TR/fetch-metadata/; RFC 6454 for `Origin`.
  */
@@ -44,8 +45,9 @@ export class OriginPolicy {
   /** @throws {HttpProblem} 403 for a cross-site request. */
   checkOrigin(headers: RequestHeaders): void {
     const relation = headerValue(headers, "sec-fetch-site")?.toLowerCase();
-    // A browser's request can lack both `Sec-Fetch-Site`, which is sent only to HTTPS and loopback
-    // URLs, and `Origin`, which is omitted for images. In that case, `Referer` identifies the page.
+    // `Origin` normally identifies the page that made the request, but browsers omit it for images.
+    // They also omit `Sec-Fetch-Site` unless the URL is HTTPS or loopback. If both headers are
+    // missing, fall back to `Referer`.
     const referer = relation === undefined ? headerValue(headers, "referer") : undefined;
     const page = headerValue(headers, "origin") ?? referer;
     if (relation !== undefined && relation !== "same-origin" && relation !== "none") {
@@ -65,9 +67,10 @@ export class OriginPolicy {
   }
 
   /**
-   * Checks whether the web page that made a request has the host name and port in the `Host`
-   * header. A proxy may replace the name in that header or drop its port. Those two mismatches are
-   * therefore accepted if the page's host name is one of the gateway's configured names.
+   * Checks whether the web page that made a request is served by this gateway. Normally the page's
+   * host name and port must match the `Host` header. However, a proxy may replace the name in that
+   * header or drop the port. Either mismatch is accepted if the page's host name is one of the
+   * gateway's configured names.
    */
   #isAllowedOrigin(page: Site, host: Site): boolean {
     if (page.name === "") return false;

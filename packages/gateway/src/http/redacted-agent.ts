@@ -39,8 +39,9 @@ export function redactedAgent(agent: ClusterAgent): ClusterAgent {
     },
     async call(name, fields) {
       const call = callOf(name);
-      // Defence in depth: reject any call that the services token may not make, even if the route
-      // allowed the request. That token is the most privileged one to get this redacted agent.
+      // Defence in depth, in case a route allows too much. Only the read and services tokens get a
+      // redacted agent, and the services token has more permissions. So reject any call that even
+      // the services token may not make.
       if (!permissionsOf.service[call.needs])
         throw new HttpProblem(403, "This token does not have permission for this call");
       const result = await agent.call(name, fields);

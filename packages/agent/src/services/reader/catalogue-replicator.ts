@@ -25,15 +25,15 @@ import { ConnectionWatchdog } from "./connection-watchdog.ts";
 /** The agent is polled at this interval even without changes, which also detects a hung agent. */
 const POLL_INTERVAL_MS = 500;
 /**
- * The poll interval per member, for an agent without a catalogue. Each poll of such an agent
- * fetches the full member list, so large clusters are polled less often: every 2 s with 1,000
- * members. The interval is at least half of `POLL_INTERVAL_MS`.
+ * How much each member adds to the poll interval if the agent has no catalogue. Such an agent
+ * returns its full member list on every poll, so a large cluster is polled less often: every 2 s
+ * with 1,000 members. A small cluster is polled at half of `POLL_INTERVAL_MS`.
  */
 const POLL_PER_MEMBER_MS = 2;
 /**
- * The minimum cache lifetime per member, for an agent without a catalogue. A large member list is
- * expensive to fetch, so a list of 1,000 members is reused for at least 200 ms. A `maxAgeMs` of 0
- * overrides this minimum.
+ * How much each member adds to the minimum cache lifetime if the agent has no catalogue. Such an
+ * agent returns its full member list, which is expensive in a large cluster. A list of 1,000
+ * members is therefore reused for at least 200 ms, unless the caller passes a `maxAgeMs` of 0.
  */
 const AGE_PER_MEMBER_MS = 0.2;
 /**
@@ -317,9 +317,11 @@ export class CatalogueReplicator {
 
 /**
  * Returns a function that reports whether the agent supports direct queries, which go straight to
- * their target instead of being gossiped. An agent supports them if it supports the `services` RPC
- * calls. The function's first call starts testing this, and it returns false until the test has
- * succeeded.
+ * their target instead of being gossiped.
+ *
+ * Any agent that has the `services` RPC calls also supports direct queries. The returned function
+ * therefore tries `services.list` in the background when it is first called, and returns false
+ * until that request has succeeded.
  *
  * @internal
  */

@@ -69,11 +69,15 @@ export class ChangeLog {
    * @param takes - called for each name in turn. Returning `false` ends the page before that name.
    */
   after(cursor: string, takes: (name: string) => boolean): LoggedChanges {
-    // A cursor has three parts: the log's epoch, the last offset that the consumer has read, and
-    // the end of the log when the consumer began its full sync.
+    // A cursor has three parts:
     //
-    // The cursor has expired if the consumer needs a tombstone that has been discarded. Tombstones
-    // from before the sync began are not needed, because the consumer never saw those members.
+    // - `epoch`: the random ID of the log that issued the cursor.
+    // - `offset`: the last offset that the consumer has read.
+    // - `syncStart`: where the log ended when the consumer began its full sync.
+    //
+    // The consumer needs only the tombstones that come after both offsets. It has either read an
+    // earlier tombstone or never seen that member. The cursor has expired if compaction has
+    // discarded a tombstone that the consumer needs.
     const [epoch, offset = NaN, syncStart = NaN] = cursor.split(" ");
     const isKnown =
       epoch === this.#epoch &&

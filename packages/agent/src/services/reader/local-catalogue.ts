@@ -76,9 +76,9 @@ export class LocalCatalogue {
    */
   get hasFullList(): boolean {
     if (this.#reader === undefined || this.#reader.state === "unknown") return false;
-    // The agent does not fetch service documents until a consumer has read the catalogue. A
-    // catalogue that has never been read is therefore complete enough only if it lacks no
-    // documents.
+    // The agent starts fetching service documents only once a consumer has read the catalogue.
+    // Until then, missing documents will not arrive, so the catalogue counts as complete only if
+    // none is missing.
     return this.#hasReaders || !this.#reader.core.isWaiting;
   }
 

@@ -181,8 +181,9 @@ function createTlsServer(
     server.emit("connection", socket);
   });
   tlsServer.on("tlsClientError", (_, socket) => socket.destroy());
-  // `server` never listens itself, but Node enforces its request timeouts only between its
-  // `listening` event and `close`. So pass both on from the TLS server.
+  // Node enforces the request timeouts of `server` only from its `listening` event until it is
+  // closed. Only the TLS server really listens, so forward its `listening` and `close` events to
+  // `server`.
   tlsServer.once("listening", () => server.emit("listening"));
   tlsServer.once("close", () => server.close());
   return tlsServer;
@@ -236,8 +237,9 @@ function serve(
       return;
     }
     socket.end(rawProblem(problem));
-    // Give the client time to read the error, except after a request timeout (408). In that case
-    // the rest of the request could still arrive, and the request would then be executed.
+    // Keep the connection open briefly, so that the client can read the error. After a request
+    // timeout (408), close it immediately instead. Otherwise the rest of the request could still
+    // arrive, and the rejected request would be executed.
     connection.destroyAfter(problem.status === 408 ? 0 : LINGER_MS);
   });
 }

@@ -32,9 +32,9 @@ const CHUNK_LENGTH = 16_384;
 /**
  * Writes a response, and resolves when it has been flushed or the client has disconnected.
  *
- * This function is deliberately not `async`. Identical large bodies are replaced by one shared
- * copy, so that the duplicates can be freed. An async function would keep its duplicate (the `body`
- * argument) in memory until the response had been sent.
+ * If an identical large body is already being sent to another client, that copy is shared and
+ * `body` can be garbage-collected. This function must therefore not be `async`: an async function
+ * would keep `body` in memory until the response had been sent.
  */
 export function sendResponse(
   { status, headers, body = "" }: HttpResponse,
