@@ -76,8 +76,8 @@ export interface SerfOptions {
 
   /**
    * The number of slots in the user event buffer, from 1 to 65,536. Each slot holds the events of
-   * one recent Lamport time, and a push/pull includes these events. An event whose Lamport time has
-   * become too old for these slots is still retained until a minute after its arrival. Default 512.
+   * one recent Lamport time, and a push/pull includes these events. Events are retained for a
+   * minute after they arrive, even if newer Lamport times have taken over their slots. Default 512.
    */
   readonly eventBufferSlots: number;
   /**

@@ -128,8 +128,8 @@ export type SerfReport = Readonly<
       currentTime: LamportTime;
     }
   /**
-   * This member could not evaluate a query's filters. As the query's recipient, it does not
-   * respond. As the query's sender, it cannot tell which members should respond.
+   * This member could not evaluate a query's filters. If it received the query, it does not
+   * respond. If it sent the query, it cannot tell which members should respond.
    */
   | {
       kind: "query-filter-unreadable";

@@ -174,9 +174,11 @@ export class Serf implements ProtocolCore<SerfEvent, SerfReport | SwimReport> {
   }
 
   /**
-   * Tells this member that the caller will retry `join` until it succeeds. The member holds back
-   * its own events and queries until its first push/pull, for at most 5 seconds. Before that
-   * push/pull, its Lamport clocks lag behind, so peers could discard those messages as stale.
+   * Tells this member that the caller will retry `join` until it succeeds.
+   *
+   * Until the first push/pull, this member's Lamport clocks lag behind the cluster's, so peers
+   * could discard its events and queries as stale. The member therefore holds them back until that
+   * push/pull, for at most 5 seconds.
    */
   expectCluster(nowMs: number): void {
     this.#enter(nowMs).firstSync.expectJoin(nowMs);

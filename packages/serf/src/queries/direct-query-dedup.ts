@@ -29,8 +29,8 @@ export class DirectQueryDedup {
   readonly #sessions = new Map<number, RequesterSession>();
   readonly #remembered: BoundedQueue<{ session: RequesterSession; number: number; atMs: number }>;
   /**
-   * A session may have been evicted if its last query had a Lamport time below this value. A query
-   * that old from an unknown session could be a replay, so it is rejected.
+   * The highest Lamport time seen in any session that has been evicted. An older query from an
+   * unknown session is rejected, because it could be a replay from an evicted session.
    */
   #evictedBelow: LamportTime = 0n;
 
@@ -45,9 +45,12 @@ export class DirectQueryDedup {
   }
 
   /**
-   * Returns whether a query is new, a duplicate or too old, and records the query if it is new. If
-   * its session is unknown, a query is too old when its Lamport time is more than
-   * `queryBufferSlots` behind the query clock, or when the session may have been evicted.
+   * Returns whether a query is new, a duplicate or too old, and records the query if it is new.
+   *
+   * Only a query from an unknown session can be too old. There are two cases:
+   *
+   * - Its Lamport time is more than `queryBufferSlots` behind the query clock.
+   * - Its Lamport time is below `#evictedBelow`, so it could be a replay from an evicted session.
    */
   admit(
     { number, run: id }: EventId,

@@ -2,11 +2,11 @@
  * Direct (unicast) queries. A query that targets a few members by name is sent straight to those
  * members, so that it puts no load on the rest of the cluster.
  *
- * A direct query carries the current Lamport time of the query clock, but does not advance that
- * clock. Otherwise the clocks of the requester and its targets would run ahead of the cluster, and
- * they would soon reject other members' queries as too old. Many direct queries can therefore share
- * a Lamport time, so receivers deduplicate them by the `serial` field, which holds a session ID and
- * sequence number (`direct-query-dedup.ts`).
+ * Only the requester and its targets see a direct query. If it advanced the query clock, these
+ * members would run ahead of the cluster and soon reject other members' queries as too old. A
+ * direct query therefore carries the current Lamport time without advancing the clock. As a result,
+ * many direct queries can share a Lamport time, so receivers deduplicate them by the `serial`
+ * field, which holds a session ID and sequence number (`direct-query-dedup.ts`).
  *
  * The direct path to a target may be broken, so an unanswered query is also sent over TCP and
  * through other members (relays).
@@ -152,8 +152,9 @@ export class DirectQueries {
       for (const name of unresponsive) {
         const copy = retransmissionTo(name, query);
         const bytes = copy === query.message ? encoded : encodeSerfMessage(copy);
-        // A retransmission may have to wait for a TCP connection. Drop it if the target acks in the
-        // meantime, because it could run the query again on a target that has restarted.
+        // The target may ack while this retransmission waits for a TCP connection. If so, drop the
+        // retransmission. It was built before the ack, so it lacks the filter that stops a
+        // restarted target from running the query again (`retransmission.ts`).
         const hadAcked = query.acked.has(name);
         const isWanted = (): boolean => !query.isEnded && query.acked.has(name) === hadAcked;
         this.#transmit(name, bytes, { path: "any", nowMs: atMs, isWanted });
@@ -171,13 +172,14 @@ export class DirectQueries {
   }
 
   /**
-   * Advances the query clock after a HashiCorp Serf member responds to a direct query. HashiCorp
-   * Serf saves the query's Lamport time in its snapshot, and after a restart it rejects queries
-   * with that time. Direct queries normally share one Lamport time, so without this increment the
-   * restarted member would reject them all.
+   * Advances the local query clock after a HashiCorp Serf member responds to a direct query.
    *
-   * Other members learn of these increments through push/pull. The increments are rate-limited so
-   * that this clock does not run far ahead of theirs.
+   * HashiCorp Serf saves the query's Lamport time in its snapshot, and after a restart it rejects
+   * queries with that time. Direct queries do not normally advance the clock, so later ones would
+   * carry that same time and be rejected.
+   *
+   * The clock advances at most once per `CLOCK_STEP_MS`. Other members learn the new time through
+   * push/pull, and the local clock must not run far ahead of their clocks.
    */
   advanceClockPast(lamportTime: LamportTime, nowMs: number): void {
     const { clocks, timers } = this.#context;

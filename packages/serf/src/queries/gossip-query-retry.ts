@@ -1,10 +1,15 @@
 /**
  * Retransmits a gossiped query by unicast to the members whose ack or response is missing.
  *
- * A member that has already seen the query recognises it by its Lamport time and ID, and either
- * ignores it or resends the cached response (`query-responder.ts`). A retransmission to many
- * members carries the `askedMany` flag, which makes those members add jitter to their responses. In
- * that case, only the final retransmission makes them resend over TCP as well as UDP.
+ * A member that has already seen the query recognises it by its Lamport time and ID. It either
+ * ignores the retransmission, or resends its cached response over both UDP and TCP
+ * (`query-responder.ts`).
+ *
+ * If a retransmission goes to many members, their responses could flood the requester. Two flags
+ * prevent this:
+ *
+ * - `askedMany` makes the members add jitter to their responses.
+ * - `notLast`, set on all but the final retransmission, makes them use only one transport.
  */
 import type { RegistryEntry } from "../members/member-registry.ts";
 import type { SerfContext } from "../serf-context.ts";
@@ -16,9 +21,9 @@ import { hasFullyResponded, type OutstandingQuery } from "./outstanding-query.ts
 import { retransmissionTo } from "./retransmission.ts";
 
 /**
- * The size of the sample of members that is retried first when most responses are missing. The
- * cause could be packet loss, or that most members have no handler for the query. If a sampled
- * member responds, packet loss is assumed and the remaining members are retried too.
+ * How many members are retried as a sample when most responses are missing. Either packets were
+ * lost, or most members have no handler for the query. A response from a sampled member points to
+ * packet loss, so the remaining members are then retried too.
  */
 const SAMPLE_COUNT = 4;
 
@@ -54,10 +59,12 @@ export function scheduleRetries(
 }
 
 /**
- * Returns whether the query looks as if most members have no handler for it, judging by how few
- * have responded. Retransmitting such a query to every silent member would double the traffic for
- * nothing. The caller therefore retries only a sample, until a sampled member responds. Internal
- * queries, such as key operations, always have a handler.
+ * Returns whether so few members have responded that most probably have no handler for the query.
+ * Retransmitting to all of them would double the traffic for nothing, so the caller first retries
+ * only a sample.
+ *
+ * Returns false for an internal query, such as a key operation, because every member has a handler
+ * for it.
  */
 function mayBeUnhandled(query: OutstandingQuery): boolean {
   const { expected, answered, message } = query;

@@ -32,16 +32,17 @@ import { attempt, decodeMessageOf } from "../wire/message-codec.ts";
  */
 const PING_COUNT = 3;
 /**
- * The grace period, in probe intervals, for another member that claims this member's name but does
- * not respond to pings. The vote on who keeps the name is postponed for this long. If peers still
- * list that member as alive afterwards, it is running and merely unreachable from here. For
- * comparison, the maximum suspicion timeout with 1,000 members is 96 probe intervals.
+ * How many probe intervals to postpone the vote on a name conflict if the other claimant (the
+ * rival) does not respond to pings. This grace period gives peers time to declare the rival dead:
+ * the maximum suspicion timeout with 1,000 members is 96 probe intervals. If peers still list the
+ * rival as alive afterwards, it is running and merely unreachable from here.
  */
 const SILENT_RIVAL_GRACE_PROBES = 150;
 /**
  * A name conflict is considered over if SWIM has not reported it for this many grace periods
- * (`SILENT_RIVAL_GRACE_PROBES`). SWIM reports an ongoing conflict at every push/pull, and even in a
- * large cluster the push/pull interval is far shorter than this.
+ * (`SILENT_RIVAL_GRACE_PROBES`). An ongoing conflict does not expire in this way, because SWIM
+ * reports it at every push/pull. Even in a large cluster, push/pulls are far more frequent than
+ * this timeout.
  */
 const CONFLICT_EXPIRY_GRACE_PERIODS = 10;
 

@@ -45,8 +45,9 @@ export interface PathProbe {
 }
 
 /**
- * The overhead of wrapping one message in a compound message: a two-byte header and a two-byte
- * length. A probe is sent on its own, so it does not have this overhead.
+ * The bytes that `payloadBytesLimit` reserves for wrapping a message in a compound message: a
+ * two-byte header and a two-byte length. A probe is sent unwrapped, so these bytes are subtracted
+ * when its overhead is computed.
  */
 const COMPOUND_BYTES = 4;
 

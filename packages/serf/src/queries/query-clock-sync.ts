@@ -2,15 +2,14 @@
  * Advances the cluster's query clock to the local Lamport time by gossiping a no-op query.
  *
  * For replay protection, a member rejects queries that are older than its deduplication window or
- * its snapshot. When a member or cluster with a higher clock joins, its push/pull advances the
- * clock of only one peer. The other members still have a low clock, so the newcomers would reject
- * their queries as too old. Without this broadcast, that would last for a push/pull interval or
- * more.
+ * its snapshot. This is a problem when a member with a high clock joins a cluster with a low clock,
+ * alone or in a cluster merge. The join's push/pull advances the clock of only one peer. Queries
+ * from the other peers still carry low times, so the joining member would reject them for a
+ * push/pull interval or more. The no-op query advances the clocks of those peers too.
  *
- * Alternatively, a member that joins a cluster with a lower clock could start to accept queries
- * that are older than its snapshot. That would be unsafe, because a freshly started member of its
- * old cluster also has a low clock, and so looks like a different cluster. After contact with such
- * a member, old queries could be replayed.
+ * It would be unsafe for the joining member to accept old queries instead whenever it meets a peer
+ * with a low clock. Such a peer need not belong to a different cluster: a freshly started member of
+ * the same cluster also has a low clock. That cluster's old queries could then be replayed.
  *
  * Deviation: HashiCorp Serf resets the query clock on a leave, and loses queries after a merge.
  */

@@ -133,8 +133,8 @@ export class QueryFilterMatcher {
       const costLimit = workLeft / WORK_PER_COMPILE_UNIT;
       const cached = runExpression(pattern, () => this.#expression(pattern, costLimit, chargeWork));
       const { expression } = cached;
-      // Count the compilation cost even on a cache hit. Otherwise, whether a filter exceeds the
-      // limit would depend on earlier queries.
+      // Count the compilation cost against this query's limit even on a cache hit. Otherwise,
+      // whether a filter exceeds that limit would depend on what earlier queries left in the cache.
       workLeft -= expression.compileCost * WORK_PER_COMPILE_UNIT;
       workLeft -= expression.programSize * value.length;
       if (workLeft < 0) throw new InvalidFilterError("query filters are too expensive to evaluate");

@@ -44,9 +44,9 @@ export interface QueryParameters {
    */
   readonly wantsFailures?: boolean;
   /**
-   * @internal Sends the query straight to its targets even if it has a `relayFactor`, which
-   *   normally causes it to be gossiped. Requests for service documents set this. Every member
-   *   makes such requests, so gossiping them would load the whole cluster.
+   * @internal Sends the query straight to its targets even if it has a `relayFactor`. Normally, a
+   *   query with a `relayFactor` is gossiped. Requests for service documents set this option,
+   *   because every member makes them and gossiping them would load the whole cluster.
    */
   readonly staysDirect?: boolean;
   /** @internal Reruns the query if the target restarts before responding. Used by `askMember`. */

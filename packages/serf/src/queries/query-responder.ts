@@ -286,13 +286,14 @@ export class QueryResponder {
   }
 
   /**
-   * Sends a response, with protection against amplification attacks. A response counts as large if
-   * it exceeds both `queryResponseSizeLimit` and the datagram size. Only a direct query can have
-   * such a response.
+   * Sends a response, with protection against amplification attacks.
    *
-   * Large responses go only to live members, because the reply address may be spoofed. A requester
-   * that has only just joined may still be unknown here. Once this member has learnt of the join,
-   * the next retransmission of the query gets the response.
+   * The requester's address may be spoofed, so a large response is sent only to a live member. A
+   * response is large if it exceeds both `queryResponseSizeLimit` and the datagram size, which is
+   * possible only for a direct query.
+   *
+   * This also rejects a genuine requester whose join has not reached this member yet. That
+   * requester gets the response when it retransmits the query after the join has arrived.
    *
    * @returns whether the response was sent or queued.
    */
@@ -378,9 +379,11 @@ export class QueryResponder {
 }
 
 /**
- * Returns whether many members may respond to this message. For a unicast message, the `askedMany`
- * flag decides. A gossiped query is assumed to reach many members unless it filters by member name,
- * because only a few names fit in a query.
+ * Returns whether many members may respond to this query:
+ *
+ * - For a unicast query, the `askedMany` flag decides.
+ * - A gossiped query reaches many members unless it has a node filter. Such a filter selects few
+ *   members, because only a few names fit in a query.
  */
 function reachesMany({ filters = [], flags }: QueryMessage): boolean {
   if ((flags & QueryFlag.noBroadcast) !== 0) return (flags & QueryFlag.askedMany) !== 0;

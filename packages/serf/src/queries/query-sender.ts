@@ -91,9 +91,9 @@ export type LocalDelivery = (message: QueryMessage, encoded: Uint8Array, nowMs: 
 const UNKNOWN_RESPONDER_ALLOWANCE = 32;
 
 /**
- * The number of outstanding queries at which new queries stop requesting acks that the caller did
- * not ask for. Such acks normally keep a retransmission from running the query twice
- * (`retransmission.ts`). In a burst of queries, however, they would crowd responses out of the
+ * Once this many queries are outstanding, a new query requests acks only if its caller wants them.
+ * Below this limit, acks are also requested to keep a retransmission from running the query twice
+ * (`retransmission.ts`). In a burst of queries, those extra acks would crowd responses out of the
  * receive buffer.
  */
 const IMPLICIT_ACK_QUERY_LIMIT = 64;
@@ -258,9 +258,9 @@ export class Queries {
   }
 
   /**
-   * Returns whether to set the query's ack flag. The flag may be set even if the caller does not
-   * want acks. An ack shows that a member has the query, so that retransmissions can avoid running
-   * it again if that member restarts (`retransmission.ts`).
+   * Returns whether to set the query's ack flag. Acks are useful even if the caller does not want
+   * them. Once a member has acked, retransmissions to it are built so that they cannot run the
+   * query again after a restart (`retransmission.ts`).
    */
   #requestsAcks(name: string, parameters: QueryParameters): boolean {
     if (parameters.ack === true) return true;

@@ -5,10 +5,14 @@
  * the handler upgrades the agent, the new process treats a retransmission as a new query.
  *
  * To prevent this, the requester asks for acks. Once a member has acked or responded,
- * retransmissions to that member omit the payload and carry a node filter that excludes the member.
- * (The filter names only the requester.) The process that ran the query still resends its response,
- * because it detects duplicates before it applies filters. A restarted process sees a new query,
- * applies the filter and ignores the query. The handler can still run twice if the ack is lost.
+ * retransmissions to that member omit the payload and carry a node filter that matches only the
+ * requester. The effect depends on which process receives such a retransmission:
+ *
+ * - The process that ran the query detects the duplicate before it applies filters, so it resends
+ *   its response.
+ * - A restarted process sees a new query. The filter does not match, so it ignores the query.
+ *
+ * The handler can still run twice if the ack is lost.
  *
  * Deviation: HashiCorp Serf never retransmits a query to a specific member, and requests acks only
  * if the caller does.

@@ -18,9 +18,10 @@ const ENDS_WITH_NAME = /^(not-alive|# forget|# absent): /;
 /** Decodes the lines of one file, in order. */
 export class LineDecoder {
   /**
-   * The trailing white space, such as `\r`, that was most recently trimmed from a line. An editor
-   * is assumed to add the same suffix to every line. From a line that ends with a member name, only
-   * this suffix is removed, because other white space may belong to the name.
+   * The white space, such as `\r`, that was most recently trimmed from the end of a line. It is
+   * used for lines that end with a member name, where trailing white space may be part of the name.
+   * An editor is assumed to add the same suffix to every line, so exactly this suffix is removed
+   * from those lines.
    */
   #tail = "";
 

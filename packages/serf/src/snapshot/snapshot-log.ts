@@ -283,9 +283,9 @@ export class SnapshotLog {
   /**
    * Whether the file is due for compaction.
    *
-   * Deviation: the file must also have doubled in size since the last compaction. HashiCorp Serf
-   * only compares the file size with a fixed allowance per member. With long member names, even a
-   * compacted file exceeds that allowance, so HashiCorp Serf compacts after every line.
+   * Deviation: HashiCorp Serf compacts whenever the file exceeds a fixed allowance per member. With
+   * long member names, even a compacted file exceeds that allowance, so it compacts after every
+   * line. Here the file must also have doubled in size since the last compaction.
    */
   wantsCompaction(fileBytes: number): boolean {
     if (this.#mustCompact) return true;
@@ -309,9 +309,12 @@ export class SnapshotLog {
   }
 
   /**
-   * Finishes a compaction. After a failure, the lines that `beginCompaction` took from the buffer
-   * are put back, so that they can be appended to the old file. If the old file is missing lines,
-   * appending cannot repair it, so `mustCompact` is set again instead.
+   * Finishes a compaction. If it failed, the old file stays in use, and there are two cases:
+   *
+   * - The old file is intact. The lines that `beginCompaction` took from the buffer are put back,
+   *   to be appended to that file.
+   * - An earlier failure left the old file incomplete. Appending cannot repair it, so `mustCompact`
+   *   is set again.
    */
   endCompaction(outcome: "done" | "failed", nowMs: number): void {
     const covered = this.#inCompaction;

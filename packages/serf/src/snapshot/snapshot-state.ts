@@ -53,8 +53,8 @@ const DEFAULT_ALIVE_LIMIT = 262_144;
 const DEFAULT_FAILED_LIMIT = 1024;
 /**
  * The maximum number of hashes kept for events that were delivered without an event ID. Such events
- * arrive by push/pull. By default, one push/pull carries the events of 512 Lamport times, and the
- * limit is twice that number.
+ * arrive by push/pull, which by default carries 512 event slots, one per Lamport time. The limit
+ * allows for two events per slot.
  */
 const COPY_LIMIT = 1024;
 

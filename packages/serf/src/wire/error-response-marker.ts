@@ -2,10 +2,10 @@
  * Recognises the error response that a member sends when its typed query handler fails. The
  * response is a MessagePack extension containing JSON (`node/typed/error-response.ts`).
  *
- * The member sends an error response for any direct query, even if the requester cannot decode it.
- * The reason is backward compatibility: `askMember` in our earlier releases expects error
- * responses, but its requests look like any other direct query. Filtering is therefore left to the
- * requester, which drops error responses unless it set the query option `wantsFailures`.
+ * The responder cannot tell whether a requester can decode an error response: `askMember` in our
+ * earlier releases expects one, but its queries look like any other direct query. Error responses
+ * are therefore sent for all direct queries. The requester drops them unless it set the query
+ * option `wantsFailures`.
  */
 import { encodeName } from "@x/swim/wire/internal";
 

@@ -1,10 +1,10 @@
 /**
  * The wire format of anti-entropy messages for user events (`events/event-repair.ts`).
  *
- * Each message is sent as a SWIM user message: one type byte, then one msgpack record. One of our
- * earlier releases uses the type bytes of the digest and the request for two other messages, called
- * summary and inventory. Those messages have different field names, so the two releases decode each
- * other's messages as empty.
+ * Each message is sent as a SWIM user message: one type byte, then one msgpack record. The type
+ * bytes of the digest and the request have another meaning in one of our earlier releases, which
+ * uses them for its summary and inventory messages. The field names differ, so that release and
+ * this one decode each other's messages as empty.
  *
  * Deviation: HashiCorp Serf does not support these messages, and they are never sent to it.
  */

@@ -106,9 +106,10 @@ export interface SessionReport {
    */
   readonly hasUncountedLoss: boolean;
   /**
-   * The age in milliseconds of the last event that the start offset `begin` skips. It applies if
-   * the reporting member skipped that event because it predates the receiver's join. Our earlier
-   * releases omit this field.
+   * The age in milliseconds of the event just before `begin`, which is the last event that the
+   * receiver would skip. The receiver uses it to check that the skipped events predate its join. It
+   * is `Infinity` if no event is skipped or `hasUncountedLoss` is set. Our earlier releases omit
+   * this field.
    */
   readonly skippedAgeMs: number;
 }
@@ -148,8 +149,8 @@ export function tupleFormat<Value extends object>(fields: {
 }): Format<Value> {
   const parts = Object.entries(fields) as [keyof Value & string, Format<unknown>][];
   const described = Object.fromEntries(parts.map(([name, format]) => [name, [name, format]]));
-  // A `record` format can read an array as well as a map, by assigning the array's values to its
-  // fields in order. Only the writer therefore needs custom code.
+  // Only writing needs custom code. For reading, a `record` format already accepts an array, and
+  // assigns the array's values to its fields in order.
   const named = record<Value>(described as Parameters<typeof record<Value>>[0]);
   return {
     write(writer, value) {

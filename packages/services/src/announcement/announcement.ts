@@ -133,7 +133,8 @@ function selectForPortTags(
     if (isBetter) byName.set(service.toLowerCase(), instance);
   }
   // Put the service named by the `role` tag first, so that it gets a port tag even if space is
-  // short. A consumer that sees only the `role` tag treats the service as always passing.
+  // short. Without a port tag, a consumer that reads only tags would fall back on the `role` tag,
+  // and treat the service as always passing.
   const rank = ({ fields }: AnnouncedInstance): number => +!isSameService(fields.service, role);
   return [...byName.values()].sort((left, right) => rank(left) - rank(right));
 }
@@ -155,9 +156,10 @@ function reasonTag(instance: AnnouncedInstance | undefined, position: number): T
 }
 
 /**
- * Reserves space for a future drain. Returns `tags` with their drain tags replaced by one
- * placeholder, which drains the service with the longest name and has a reason of `REASON_BYTES`.
- * If the current drain tags already take at least that much space, returns `tags` unchanged.
+ * Returns `tags` with space reserved for a future drain. The current drain tags are replaced by one
+ * placeholder tag, which has the longest service name and a reason of `REASON_BYTES` bytes. If the
+ * current drain tags are already at least as large as the placeholder, `tags` is returned
+ * unchanged.
  */
 function withLongestDrain(tags: Tags, instances: readonly AnnouncedInstance[]): Tags {
   const names = instances.map(({ fields }) => fields.service);

@@ -125,14 +125,15 @@ export class LoadBalancer<Member extends TaggedMember> {
     const backend = this.#poolOf(candidates, nowMs).choose(this.#options.random);
     if (backend === undefined) return undefined;
     // Failover from an ejected backend to a healthy backend bypasses the retry budget. It cannot
-    // cause a retry storm, for two reasons. Only the requests that were in flight at the time of
-    // the ejection fail over, and during a full outage there is no healthy backend to fail over to.
+    // cause a retry storm, for two reasons:
+    // - Only the requests that were in flight at the time of the ejection fail over.
+    // - During a full outage, there is no healthy backend to fail over to.
     const isFailover = isEjected(previous.backend, nowMs) && isHealthy(backend, nowMs);
     if (!isFailover && !this.#budget.withdraw(nowMs)) return undefined;
     backend.inFlight += 1;
-    // A failover after a refused connection does not count towards the call's retry limit. That
-    // limit exists to stop a request that crashes servers from reaching every instance, and a
-    // refused request never reached a server.
+    // The call's retry limit stops a request that crashes servers from reaching every instance. If
+    // the connection was refused, the request never reached a server, so a failover does not count
+    // towards the limit.
     const cost = isFailover && outcome === "refused" ? 0 : 1;
     return { backend, previous, retriesLeft: previous.retriesLeft - cost };
   }

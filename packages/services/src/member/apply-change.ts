@@ -179,8 +179,8 @@ function applyReload(
     state = deriveAndValidate(draft);
   } catch (error) {
     if (!(error instanceof RangeError)) throw error;
-    // The new configuration may exceed a limit only in combination with the member's drains or
-    // registered instances, so mention those in the error.
+    // The configuration might fit on its own, and exceed the limit only because of the member's
+    // drains or registered instances. Mention those in the error.
     const { length } = before.registered;
     const undrained = { ...draft, otherTags: withoutDrainTags(otherTags) };
     const note = isAccepted(() => deriveAndValidate(undrained))
@@ -237,9 +237,9 @@ function applyElapsedTime(before: MemberState, context: DeriveContext): Step {
     ]);
   } catch (error) {
     if (!(error instanceof RangeError)) throw error;
-    // A removed instance was overriding a configured instance, and restoring the configured
-    // instance exceeds a limit. A `time` change must not fail, so mark the overridden configured
-    // instances as expired instead of restoring them.
+    // Removing an instance restores any configured instance that it was overriding, and here that
+    // exceeded a limit. A `time` change must not fail, so try again with the overridden instances
+    // marked as expired, which keeps them from being restored.
     return without(before.configured.filter((each) => !staying.includes(each)));
   }
 }

@@ -60,9 +60,9 @@ export interface CheckStatus extends Judgement {
 }
 
 /**
- * Creates the initial state of a check. A TTL check resumes from its `earlier` heartbeat, and
- * starts in its configured `status` only if it has none. If `status` always applied, restarting the
- * agent could mark a dead service as passing.
+ * Creates the initial state of a check. A TTL check resumes from its `earlier` heartbeat if there
+ * is one, and otherwise starts in its configured `status`. The heartbeat takes priority so that
+ * restarting the agent cannot mark a dead service as passing.
  *
  * @param earlier - the last heartbeat before the agent restarted or the check was redefined.
  */
@@ -107,8 +107,9 @@ export function redeclaredCheck(
   const same = old.key === key ? { ...old, definition } : undefined;
   if (definition.form !== "consul" || definition.kind !== old.definition.kind) return same;
   if (definition.kind !== "ttl") return same ?? { ...old, key, definition, results: [] };
-  // Restart the TTL only if a registration has just declared this check again. A check that was not
-  // part of the registration still has the same definition object.
+  // Restart the TTL only if this check was part of a registration. A registration creates new
+  // definition objects for its checks, so an identical object means that this check was not part of
+  // it.
   if (!isRegistration || definition === old.definition) return same;
   const reportDueMs = old.reportDueMs === Infinity ? Infinity : now.monotonicMs + definition.ttlMs;
   return { ...old, key, definition, reportDueMs };

@@ -22,9 +22,9 @@ import type { OwnInstance } from "./service-calls-api.ts";
 
 /**
  * The minimum interval between an instance's changes to the state `held`. Under flap damping, an
- * instance is `held` while its checks pass and `critical` while they fail. Each change is gossiped,
- * so without this limit the instance could flood the cluster. A change to `critical` is never
- * delayed.
+ * instance alternates between `held` while its checks pass and `critical` while they fail. Each
+ * change is gossiped, so a flapping instance could flood the cluster. To prevent this, changes to
+ * `held` are delayed. Changes to `critical` always apply immediately.
  */
 const HELD_UPDATE_INTERVAL_MS = 2_000;
 
@@ -40,9 +40,9 @@ export interface CheckedInstance {
   readonly state: OwnInstance["state"];
   readonly hold: FlapHold;
   /**
-   * Whether the instance was usable when its state was last derived, or `undefined` if there is no
-   * earlier value to compare with. A switch between `true` and `false` counts as a flap. Only the
-   * instance's own checks are considered, excluding those defined in Consul's format.
+   * Whether the instance's native-format checks were all non-critical when its state was last
+   * derived. Member-level checks and checks in Consul's format are ignored. A switch between `true`
+   * and `false` counts as a flap. `undefined` means that there is no earlier value to compare with.
    */
   readonly wasUsable: boolean | undefined;
   /**

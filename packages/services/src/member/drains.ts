@@ -134,9 +134,10 @@ function drainable(state: MemberState, { elsewhere = [] }: Elsewhere): readonly 
 }
 
 /**
- * Turns an instance target into a service target if the instance exists only as a port tag, such as
- * a manually set `service.web`. Such an instance cannot be drained individually. Draining its
- * service has the same effect, because the service has no other instance on this member.
+ * Adjusts a drain target that identifies an instance that exists only as a port tag, such as a
+ * manually set `service.web`. Such an instance cannot be drained individually, so its service
+ * becomes the target instead. The effect is the same, because the service has no other instance on
+ * this member.
  */
 function normaliseTarget(state: MemberState, { id, service }: DrainTarget): DrainTarget {
   const isById = id !== undefined && service === undefined && !findById(fieldsOf(state), id);

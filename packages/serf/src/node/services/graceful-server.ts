@@ -12,9 +12,9 @@ const IDLE_CHECK_MS = 100;
  */
 const SLOW_LISTEN_MS = 5_000;
 /**
- * If a service is announced at one of these hosts, `warnIfUnreachable` does not warn. A server on
- * `localhost` may listen on both IPv4 and IPv6 but report only one address, as Fastify does. The
- * server could then be reachable although the addresses differ.
+ * The announced hosts for which `warnIfUnreachable` never warns. A server on `localhost` may listen
+ * on both `127.0.0.1` and `::1` but report only one of them, as Fastify does. A mismatch between
+ * the reported and the announced address therefore does not prove that the server is unreachable.
  */
 const LOCALHOST = ["127.0.0.1", "::1", "localhost"];
 
@@ -82,9 +82,11 @@ export class GracefulServer {
   }
 
   /**
-   * Closes the server, giving requests up to `limitMs` to finish. `server.close` only closes the
-   * keep-alive connections that are idle at the time of the call. Idle connections are therefore
-   * closed repeatedly, so that those whose requests finish later do not delay the shutdown.
+   * Closes the server, giving requests up to `limitMs` to finish.
+   *
+   * `server.close` closes only the keep-alive connections that are idle at that moment. A
+   * connection that becomes idle later would stay open and delay the shutdown, so this method keeps
+   * closing idle connections while it waits.
    */
   async finish(clock: Clock, limitMs: number): Promise<void> {
     const server = this.#server;

@@ -119,11 +119,12 @@ export class ProgramServices {
    * into the tags that the application wants. Room is left within the tag size limit for later
    * changes of health state.
    *
-   * The application may change or delete a `service.NAME` tag. It then takes control of that tag,
-   * and the instances of that service are withdrawn.
+   * If the call changes or deletes `service.NAME` tags, the outcome depends on the instances of
+   * those services:
    *
-   * There is one exception. If any affected instance has a health check or an explicitly set health
-   * state, all service tags keep their values. No instance is withdrawn, and a warning is emitted.
+   * - If any of them has a health check or an explicitly set health state, all service tags keep
+   *   their values and a warning is emitted.
+   * - Otherwise, the instances are withdrawn and the application takes control of those tags.
    */
   #fitTags(wanted: Tags, deleted: readonly string[]): Tags {
     const list = this.#list;

@@ -54,9 +54,10 @@ export const agentLists: WeakMap<RunningSerf, ServiceList> = new WeakMap();
 
 /**
  * Returns `tags` without the `serf.services` and `serf.withheld` tags that the service list
- * generated. Values that the list generated earlier are removed too, because the application may
- * pass back an old copy of the member's tags. Port tags (`service.NAME`) are kept, because
- * `applyChange` removes them later.
+ * generated. The application may pass back an old copy of the member's tags, so these two tags are
+ * removed even if their values are out of date.
+ *
+ * Port tags (`service.NAME`) are left for `applyChange` to remove.
  */
 export function otherTagsOf(tags: Tags, { documents, state }: ServiceList): Tags {
   return tagsWhere(tags, (tag) => {

@@ -72,8 +72,8 @@ export class StandaloneServiceList implements ServiceList {
     } catch (error) {
       if (!(error instanceof RangeError)) throw error;
       // The member's current non-service tags cannot be combined with the service tags. This can
-      // happen if they were set without the validation in `fit`. The service tags take priority, so
-      // the announcement below reverts the non-service tags to their previous values.
+      // happen if the non-service tags were set without the validation in `fit`. The service tags
+      // take priority, so the announcement below restores the previous non-service tags.
       this.#warnOfFailure(error);
     }
     this.#announcer.announceSoon();

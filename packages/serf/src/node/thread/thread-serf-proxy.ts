@@ -285,9 +285,9 @@ export class ThreadSerfProxy implements LocalSerf {
   }
 
   /**
-   * Creates a query's `respond` function. The closure is created here so that it captures only
-   * `key`. Created inside `eventOf`, it could keep the whole query, including its payload, in
-   * memory.
+   * Creates a query's `respond` function. This is a separate method so that the closure captures
+   * only `key`. A closure created inside `eventOf` could keep the whole query, including its
+   * payload, in memory.
    */
   #responder(key: number): (payload: Payload) => void {
     return (payload) => this.#thread.call("respond", key, payload);
