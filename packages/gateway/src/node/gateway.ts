@@ -94,10 +94,10 @@ export const gatewayChecks: Readonly<
 
 async function checkAccess(config: CompleteAgentConfig, field: GatewayField): Promise<void> {
   const listen = gatewayAddress(config, field);
-  // `checkHttpAccess` only needs to know which tokens are set and whether they differ. So if a
-  // token is in a file, the file's path can be passed in place of the token. We always do that for
-  // the RPC and services tokens, whose files are read at startup. For the read token, we do it only
-  // if its file is unreadable, an error that `gatewayChecks.httpFiles` reports.
+  // `checkHttpAccess` only needs to know which tokens are set and whether they differ, so the path
+  // of a token file can stand in for the token. The path is used for:
+  // - the RPC and services tokens, whose files are read at startup;
+  // - the read token, if its file is unreadable. `gatewayChecks.httpFiles` reports that error.
   const { readToken } = await readHttpSecrets({
     ...config,
     httpCertFile: "",

@@ -40,7 +40,8 @@ export function checkLanguage(source: string, name: string): void {
 }
 
 /**
- * Rejects a template that reads variables, none of which is `members`, `services` or `self`.
+ * Rejects a template that reads only unknown variables. The known variables are `members`,
+ * `services` and `self`. A template that reads no variables is accepted.
  *
  * @throws {RangeError} with the name of the first unknown variable.
  */

@@ -104,9 +104,8 @@ export class TemplateRunner {
     let snapshot = await this.#poll(0);
     let hasSucceeded = await this.#write(snapshot);
     const isHeldUp = snapshot === undefined || (!hasSucceeded && snapshot.state === "unknown");
-    // If the first update lacks a usable service list but a better list is expected soon, wait for
-    // that list. The first update may be the only one (a one-shot run), so it cannot rely on a
-    // retry.
+    // In a one-shot run, the first update is the only one, so it cannot rely on a retry. If it
+    // lacks a usable service list and the agent expects a better list soon, wait for that list.
     if (isHeldUp && this.#updatedMs === -Infinity && (await isPending(this.#agent))) {
       await TemplateJob.runDueCommands(jobs, signal);
       await waitWhilePending(this.#agent, signal);

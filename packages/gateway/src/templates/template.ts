@@ -134,8 +134,8 @@ export class Template {
   ignoresDrain(catalogue: ClusterCatalogue, name: string, text: string): boolean {
     const member = catalogue.member(name);
     if (member === undefined) return false;
-    // If the member as a whole is not drained, then only particular services or instances are. A
-    // template that reads `services` may be right to list that member for its other instances.
+    // If only some of the member's services or instances are drained, a template that reads
+    // `services` may rightly list the member for its other instances.
     const readsServices =
       this.#names.globals.includes("services") ||
       this.#names.fields.some(([, field]) => field === "services");
@@ -158,8 +158,9 @@ export class Template {
       const errors = this.#findErrors(renderInput);
       if (errors.length === 0) throw error;
       const rest = this.#renderGuarded(without(renderInput, errors));
-      // If the output is left with no members at all, the template is probably at fault, so throw.
-      // The exception is when every error is a `DecodedTextError`.
+      // If omitting the failing members leaves no member in the output, the template is probably at
+      // fault, so throw. A `DecodedTextError` is caused by a member's value, so do not throw if all
+      // the errors are of that kind.
       const areAllDecodingErrors = errors.every((each) => isDecodedText(each.error));
       if (!areAllDecodingErrors && rest.text === withoutMembers.text) throw error;
       const failures = errors.map(({ error: { message }, ...owner }) => ({ ...owner, message }));

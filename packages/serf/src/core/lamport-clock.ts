@@ -27,9 +27,10 @@ export const MAX_UNCHECKED_TIME: LamportTime = 2n ** 62n;
  */
 export const STEP_LIMIT: bigint = 2n ** 24n;
 /**
- * The largest clock step above `MAX_UNCHECKED_TIME` for a message that is not gossiped. Such a
- * message advances only the receiver's clock. If that clock ran further ahead than the query
- * deduplication window, the receiver would reject other members' queries as too old.
+ * The largest step by which a message that is not gossiped may advance a clock above
+ * `MAX_UNCHECKED_TIME`. Only the receiver sees such a message, so a large step would put its clock
+ * far ahead of the cluster. Other members' queries would then fall outside its deduplication
+ * window, and be rejected as too old.
  */
 const UNICAST_STEP_LIMIT = 64n;
 /**

@@ -186,10 +186,10 @@ export class EventRepair {
     if (!this.#context.lineage.covers(other)) this.#localSession.noteOtherCluster(nowMs);
     const mergeResult = this.#joinTimes.mergePeerLineage(other, member, nowMs);
     if (mergeResult === "adopted") {
-      // This member has adopted the peer's cluster ID. Its sessions may still name its previous ID
-      // as their origin, and no peer knows that ID, so relabel them. Use the oldest ID in the
-      // cluster's history. The current ID may belong to a cluster that merged in after this member
-      // joined.
+      // This member has replaced its cluster ID with the peer's. Existing sessions may still have
+      // the replaced ID as their origin, which no peer knows, so give them a new origin. Use the
+      // oldest ID in the cluster's history, because the current ID may come from a cluster that
+      // merged in after this member joined.
       const { oldestCluster } = this.#context.lineage;
       for (const { timestamps } of this.#sessions.active(nowMs))
         timestamps.originCluster = oldestCluster;
@@ -235,9 +235,10 @@ export class EventRepair {
     const partner = this.#findLiveMember(message.from);
     const { cluster } = message.kind === "summary" ? message : message.lineage;
     if (partner === undefined || cluster === 0) return;
-    // Ignore requests until this member's first push/pull, which resets the timestamps of its own
-    // events to the join time. With the original timestamps, the requester would consider those
-    // events old and skip them.
+    // This member may have sent events before it joined. Its first push/pull resets their
+    // timestamps to the join time, so that peers deliver them as new. A response sent before that
+    // push/pull would carry the original timestamps, and the requester would skip the events as
+    // old. So ignore requests until then.
     if (message.kind === "question" && this.#context.firstSync.atMs === undefined) return;
     if (message.kind !== "answer" && !this.#readTokens.take(nowMs)) return;
     this.#partners.delete(partner.name);

@@ -126,9 +126,9 @@ export class FifoDelivery {
     if (session.state !== "asking") return;
     const waiting = session.bufferedEvents();
     for (const event of waiting) {
-      // The buffered events are about to be skipped. Some may also have arrived without an event
-      // ID, and that copy was suppressed as a duplicate. A copy without an ID needs no start
-      // offset, so deliver it now.
+      // This event is about to be skipped. If it also arrived without an event ID, that copy was
+      // suppressed as a duplicate, so neither copy would be delivered. Deliver the copy without the
+      // ID, which needs no start offset.
       if (event.plainCopy === "new") this.#release({ ...event, serial: undefined }, nowMs);
     }
     this.#applyStartOffset(session, startOffsetOnTimeout(waiting, session.window.end), nowMs);
@@ -173,9 +173,10 @@ export class FifoDelivery {
     if (serial === undefined || session === undefined) return;
     this.abandonStartOffsetRequest(session, nowMs);
     this.skipMissingBefore(session, serial.number, nowMs);
-    // Assume that peers have evicted the event too, unless it is recent or was sent before its
-    // sender joined. In the second case, the sender resets the event's timestamp when it joins, so
-    // peers may retain the event for longer.
+    // Assume that peers have evicted the event too, except in two cases:
+    // - The event is recent.
+    // - The event was sent before its sender joined. The sender resets the event's timestamp at the
+    //   join, so peers may retain the event for longer.
     const isGone = nowMs - receivedMs > MIN_PEER_RETENTION_MS && serial.isBeforeJoin !== true;
     session.evict(serial.number, { isGone });
   }
@@ -207,8 +208,9 @@ export class FifoDelivery {
     if (next < end) return void this.incompleteSessions.add(session);
     this.incompleteSessions.delete(session);
     if (session.state !== "resuming") return;
-    // A session is `resuming` because its last event is presumed to be newer than the snapshot, yet
-    // no such event has arrived. If the last event was skipped, it has therefore been lost.
+    // The session was `resuming` because its last event was presumed to be newer than the snapshot.
+    // Delivery has reached the end of the session without finding a newer event. If the last event
+    // was skipped as missing, this member has therefore lost at least one new event.
     if (session.goneBelow === end) this.#countLoss("uncounted", nowMs);
     session.markFollowing();
     this.#savePosition(session, next);
@@ -226,8 +228,10 @@ export class FifoDelivery {
     if (event.lamportTime <= savedTime) return void (event.shouldDeliver = false);
     session.markFollowing();
     const followsGap = session.goneBelow > 1 && session.goneBelow === event.serial?.number;
-    // Peers retain all events of the last `eventBufferSlots` Lamport times. If the snapshot is that
-    // recent, peers still have every event sent since, so the gap contained only old events.
+    // A gap before this event is a loss only if it may have contained events newer than the
+    // snapshot. Peers retain all events of the last `eventBufferSlots` Lamport times. If the
+    // snapshot's time is in that range, peers could have supplied every newer event, so nothing was
+    // lost.
     const isRetainedByPeers = clocks.event.time - savedTime <= options.eventBufferSlots + 1;
     const mayHaveMissedTimes = event.lamportTime > savedTime + 1n;
     if (followsGap && mayHaveMissedTimes && !isRetainedByPeers) this.#countLoss("uncounted", nowMs);

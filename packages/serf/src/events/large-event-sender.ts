@@ -5,9 +5,10 @@
  * contains only the events. HashiCorp Serf accepts this state and does not gossip the events.
  *
  * A *round* sends one batch of events to every member. The first round starts immediately. To
- * preserve event order, each later round waits for the previous round to finish. Once all of a
- * round's transfers have started, slow members get at most one more gossip interval. Rounds are
- * also rate-limited by bytes, so the events of a burst accumulate and are sent together.
+ * preserve event order, each later round waits for the previous round to finish. So that a slow
+ * member cannot delay the next round for long, a round counts as finished at the latest one gossip
+ * interval after its last transfer starts. Rounds are also rate-limited by bytes, so the events of
+ * a burst accumulate and are sent together.
  *
  * A member that misses a round recovers the events through anti-entropy (`event-repair.ts`) or
  * push/pull.
@@ -102,7 +103,8 @@ export class LargeEventSender {
   #scheduleRound(nowMs: number): void {
     const dueMs = Math.max(nowMs, this.#traffic.paidMs);
     this.#context.timers.set(dueMs, (atMs) => {
-      // Check the rate limit again, because late responses may have been charged in the meantime.
+      // Check the rate limit again. A slow transfer from an earlier round may have finished during
+      // the wait, and its bytes are charged only when it finishes.
       if (atMs < this.#traffic.paidMs) this.#scheduleRound(atMs);
       else if (this.#events.length > 0) this.#startRound(atMs);
     });

@@ -3,9 +3,11 @@
  * confirmed receiving.
  *
  * A member can send events before it reaches the cluster that it is joining. That cluster would
- * skip the events as old, so they are *restamped*: their timestamps are reset to the time of the
- * join. If the join is this member's first push/pull, all of its events are restamped. If another
- * member contacted it first, the join restamps only the events of the last minute.
+ * skip the events as old, so the member *restamps* them: it resets their timestamps to the time of
+ * the join. Which events are restamped depends on what happened before the join:
+ *
+ * - If the join is this member's first push/pull, all of its events are restamped.
+ * - If another member has already contacted this member, only the events of the last minute are.
  */
 import {
   FETCH_HORIZON_MS,

@@ -148,9 +148,9 @@ export class SenderSession {
   }
 
   /**
-   * Records in which cluster and at what time the session started. If the start offset request had
-   * timed out (state `unanswered`), only these two facts were missing. The session then enters the
-   * normal `following` state, in which it can be reported to peers.
+   * Records in which cluster and at what time the session started. A session whose start offset
+   * request timed out (state `unanswered`) cannot be reported to peers without these two facts.
+   * Once it has them, it enters the normal `following` state.
    */
   setOrigin(cluster: number, beganMs: number): void {
     this.timestamps.originCluster = cluster;

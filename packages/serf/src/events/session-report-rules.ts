@@ -18,9 +18,8 @@ export interface KnownSession {
  */
 export function shouldAdoptLastEvent(known: KnownSession, reportedEnd: number): boolean {
   if (reportedEnd > known.end || activatesSession(known, reportedEnd)) return true;
-  // Even if the peer reports the same last event, its timestamp may be more accurate. A session
-  // that is not reportable yet is known only from gossip, and gossip does not say how old an event
-  // is.
+  // A session that is not reportable yet is known only from gossip, which does not say how old an
+  // event is. The peer's timestamp may be more accurate, so take it even for the same last event.
   return !known.isReportable && reportedEnd === known.end;
 }
 
@@ -30,10 +29,11 @@ export function shouldAdoptOrigin(known: KnownSession, reportedEnd: number): boo
 }
 
 /**
- * Whether the report makes an inactive session active. A retired session is normally reactivated
- * only if the report shows a new event. In a full session table, activating one session retires
- * another. Without this rule, members with full tables would keep reactivating the sessions that
- * their peers report, and the tables would never stop changing.
+ * Whether the report makes an inactive session active.
+ *
+ * In a full session table, activating one session retires another. If every report reactivated a
+ * retired session, members with full tables would keep swapping sessions in and out. A retired
+ * session is therefore normally reactivated only if the report shows a new event.
  */
 function activatesSession(known: KnownSession, reportedEnd: number): boolean {
   if (known.status === "retired" && known.isReportable) return reportedEnd > known.end;

@@ -219,10 +219,10 @@ export class UserEvents {
       if (lamportTime < this.log.evictedBelow) return this.#rejectTooOld(message, way);
       event.isSkipped = way === "old";
       event.shouldDeliver = !event.isSkipped;
-      // A push/pull from a standard-gossip peer strips event IDs, so this event may later arrive
-      // again with its ID. Save the event's hash in the snapshot, so that the duplicate is
-      // recognised even after a restart. Gossip never strips IDs, so gossiped events do not need
-      // this.
+      // This event has no ID. If it came by push/pull, a HashiCorp Serf peer or another peer
+      // without event IDs may have stripped the ID, and a copy with the ID may still arrive. Save
+      // the event's hash in the snapshot, so that this member recognises that copy even after a
+      // restart. A gossiped event needs no hash, because peers forward it unchanged.
       if (way === "fetched" && context.usesEventIds) {
         context.snapshot?.recordCopy(copyHash(event));
       }

@@ -89,9 +89,10 @@ export class MessageDispatcher {
     const { queues, registry } = this.#context;
     if (membership.handleJoinIntent(join, nowMs))
       membership.forwardJoinIntent(join, unshareBytes(bytes));
-    // Receiving a duplicate saves a retransmission of the intent that is queued for that member.
-    // Count it only if this join is still the member's latest intent. Otherwise, the queued intent
-    // may be a later leave, which still needs all its retransmissions.
+    // The join intent is not new. A duplicate counts as one transmission of the intent that is
+    // queued for the same member. If that member has since sent a leave, the queued intent is the
+    // leave, which still needs all its transmissions. So count the duplicate only if the join is
+    // still the member's latest intent.
     else if (registry.find(join.node)?.statusTime === join.lamportTime)
       queues.noteDuplicateJoin(join);
   }

@@ -1,17 +1,22 @@
 /**
- * Exchanges user events by push/pull, which also works when UDP is blocked. A push/pull state
- * contains the events of the last 512 Lamport times. Event IDs are checked in the same way as for
- * gossip.
+ * Exchanges user events by push/pull, which also works when UDP is blocked. Received events are
+ * deduplicated by event ID, just like gossiped events.
+ *
+ * A push/pull state can carry *recent* events, which are those of the last 512 Lamport times. How
+ * many of them this member sends depends on the push/pull:
+ *
+ * - A join response has all recent events, so that the joining member can replay them.
+ * - Any other state has only the recent events received since this member learned of the peer.
+ *   Merging clusters therefore do not replay each other's history.
+ *
+ * Neither kind of state includes an event that this member skipped because the event predates its
+ * own join.
  *
  * Our members add a `standing` field to the state. It holds an anti-entropy digest, cluster IDs and
  * session reports. The session reports tell a new member where to start delivering each sender's
  * events.
  *
- * Deviation: HashiCorp Serf sends its last 512 events to every peer, regardless of age. Here only a
- * join response includes them all, so that the joining member can replay them. Any other state
- * includes only the events received since this member learned of the peer. Merging clusters
- * therefore do not replay each other's history. Events that this member skipped as old are never
- * sent.
+ * Deviation: HashiCorp Serf sends all recent events in every push/pull.
  *
  * Source: Serf specification §8.4, §8.5.
  */
@@ -81,9 +86,11 @@ export class PushPullEvents {
       partnerName === undefined
         ? registry.lastAddedMs
         : (registry.find(partnerName)?.firstSeenMs ?? nowMs);
-    // Only a join response includes the events that this member received up to its first push/pull.
-    // Events that came with that push/pull are of unknown age. Events that this member sent earlier
-    // are meant only for the first cluster that this member joined.
+    // Unless this is a join response, leave out the events logged up to this member's first
+    // push/pull. They are of two kinds:
+    // - Events that came with that push/pull. Their age is unknown.
+    // - Events that this member sent before it. They are meant only for the first cluster that this
+    //   member joined.
     const firstMs = isJoinResponse ? undefined : firstSync.atMs;
     const events = this.#slots(
       firstMs === undefined ? undefined : Math.max(firstMs, metMs - JOIN_PROPAGATION_MS),
@@ -131,8 +138,10 @@ export class PushPullEvents {
       this.#queueAs({ way: "fetched", ageMs: Infinity }, messages, nowMs);
     } else {
       if (runs !== undefined && mergeResult === "adopted") this.#applyStartOffsets(runs, [], nowMs);
-      // The state sent in a join can contain events of any age, so merge only its events without an
-      // event ID. Anti-entropy fetches the rest, but only those sent after this member joined.
+      // In a join, the state can contain events from before this member joined. Leave out the
+      // events that have an event ID, because anti-entropy fetches those that this member should
+      // deliver. In any other push/pull, leave them out only if they are older than
+      // `FETCH_HORIZON_MS`.
       const shouldMerge = ({ ageMs = 0, serial }: StateEvent): boolean =>
         serial === undefined || (mergeContext.oldEvents === undefined && ageMs <= FETCH_HORIZON_MS);
       this.#queue(
@@ -151,8 +160,8 @@ export class PushPullEvents {
     const { joinTimes, localSession, runs } = this.#events;
     if (state.standing === undefined && lineage.isNew) {
       joinTimes.noteStandardSeed(state, joinTimes.atMs);
-      // This peer sent no anti-entropy digest, but other members may support anti-entropy. Setting
-      // `changedMs` adds digests to this member's acks, so those members learn that it does too.
+      // This peer sent no digest, so it does not use anti-entropy, but other members may. Announce
+      // to them that this member uses it: setting `changedMs` adds a digest to this member's acks.
       runs.changedMs = nowMs;
     }
     const isOwnCluster = oldEvents === undefined || firstSync.isAwaited || this.#listsSelf(state);

@@ -34,9 +34,9 @@ export type OldEventPolicy =
   | "skip-listed"
   /**
    * For a member that rejoins its own cluster: neither deliver nor record the events in the
-   * push/pull state. Another cluster may have merged in while this member was away, and the events
-   * may be that cluster's history. The events that this member really missed arrive by anti-entropy
-   * or a later push/pull.
+   * push/pull state. They may be the history of another cluster that merged in while this member
+   * was away. Any events that this member really missed arrive by anti-entropy or a later
+   * push/pull.
    */
   | "leave-out";
 

@@ -40,9 +40,9 @@ export function failedMemberSource(
  * Returns a reconnect source that favours recently failed members. It is active only while failed
  * members outnumber live ones. The k-th most recent failure is chosen with probability 1/(k·(k+1)).
  *
- * It runs in addition to `failedMemberSource`, with which each member tries at most one target per
- * round, chosen uniformly at random. Among hundreds of dead members, that alone would take an hour
- * to find a member that is only partitioned.
+ * With `failedMemberSource` alone, each member tries at most one failed member per round, chosen
+ * uniformly at random. If hundreds of members are dead, finding one that is only partitioned would
+ * take an hour. This source therefore runs alongside it.
  *
  * Deviation: HashiCorp Serf makes only the uniform attempt.
  */

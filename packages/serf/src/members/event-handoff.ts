@@ -35,11 +35,12 @@ export function handOffEvents(
     const outstandingCount = Math.max(0, localSession.unconfirmedCount - Math.max(0, laterCount));
     const partner = outstandingCount > 0 ? repair.choosePartner() : undefined;
     const isLast = registry.presentCount - registry.leaving.size <= 1;
-    // Confirmations come from *partners*: peers that have sent this member an anti-entropy message.
-    // A peer that has just joined may not have sent one yet, so it may still become a partner.
+    // Only *partners* confirm events. A partner is a peer that has sent this member an anti-entropy
+    // message. A peer that has just joined may not have had time to send one, so it may still
+    // become a partner.
     const hasNewMember = nowMs - registry.lastAddedMs < JOIN_PROPAGATION_MS;
-    // A failed anti-entropy partner may only be across a partition, so it may return and confirm
-    // the events. This is possible even while other members are still listed as alive.
+    // A partner that is listed as failed may just be cut off by a partition. It may return and
+    // confirm the events, so wait for it even if other members are still alive.
     const mayFindPartner = isLast || hasNewMember || repair.hasFailedPartner;
     const isCutOff = mayFindPartner && (firstSync.isAwaited || registry.failed.size > 0);
     const unconfirmedCount = partner !== undefined || isCutOff ? outstandingCount : 0;

@@ -40,13 +40,12 @@ const MAX_HELD_SHARE = 1 / 3;
 /** This many refuted suspicions count as one failure. */
 const SUSPICIONS_PER_FAILURE = 2;
 /**
- * The threshold for an *early* failure, which does not count as flapping. A failure is early if its
- * suspicion lasted less than this fraction of the minimum suspicion timeout. The timeout used is
- * that of the member that declared the failure.
+ * The threshold for an *early* failure, which does not count as flapping.
  *
- * An early failure implies a refused connection (as in a firewall reload), which halves the
- * timeout. The cause is inferred from timing, because only some members observe the refused
- * connection.
+ * A refused connection, as in a firewall reload, halves the suspicion timeout. Only some members
+ * see the refusal, so this member infers it from timing. A failure is early if the suspicion lasted
+ * less than this fraction of the accuser's minimum suspicion timeout. The accuser is the member
+ * that declared the failure.
  */
 const EARLY_FAILURE_SHARE = 3 / 4;
 
@@ -138,9 +137,10 @@ export class FlapDamping {
 
   /**
    * The minimum suspicion timeout to assume for a peer that declared a failure but does not
-   * advertise its own timeout. Such a peer may use the defaults of the timing profile. It may also
-   * run an older release, and is then presumably configured like this member. The lower of the
-   * default and the local timeout is used.
+   * advertise its timeout. It is the lower of two candidates:
+   *
+   * - The default of the timing profile, in case the peer uses the defaults.
+   * - This member's timeout, in case the peer runs an older release with the same configuration.
    */
   get #assumedMinSuspicionMs(): number {
     const { options, swim } = this.#context;

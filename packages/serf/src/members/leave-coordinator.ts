@@ -16,9 +16,12 @@ import type { SerfContext } from "../serf-context.ts";
 
 /**
  * The delay between broadcasting the leave intent and leaving at the SWIM layer, in gossip
- * intervals. A HashiCorp Serf member reports a failure if the SWIM leave reaches it before the
- * intent. The intent needs a head start, because such members forward it only in their next gossip
- * round. The delay is skipped if all members use eager gossip.
+ * intervals.
+ *
+ * HashiCorp Serf members forward the intent only in their next gossip round, so the SWIM leave
+ * could overtake it. A HashiCorp Serf member that receives the SWIM leave first reports a failure
+ * instead of a leave. The delay gives the intent a head start, and is skipped if all members use
+ * eager gossip.
  */
 const INTENT_HEAD_START_INTERVALS = 2.25;
 
@@ -58,8 +61,9 @@ export class LeaveCoordinator {
       throw new SerfError("leave-in-progress", "Leave already in progress");
     }
     this.#leaveSettled = settled;
-    // Stay `alive` until a peer has confirmed the events that this member sent. This member's first
-    // join may still be pending. If that join cannot complete, no peer will receive the events.
+    // Stay `alive` until a peer has confirmed the events that this member sent. If this member's
+    // first join is still pending, leaving now would stop the join from completing, and no peer
+    // would receive the events.
     handOffEvents(this.#context, this.#events, nowMs, (unsentCount) => {
       if (unsentCount > 0) onUnsent?.(unsentCount);
       this.#context.state = "leaving";

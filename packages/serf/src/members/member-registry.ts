@@ -15,9 +15,11 @@ import type { LamportTime } from "../serf-event.ts";
 import { decodeTags } from "../wire/tag-codec.ts";
 
 /**
- * The effect of a SWIM event or an intent on a member's status. `recovered` is a change from
- * `leaving` back to `alive`. With `time-only`, the status is unchanged but the intent's Lamport
- * time is stored. With `ignored`, both are unchanged.
+ * The effect of a SWIM event or an intent on a member's status. The less obvious values are:
+ *
+ * - `recovered`: the status changed from `leaving` back to `alive`.
+ * - `time-only`: the intent's Lamport time was stored, but the status is unchanged.
+ * - `ignored`: neither the status nor the Lamport time changed.
  */
 export type Transition =
   | "joined"

@@ -66,9 +66,9 @@ export class Membership {
     this.#onUnknownLeave = parts.unknownLeft;
     this.#damping = new FlapDamping(context, (name, nowMs) => this.#release(name, nowMs));
     this.#partition = new PartitionDetector(context, (name) => {
-      // The named peer failed because of a partition, so drop its flap history. Flap damping may be
-      // holding it as failed. `noteJoin` releases it first, because `forget` alone would leave it
-      // listed as failed.
+      // The named peer failed because of a partition, so drop its flap history. If flap damping is
+      // holding the peer as failed, `forget` alone would leave it listed as failed. So release it
+      // first, with `noteJoin`.
       this.#damping.noteJoin(name, context.nowMs);
       this.#damping.forget(name);
     });
@@ -168,11 +168,11 @@ export class Membership {
     const entry = this.#context.registry.find(message.node);
     if (entry === undefined) return this.#buffer(message, nowMs);
     if (message.lamportTime <= entry.statusTime) return false;
-    // The member is listed as left, so buffer the intent until SWIM sees the member alive again.
+    // A member that is listed as left is rejoining. Buffer its intent until SWIM sees it alive.
     //
-    // Deviation: HashiCorp Serf stores the intent's time but keeps the status `left`. If the
-    // rejoining member crashes before SWIM reports it, that entry looks like a newer leave.
-    // Push/pull then spreads the crash as a graceful leave.
+    // Deviation: HashiCorp Serf stores the join intent's time but keeps the status `left`, so the
+    // entry looks like a new leave. If the member crashes before SWIM sees it alive, the entry
+    // stays that way, and push/pull spreads the crash as a graceful leave.
     if (this.#isGone(entry)) return this.#buffer(message, nowMs);
     const transition = this.#context.registry.acceptJoin(entry, message.lamportTime, nowMs);
     // Deviation: HashiCorp Serf emits no event when a member goes from `leaving` back to `alive`,
@@ -230,11 +230,11 @@ export class Membership {
   }
 
   /**
-   * Broadcasts a join intent to correct a peer whose push/pull state lists this member as left. The
-   * listing is outdated if it is older than this member's last join. Outdated listings trigger at
-   * most one intent per `broadcastTimeoutMs`.
+   * Broadcasts a join intent to correct a peer whose push/pull state lists this member as left. If
+   * the listing is older than this member's last join, the correction is rate-limited to one intent
+   * per `broadcastTimeoutMs`.
    *
-   * Deviation: HashiCorp Serf ignores an outdated listing.
+   * Deviation: HashiCorp Serf ignores a listing that is older than the last join.
    */
   #announceReturn(listedTime: LamportTime, nowMs: number): void {
     const { name, state, options, clocks } = this.#context;

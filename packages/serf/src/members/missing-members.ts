@@ -64,9 +64,9 @@ export class MissingMembers {
   }
 
   /**
-   * Starts each missing member's expiry timer. Called at the first push/pull with a peer. A member
-   * that the snapshot lists as alive counts as absent only from this point. Any earlier silence may
-   * have been caused by this member being cut off.
+   * Starts each missing member's expiry timer. Called at the first push/pull with a peer. Until
+   * then, the local member may itself have been cut off, so a peer's silence proves nothing. A peer
+   * that the snapshot lists as alive therefore counts as absent only from this call.
    */
   noteFirstExchange(): void {
     const { nowMs, options, snapshot, timers } = this.#context;
@@ -79,9 +79,10 @@ export class MissingMembers {
   }
 
   /**
-   * Removes the members that were already absent before the restart, once they have been absent for
-   * `reconnectTimeoutMs`. This takes the place of the expiry timers, which start only when a peer
-   * has been reached. Call it only after a connection to each missing member has been attempted.
+   * Expires missing members while this member has not reached any peer, and so has not started the
+   * expiry timers. Only members that were already absent before the restart are removed, once they
+   * have been absent for `reconnectTimeoutMs`. Call it only after trying to connect to each missing
+   * member.
    */
   expireWhileAlone(): void {
     const { nowMs, options } = this.#context;

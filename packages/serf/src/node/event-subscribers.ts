@@ -43,9 +43,9 @@ export class EventSubscribers {
    * Stops keeping user events for the first consumer, unless the member has a snapshot and no
    * `onEvent` callback. Call this just before `startSerf` returns.
    *
-   * The change is deferred with `process.nextTick`. Other pending promise callbacks can deliver
-   * events before the application resumes from `await startSerf()`, and those events would
-   * otherwise be lost.
+   * Other promise callbacks can still deliver events before the application resumes from
+   * `await startSerf()`. So that those events are kept too, the change is deferred with
+   * `process.nextTick`.
    */
   finishStartup(): void {
     process.nextTick(() => (this.#isBuffering = this.#buffersAfterStart));

@@ -381,10 +381,16 @@ export interface LocalSerf extends StartedSerf {
   /** Returns the member with this name, whatever its status, or `undefined` if there is none. */
   member(name: string): Member | undefined;
   /**
-   * @internal Starts a push/pull if a pause of this process has left the member list stale. Returns
-   *   the milliseconds since the list was refreshed after the last pause. The result is 0 while the
-   *   list is still stale, and `Infinity` if there has been no pause. Used by `@x/shards`, and
-   *   implemented by `PauseRecovery` in `@x/swim/internal`.
+   * Refreshes the member list if a pause of this process has left it stale, by starting a
+   * push/pull. Used by `@x/shards`, and implemented by `PauseRecovery` in `@x/swim/internal`.
+   *
+   * The result is one of:
+   *
+   * - 0, while the list is stale.
+   * - The milliseconds since the refresh, once the list is fresh again.
+   * - `Infinity`, if there has been no pause.
+   *
+   * @internal
    */
   readonly catchUp?: () => number;
   /**

@@ -1,7 +1,9 @@
 /**
- * The deprecated `CatalogueDriver`, kept for backward compatibility. It differs from
- * `CatalogueReader` in that its callers do not say when a restarted agent has heard from its
- * cluster. Missing members therefore expire from the start, instead of being retained until then.
+ * The deprecated `CatalogueDriver`, kept for backward compatibility.
+ *
+ * After a restart, `CatalogueReader` retains missing members until its caller says that the agent
+ * has heard from its cluster. Callers of `CatalogueDriver` never say so. In this class, missing
+ * members therefore start to expire immediately.
  */
 import type { TaggedMember } from "@x/services/internal";
 import { CatalogueReader, type ReaderDuties, type ReaderOptions } from "@x/services/node/internal";

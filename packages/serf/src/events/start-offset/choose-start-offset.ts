@@ -61,13 +61,14 @@ export function startOffsetFromEvent(
   const { lamportTime, serial } = event;
   const isAlone = registry.size <= 1;
   if (serial?.number !== 1 || isAlone || lamportTime < joinTimes.firstNewTime) return undefined;
-  // The session may have started in another cluster, so check its cluster ID. This is impossible if
-  // the sender or this member has met only standard-gossip peers, because they then share no
-  // cluster ID. In that case, the Lamport time check above has to suffice.
+  // The session may have started in another cluster, so check its cluster ID. If either the sender
+  // or this member has met only standard-gossip peers, the two share no cluster ID. The Lamport
+  // time check above must then suffice.
   if (serial.originCluster !== undefined && !lineage.isNew) {
     const mergedMs = lineage.sinceMs(serial.originCluster);
-    // Another cluster has its own Lamport clock, so its times do not prove that the event is new.
-    // Trust them only once that cluster has merged with this one and the settling period is over.
+    // Each cluster has its own Lamport clock, so a time from another cluster does not prove that
+    // the event is new. Trust the time only if that cluster has merged with this one, and this
+    // member has finished learning its sessions (`isSettled`).
     if (mergedMs === undefined || (mergedMs > -Infinity && !joinTimes.isSettled)) return undefined;
   }
   return { state: "following", number: 1 };

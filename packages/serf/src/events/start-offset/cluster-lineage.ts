@@ -65,8 +65,9 @@ export class ClusterLineage {
   }
 
   /**
-   * Builds the lineage to send to a peer. Only a request can set `isNew`. If two new members meet,
-   * the requester therefore adopts the responder's cluster ID.
+   * Builds the lineage to send to a peer. If two new members meet, only one of them may adopt the
+   * other's cluster ID, and a member never adopts the ID of a peer that sets `isNew`. The flag is
+   * therefore set only in a request, so that the requester adopts the responder's ID.
    */
   report(role: "request" | "answer", nowMs: number): LineageReport {
     const clusters = [...this.#sinceMs].map(([cluster, ms]) => ({ cluster, ageMs: nowMs - ms }));

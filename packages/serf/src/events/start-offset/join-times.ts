@@ -114,15 +114,19 @@ export class JoinTimes {
   }
 
   /**
-   * Returns the Lamport time up to which a session's events count as old after a restart. It is
-   * needed if the snapshot has no delivery position (next sequence number) for the session. The
-   * result is `undefined` if the snapshot has a cluster ID. Two kinds of snapshot have none:
+   * Returns the Lamport time up to which a session's events count as old after a restart. This is
+   * the fallback for a session that has no delivery position (next sequence number) in the
+   * snapshot.
+   *
+   * The fallback applies only to a snapshot without a cluster ID, and only once a peer has listed a
+   * member from that snapshot. Otherwise, the result is `undefined`. Two kinds of snapshot lack a
+   * cluster ID:
    *
    * - A snapshot from HashiCorp Serf, or from our first releases, has no delivery positions at all.
    *   The result is the Lamport time of the snapshot's last event.
-   * - A snapshot written while this member was still learning its cluster's sessions has a position
-   *   for each session that it knew. It had delivered nothing from any other session, so the result
-   *   is the Lamport time of its join.
+   * - A snapshot written while this member was still learning its cluster's sessions has positions
+   *   only for the sessions known by then. Nothing was delivered from the other sessions, so the
+   *   result is the Lamport time of this member's join.
    *
    * @param beganMs - when the session started. The result is `undefined` for a session that started
    *   after the restart.
@@ -167,10 +171,10 @@ export class JoinTimes {
   /**
    * Remembers the members that a standard-gossip seed has listed in its push/pull state.
    *
-   * Such a seed sends no cluster ID. When this member later meets one of the listed members, their
-   * IDs may differ, which looks like a cluster merge. That merge is then backdated to `enteredMs`,
-   * when this member joined the seed's cluster. Otherwise, the events sent in between would be
-   * skipped.
+   * Such a seed sends no cluster ID, so this member keeps its own. When it later meets a listed
+   * member with a different ID, the meeting looks like a cluster merge. This member would then skip
+   * the events sent between its join and that meeting. To prevent this, the merge is backdated to
+   * `enteredMs`, the time of the join.
    */
   noteStandardSeed({ leftMembers, statusTimes }: PushPullStateMessage, enteredMs: number): void {
     for (const [name] of statusTimes ?? []) {

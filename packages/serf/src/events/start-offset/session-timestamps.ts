@@ -107,9 +107,10 @@ export class SessionTimestamps {
   ): boolean {
     // Other peers may still have the events that this member has evicted.
     if (isUnsure && nowMs - this.#lastEvictedMs < EVENT_RETENTION_MS) return true;
-    // A sender that joins a cluster resets the timestamps of the events that it sent in the minute
-    // before. If the last event that the peer would skip is such an event, the reset may mean that
-    // the peer should receive it after all. Only the sender knows, so leave the decision to it.
+    // The last event that the peer would skip may have been sent before its sender joined. At the
+    // join, the sender resets the timestamps of its events of the last minute, which can make that
+    // event new to the peer. Only the sender knows the new timestamp, so let the sender choose the
+    // offset.
     return (
       begin > 1 && Math.min(sinceMs, nowMs) < this.#beforeJoinMs(begin - 1) + EVENT_RETENTION_MS
     );

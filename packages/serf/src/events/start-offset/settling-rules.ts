@@ -23,10 +23,12 @@ export function receivedAllSessions(
 }
 
 /**
- * Decides what happens to the settling period when a peer's lineage (its history of cluster IDs)
- * arrives. In that period, this member is still learning the sessions of a newly discovered
- * cluster. An unknown cluster restarts the period, unless the peer also listed all sessions.
- * Otherwise, the period finishes if it has lasted longer than `SETTLE_MS`.
+ * Decides what happens to the settling period, in which this member is still learning the sessions
+ * of a newly discovered cluster. Called when a peer's lineage (its history of cluster IDs) arrives.
+ *
+ * - `restart`: the lineage contains an unknown cluster, and the peer did not list all sessions.
+ * - `finish`: there is no reason to restart, and the period has lasted longer than `SETTLE_MS`.
+ * - `unchanged`: any other case.
  */
 export function judgeSettling(inputs: {
   readonly knewAllClusters: boolean;
