@@ -136,8 +136,9 @@ export interface SerfOptions {
    */
   readonly recentAnswerLimit: number;
   /**
-   * A rate limit against reflection attacks, in messages per second. It covers the query messages
-   * that this member relays or asks others to relay, and its responses to non-members. Default 512.
+   * A rate limit against reflection attacks, in messages per second. It covers the messages that
+   * this member relays for others, relayed copies of its own responses, and its responses to
+   * non-members. Default 512.
    */
   readonly relaysPerSecond: number;
 

@@ -158,13 +158,13 @@ export type SerfReport = Readonly<
   | { kind: "reconnect-attempted"; name: string; endpoint: Endpoint }
   | { kind: "reconnected"; name: string; endpoint: Endpoint }
   /**
-   * After a restart, this member is trying to rejoin through a peer listed in the snapshot. Logged
-   * as "Attempting re-join to previously known node: bar: 127.0.0.1:21001".
+   * This member is trying to reach a peer listed in the snapshot, or a seed that did not respond to
+   * a join. Logged as "Attempting re-join to previously known node: bar: 127.0.0.1:21001".
    */
   | { kind: "rejoin-attempted"; name: string; address: string }
   /**
-   * This member rejoined through a peer listed in the snapshot. Logged as "Re-joined to previously
-   * known node: bar: 127.0.0.1:21001".
+   * This member reached a peer listed in the snapshot, or a seed that had not responded to a join.
+   * Logged as "Re-joined to previously known node: bar: 127.0.0.1:21001".
    */
   | { kind: "rejoined"; name: string; address: string }
   /**

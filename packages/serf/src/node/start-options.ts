@@ -56,10 +56,10 @@ export interface StartSerfOptions extends ProtocolOptions, RetryJoinOptions {
    */
   readonly ignoreOldEvents?: boolean;
   /**
-   * @internal Set this if the caller will join seeds itself after startup. `ready` then waits until
-   *   a peer is found. The agent sets this, because it opens its ports before it joins. The caller
-   *   must pass the join results to `noteSeeds`. It must also log its own warning if the wait is
-   *   long.
+   * @internal Set this if the caller will join seeds itself after startup. `ready` then waits for a
+   *   peer, up to `readyTimeoutMs`. The agent sets this, because it opens its ports before it
+   *   joins. The caller must pass the join results to `noteSeeds`. It must also log its own warning
+   *   if the wait is long.
    */
   readonly joinsLater?: boolean;
 

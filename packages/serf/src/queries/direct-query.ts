@@ -49,8 +49,8 @@ const RELAY_COUNT = 3;
  */
 export const RESPONSE_RELAY_COUNT = 2;
 /**
- * The maximum delay between retransmissions, in gossip intervals. The cap ensures that a target
- * that restarts receives the query soon afterwards.
+ * The maximum delay between retransmissions, in steps of at most one gossip interval. The cap
+ * ensures that a target that restarts receives the query soon afterwards.
  */
 const MAX_BACKOFF_STEPS = 16;
 

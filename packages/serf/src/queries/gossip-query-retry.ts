@@ -63,8 +63,8 @@ export function scheduleRetries(
  * Retransmitting to all of them would double the traffic for nothing, so the caller first retries
  * only a sample.
  *
- * Returns false for an internal query, such as a key operation, because every member has a handler
- * for it.
+ * Returns false if the caller asked for acks, which need no handler. Also returns false for an
+ * internal query, such as a key operation, because every member has a handler for it.
  */
 function mayBeUnhandled(query: OutstandingQuery): boolean {
   const { expected, answered, message } = query;

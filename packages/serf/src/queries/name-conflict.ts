@@ -96,8 +96,8 @@ export class NameConflicts {
 
   /**
    * Returns whether the grace period has expired for a member that claims this member's name but
-   * does not respond to pings. The vote is postponed until then. The grace period restarts whenever
-   * the claimant's address changes.
+   * does not respond to pings. The vote is postponed until then. The grace period restarts if the
+   * claimant's address changes or the previous conflict has expired.
    */
   #hasGraceExpired({ endpoint }: SwimMember): boolean {
     const { nowMs, options } = this.#context;

@@ -311,8 +311,8 @@ export class SnapshotLog {
   /**
    * Finishes a compaction. If it failed, the old file stays in use, and there are two cases:
    *
-   * - The old file is intact. The lines that `beginCompaction` took from the buffer are put back,
-   *   to be appended to that file.
+   * - The old file was complete when the compaction began. The lines that `beginCompaction` took
+   *   from the buffer are put back, to be appended to that file.
    * - An earlier failure left the old file incomplete. Appending cannot repair it, so `mustCompact`
    *   is set again.
    */
