@@ -38,8 +38,8 @@ export class ValueOrigins {
   }
 
   /**
-   * Returns warnings about settings whose value is 0, `false` or `""`. Such a value is treated as
-   * unset, which can surprise the user. A warning is returned in two cases:
+   * Returns warnings about settings whose value is 0, `false` or `""`. Legacy settings treat such a
+   * value as unset, which can surprise the user. A warning is returned in two cases:
    *
    * - The value was meant to override an earlier value, which stays in effect.
    * - The value is 0, and a non-zero default applies instead.

@@ -45,9 +45,9 @@ export interface HandlerRunnerOptions {
 /** A warning is logged when a script runs longer than this. */
 const SLOW_SCRIPT_MS = 1_000;
 /**
- * How long a script's response to a query may be held back while earlier scripts are still running.
- * A member can respond to a query only once, and scripts that come earlier in the configuration
- * have priority.
+ * The longest time that a script's response to a query is held back while earlier scripts are still
+ * running. A member can respond to a query only once, and scripts that come earlier in the
+ * configuration have priority.
  */
 const RESPONSE_TURN_TIMEOUT_MS = 60_000;
 

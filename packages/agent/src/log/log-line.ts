@@ -50,7 +50,7 @@ export function formatLogJson(record: LogRecord): string {
   });
 }
 
-/** Event, query and member names are truncated to this many characters in log lines. */
+/** `nameForLog` truncates a name to this many characters. */
 export const LOGGED_NAME_LIMIT = 256;
 
 /** Sanitises and truncates an untrusted event, query or member name for logging. */

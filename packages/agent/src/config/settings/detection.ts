@@ -11,8 +11,9 @@ export interface DetectionConfig {
    */
   readonly probeTimeoutMs?: number;
   /**
-   * How many probe intervals a suspected member has to prove that it is alive. The timeout grows in
-   * clusters of more than 10 members. The default, 0, takes the value from `profile`.
+   * The minimum number of probe intervals that a suspected member has to prove that it is alive.
+   * The timeout grows in clusters of more than 10 members. The default, 0, takes the value from
+   * `profile`.
    */
   readonly suspicionMultiplier?: number;
 }

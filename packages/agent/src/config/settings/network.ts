@@ -70,7 +70,7 @@ export interface NetworkConfig {
   readonly disableFlapDamping: boolean;
   /**
    * Disables eager gossip, so that updates are sent only in periodic gossip rounds and piggybacked
-   * on pings. This also disables anti-entropy for user events. Default false.
+   * on pings and acks. This also disables anti-entropy for user events. Default false.
    */
   readonly disableEagerGossip?: boolean;
   /** Do not treat a refused connection as evidence that a member has failed. Default false. */

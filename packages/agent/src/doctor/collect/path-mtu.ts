@@ -59,11 +59,12 @@ const ROUND_TIMEOUT_MS = 700;
 const MAX_TIMEOUT_DOUBLINGS = 3;
 /**
  * The maximum number of members for which one test searches for a working packet size. If more
- * members lose large packets, the rest are assumed to have the smallest size that was found.
+ * members lose large packets, the rest are assumed to have the smallest size that was found,
+ * provided that every search was conclusive.
  */
 const MEASURED_LIMIT = 8;
 /**
- * The maximum number of concurrent `inward` probes per peer. It equals the number of TCP
+ * The maximum number of concurrent `inward` probes per peer. It equals the maximum number of TCP
  * connections that `@x/swim` opens to one peer (`reliable-queue.ts`).
  *
  * Each probe sends its request over TCP, and a lost request occupies its connection for ten
@@ -75,7 +76,10 @@ const MAX_CONCURRENT_REQUESTS = 8;
 export interface PassingSizes {
   /** A working packet size for each member whose path drops large packets in either direction. */
   readonly passing: ReadonlyMap<string, number>;
-  /** The members for which the test was inconclusive in at least one direction. */
+  /**
+   * The members for which the test was inconclusive in at least one direction, except those in
+   * `passing`.
+   */
   readonly undecided: readonly string[];
   /** Whether large TCP messages to any of the members in `passing` are lost too. */
   readonly areStreamsLost: boolean;

@@ -180,7 +180,7 @@ function refusalOf(failure: string): UdpPath["refusal"] {
  *
  * HashiCorp Serf sends a fragmented datagram instead, which proves nothing about TCP. If some peers
  * do not respond, the function therefore queries which implementation each peer runs, and ignores
- * those that run HashiCorp Serf.
+ * those that report none, such as HashiCorp Serf.
  *
  * @param relaying - the peers that responded when asked for a small response. A missing response
  *   counts as a failure only for these peers.

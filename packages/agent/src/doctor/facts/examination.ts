@@ -127,7 +127,10 @@ export interface Examination extends Omit<PathTests, "paths"> {
   /** The highest of the agent's three Lamport clocks. */
   readonly lamportTime: number;
   readonly healthScore: number;
-  /** Whether the agent is ready and, if not, why. Undefined if the doctor runs over RPC. */
+  /**
+   * Whether the agent is ready and, if not, why. Undefined if the tests run outside the agent's
+   * process.
+   */
   readonly readiness: Readiness | undefined;
   readonly joinAttempts: readonly JoinAttempt[];
   /** The `ip:port` addresses that accept connections but do not belong to a live member. */

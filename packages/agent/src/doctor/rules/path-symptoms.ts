@@ -27,9 +27,9 @@ export const SYMPTOMS = [
 export type Symptom = (typeof SYMPTOMS)[number];
 
 /**
- * A member is reported as slow if its ack takes this much longer than the fastest member's ack. The
- * threshold is relative, because if all acks are equally late, the cause is probably this machine
- * or the network.
+ * A member is reported as slow if its ack takes this much longer than the fastest member's ack.
+ * Such a member risks being suspected. The threshold is relative, because if all acks are equally
+ * late, the cause is probably this machine or the network.
  */
 const SLOW_ACK_MS = 1_000;
 

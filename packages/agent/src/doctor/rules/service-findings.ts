@@ -20,8 +20,8 @@ const OLD_DRAIN_MS = 86_400_000;
 const STATES: readonly string[] = ["critical", "held", "standby", "draining", "warning"];
 
 /**
- * Reports unhealthy and drained instances, active/standby services with more than one active
- * instance, and missing service documents.
+ * Reports unhealthy instances, drains that are old or leave no usable instance, active/standby
+ * services with more than one active instance, and missing service documents.
  *
  * Instances that have the same check output share one finding. The instance findings are sorted by
  * state, and then by when the problem began, because the earliest failure is the likely root cause.
