@@ -77,8 +77,9 @@ export class LocalSession {
   }
 
   /**
-   * Whether this member is still trying to reach the cluster of its seeds. Becomes false
-   * `PRE_JOIN_WINDOW_MS` after the first push/pull at the latest.
+   * Whether an event sent now would predate this member's join, because the member is still trying
+   * to reach the cluster of its seeds. Becomes false `PRE_JOIN_WINDOW_MS` after the first push/pull
+   * at the latest.
    */
   isBeforeJoin(nowMs: number): boolean {
     return this.isJoining && nowMs - (this.#context.firstSync.atMs ?? nowMs) < PRE_JOIN_WINDOW_MS;

@@ -33,8 +33,8 @@ export class SenderSession {
 
   /**
    * Restores a session from a snapshot. The snapshot stores the next sequence number to deliver,
-   * and the ID of the cluster in which the session started (`home`). It does not store when the
-   * session's events were sent.
+   * the last event's Lamport time, and the ID of the cluster in which the session started (`home`).
+   * It stores no timestamps in milliseconds.
    */
   static fromSnapshot(
     { home, id, lastTime, next }: RunPosition,

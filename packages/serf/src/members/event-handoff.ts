@@ -14,7 +14,8 @@ const POLL_INTERVAL_MS = 10;
 
 /**
  * Sends the local user events that have been accepted so far, and waits until a peer confirms them
- * or `broadcastTimeoutMs` has passed.
+ * or `broadcastTimeoutMs` has passed. If no peer is expected to confirm them, it waits only until
+ * they are sent.
  *
  * @param settled - called once, with the number of events that were reported as unsent.
  */

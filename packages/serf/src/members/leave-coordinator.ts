@@ -61,9 +61,9 @@ export class LeaveCoordinator {
       throw new SerfError("leave-in-progress", "Leave already in progress");
     }
     this.#leaveSettled = settled;
-    // Stay `alive` until a peer has confirmed the events that this member sent. If this member's
-    // first join is still pending, leaving now would stop the join from completing, and no peer
-    // would receive the events.
+    // Stay `alive` while waiting for a peer to confirm the events that this member sent. If this
+    // member's first join is still pending, leaving now would stop the join from completing, and no
+    // peer would receive the events.
     handOffEvents(this.#context, this.#events, nowMs, (unsentCount) => {
       if (unsentCount > 0) onUnsent?.(unsentCount);
       this.#context.state = "leaving";

@@ -81,8 +81,9 @@ export class MissingMembers {
   /**
    * Expires missing members while this member has not reached any peer, and so has not started the
    * expiry timers. Only members that were already absent before the restart are removed, once they
-   * have been absent for `reconnectTimeoutMs`. Call it only after trying to connect to each missing
-   * member.
+   * have been absent for `reconnectTimeoutMs`. If that timeout expired during the downtime, they
+   * first get a grace period (`START_GRACE_MS`). Call it only after trying to connect to each
+   * missing member.
    */
   expireWhileAlone(): void {
     const { nowMs, options } = this.#context;

@@ -9,8 +9,8 @@ import type { RunningSerf } from "./running-serf.ts";
 import type { StartSerfOptions } from "./start-options.ts";
 
 /**
- * Adapts a member to the interface that the seed poller needs. Joins made through the adapter do
- * not deliver user events that were sent before the join.
+ * Adapts a member to the interface that the seed poller needs. Joins made through the adapter set
+ * `ignoreOldEvents`, so a new member skips the user events sent before it joined.
  */
 export function searchingSerf(serf: RunningSerf): Omit<SearchingMember, "resolve"> {
   return {

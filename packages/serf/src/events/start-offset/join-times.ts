@@ -95,9 +95,9 @@ export class JoinTimes {
   }
 
   /**
-   * Whether this member is *settled*: it knows the sender sessions of every cluster that has merged
-   * with its own. While it is unsettled, the snapshot keeps the old cluster ID, so that a restart
-   * does not replay the other cluster's events from before the merge.
+   * Whether this member is *settled*: it knows the sender sessions of its own cluster and of every
+   * cluster that has merged with it. While it is unsettled, the snapshot keeps the old cluster ID,
+   * so that a restart does not replay the other cluster's events from before the merge.
    */
   get isSettled(): boolean {
     return this.#unsettledSinceMs === undefined;

@@ -1,7 +1,7 @@
 /**
- * Decides when a member is *settled*, meaning that it knows the sender sessions of every cluster
- * that has merged with its own. Until then, the snapshot keeps the old cluster ID, so that a
- * restart does not replay the other cluster's events. See `README.md` for details.
+ * Decides when a member is *settled*, meaning that it knows the sender sessions of its own cluster
+ * and of every cluster that has merged with it. Until then, the snapshot keeps the old cluster ID,
+ * so that a restart does not replay the other cluster's events. See `README.md` for details.
  */
 import type { LineageReport } from "../../wire/session-codec.ts";
 import type { LineageMergeResult } from "./cluster-lineage.ts";

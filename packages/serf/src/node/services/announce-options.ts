@@ -102,9 +102,9 @@ const KINDS: Readonly<Record<keyof AnnounceServiceOptions, ArgumentKind>> = {
 };
 
 /**
- * Matches keys that are valid in an agent's or Consul's service definitions, but that
- * `announceService` does not support. Ignoring them would change which instances receive traffic,
- * so they cause an error. Other unknown options are ignored.
+ * Matches unsupported options that a caller would expect to affect routing, such as Consul's
+ * `weights`. Ignoring them could send traffic to the wrong instances, so they cause an error. Other
+ * unknown options cause a warning.
  */
 const UNSUPPORTED_KEYS =
   /^(checks|health_?check|weights|fail_?open|tagged_?addresses|socket_?path)$/i;
