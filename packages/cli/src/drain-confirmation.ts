@@ -82,8 +82,8 @@ export interface ConfirmationPorts {
  * The outcome of waiting for members to confirm a drain.
  *
  * - `confirmed`: the members that confirmed the drain.
- * - `acknowledged`: the members that acked the query but never responded. They are assumed not to
- *   support drain confirmation.
+ * - `acknowledged`: the members that acked at least `ACK_COUNT` queries but never responded. They
+ *   are assumed not to support drain confirmation.
  * - `faults`: error messages about the remaining members.
  */
 export interface Confirmation {

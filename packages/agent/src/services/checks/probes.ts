@@ -108,8 +108,9 @@ function outputTail(text: string): string {
 
 /**
  * Returns the state for a check that failed with the given message. This is `critical`, unless the
- * agent itself ran out of file descriptors. In that case the result is `undefined`, which does not
- * count as a failure, so that an overloaded agent does not take a healthy service out of rotation.
+ * agent (`EMFILE`) or the whole system (`ENFILE`) ran out of file descriptors. In that case the
+ * result is `undefined`, which does not count as a failure, so that an overloaded agent does not
+ * take a healthy service out of rotation.
  */
 function failureState(failure: string): "critical" | undefined {
   return /\bE[MN]FILE\b/.test(failure) ? undefined : "critical";

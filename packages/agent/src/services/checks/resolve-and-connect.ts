@@ -4,8 +4,8 @@
  *
  * Node runs `getaddrinfo` on two threads and cannot cancel it, so two hung lookups would block all
  * later lookups. This file therefore reads the hosts file and queries DNS asynchronously. It falls
- * back to `getaddrinfo` only for names that DNS does not find, because the system resolver may have
- * other sources of names.
+ * back to `getaddrinfo` only for names that DNS fails to resolve without timing out, because the
+ * system resolver may have other sources of names.
  */
 import { Resolver } from "node:dns/promises";
 import { addAbortListener, once } from "node:events";
@@ -80,9 +80,9 @@ export function addressesInHosts(text: string, host: string): readonly string[] 
 
 /**
  * Queries DNS for the host's addresses, applying the search domains. Returns an empty array if the
- * name is not found.
+ * name is not found, or on any error other than a timeout.
  *
- * @throws if no name server answers.
+ * @throws if the lookup times out.
  */
 async function queryNameServers(host: string, signal: AbortSignal): Promise<readonly string[]> {
   const resolver = new Resolver({ timeout: SERVER_TIMEOUT_MS });

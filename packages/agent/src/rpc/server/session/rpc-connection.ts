@@ -154,8 +154,9 @@ export class RpcConnection {
 
   /**
    * Parses buffered input until it runs out or parsing has to pause. Parsing pauses while a command
-   * awaits the driver, or while too many responses are outstanding. Call this method again after
-   * `takeDirectives` or `takeFrame`, because either can end the pause.
+   * awaits the driver, too many responses are outstanding, or the response to a wrong token is
+   * delayed. Call this method again after `takeDirectives` or `takeFrame`, because either can end a
+   * pause.
    */
   advance(nowMs: number): void {
     while (this.wantsInput && !this.#isAwaitingDriver) {
