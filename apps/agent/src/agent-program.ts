@@ -274,7 +274,7 @@ class AgentProgram {
   }
 
   /**
-   * Waits for a signal that arrives while the agent is shutting down. Such a signal forces the
+   * Waits for SIGINT, SIGTERM or SIGHUP while the agent is shutting down. Such a signal forces the
    * stop, so the events that are still queued for handler scripts are discarded.
    */
   async #waitForForcedStop(): Promise<void> {

@@ -13,8 +13,9 @@ const SLICE_MS = 25;
 const STEP_MS = 5;
 const POST_EVERY_MS = 250;
 /**
- * The interval at which the full member list and all coordinates are sent to the page. Sending them
- * more often would make the page drop frames. Events still report changes immediately.
+ * The interval at which the full member list (if it has changed) and all coordinates are sent to
+ * the page. Sending them more often would make the page drop frames. Events still report changes
+ * immediately.
  */
 const LISTS_EVERY_MS = 2_000;
 /**

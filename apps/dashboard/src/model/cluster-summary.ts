@@ -37,8 +37,8 @@ export interface Summary {
   readonly isTogether: boolean;
   readonly sharedTag: SharedTag | undefined;
   /**
-   * A possible cause of the failures: the last timeline entry before the first member failed. Only
-   * user events, joins, leaves and changes to tags or service instances count.
+   * A possible cause of the failures: the last timeline entry in the ten minutes before the first
+   * member failed. Only user events, joins, leaves and changes to tags or service instances count.
    */
   readonly before: TimelineEntry | undefined;
   /**

@@ -6,7 +6,8 @@ const HOUR_MS = 60 * MINUTE_MS;
 const DAY_MS = 24 * HOUR_MS;
 
 /**
- * Formats a duration in a single unit (seconds, minutes, hours or days), rounding down.
+ * Formats a duration in a single unit (seconds, minutes, hours or days), rounding down. The result
+ * is never less than "1 s".
  *
  * @example durationText(250_000); // => "4 min"
  */

@@ -114,7 +114,7 @@ function stopFor({
 /**
  * Verifies the `install` or `use` step of a rotation against the keys that the members list. After
  * `install`, every member must have the new key. After `use`, it must be every member's primary
- * key.
+ * key, if the source reports primary keys.
  *
  * @returns why the rotation must stop, or `undefined` if it can continue.
  */

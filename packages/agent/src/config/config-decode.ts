@@ -152,8 +152,8 @@ function decodeGroup(
 /**
  * Checks the type of one setting's value and converts the value.
  *
- * @returns the converted value, or `undefined` if it is an unset duration or is invalid. An invalid
- *   value also records an error.
+ * @returns the converted value, or `undefined` for an unset duration. An invalid value records an
+ *   error and yields `undefined`, except that a string array or tags yield their valid entries.
  */
 function decodeValue(entry: ConfigKey, value: JsonValue, errors: DecodeErrors): unknown {
   const { key, kind } = entry;

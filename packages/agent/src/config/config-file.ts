@@ -36,9 +36,9 @@ export interface ConfigFiles {
   /** Warnings about invalid encoding, duplicate keys and ignored parts of `.hcl` files. */
   readonly notices: readonly string[];
   /**
-   * The `.hcl` files in which a service or check was skipped because of an error. These files do
-   * not prevent startup. They do make `serf validate` and reloads fail, because a dead service
-   * could look healthy if its check was skipped.
+   * Errors in `.hcl` files from a directory that could leave a service running without its check:
+   * an undecodable file with definitions, or an invalid standalone check. Startup skips those
+   * definitions. `serf validate` and reloads fail, because a dead service could look healthy.
    */
   readonly brokenFiles: readonly BrokenFile[];
 }
