@@ -45,7 +45,7 @@ export interface Broadcast {
    * queued broadcast with the same key.
    *
    * An empty string matches no other key, so a broadcast with an empty key is never replaced. It
-   * can still use `invalidates` to replace broadcasts that have no key.
+   * can still use `invalidates` to replace broadcasts that have `invalidates` and no key.
    */
   readonly key?: string;
   /**

@@ -12,7 +12,7 @@ import type { ClusterInstance } from "./last-resort-view.ts";
 /** How long details are cached, unless an instance changes state. */
 const CACHE_TTL_MS = 1_000;
 /**
- * Scales the cache TTL with the number of instances requested, because fetching details may cost
+ * Scales the cache TTL with the number of non-passing instances, because fetching details may cost
  * one query per instance. The resulting TTL is clamped to between one and five times
  * `CACHE_TTL_MS`.
  */
@@ -24,7 +24,7 @@ type Details = Promise<readonly (InstanceDetails | undefined)[]>;
 /**
  * One cache of details per agent. An agent is identified by its `events` object, so that the agent
  * and its wrappers (such as the redacted view) share one cache. Within a cache, the key consists of
- * the requested instances and their states.
+ * the non-passing instances and their states.
  */
 const cache = new WeakMap<ClusterAgent["events"], Map<string, Details>>();
 

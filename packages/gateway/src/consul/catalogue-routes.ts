@@ -184,7 +184,7 @@ const readRoutes: readonly ConsulRoute[] = [
   ),
   // Spring Cloud looks for new instances only when this endpoint's `X-Consul-Index` changes. The
   // body lists only service names and tags, so a new instance may not change it. `hiddenState`
-  // makes the index change whenever an instance changes.
+  // makes the index change whenever an instance is added or removed, or its registration changes.
   get(
     "/v1/catalog/services",
     "read",

@@ -138,7 +138,8 @@ export class LocalState {
   /**
    * Ends the drain of an instance. If the instance is drained because its whole service is drained
    * on this member, that drain ends too. This is because Consul clients cannot tell the two drains
-   * apart: both appear as the instance's maintenance mode.
+   * apart: both appear as the instance's maintenance mode. The call is rejected if ending the
+   * service's drain would affect other instances.
    */
   async endDrain(id: string): Promise<void> {
     const { service } = await this.find(id);

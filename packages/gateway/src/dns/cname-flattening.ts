@@ -65,9 +65,10 @@ export async function hostAddresses(
   };
   take(records);
   const isEnough = (): boolean => addresses.some((each) => each.type === type);
-  // This machine's own host name can resolve to a loopback address, such as 127.0.1.1 on Debian.
-  // Remote clients cannot use that address, so replace it with this machine's advertised address.
-  // The name `localhost` is exempt and keeps its loopback address.
+  // A name that resolves to a loopback address means this machine, whichever member registered it.
+  // For example, Debian maps a machine's own name to 127.0.1.1. Remote clients cannot use that
+  // address, so replace it with this machine's advertised address. `localhost` and its subdomains
+  // keep their loopback address.
   const own = addressRecords(sources.ownAddress ?? new Uint8Array()).filter(
     (record) => isLocal || !isLoopback(record),
   );

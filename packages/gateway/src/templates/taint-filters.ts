@@ -25,7 +25,7 @@ const QUOTING_FILTERS = new Set(["json", "jsonify", "inspect", "shell", "word"])
 const MARKUP_FILTERS = new Set(["escape", "escape_once", "xml_escape"]);
 /**
  * Filters that can produce unsafe characters from safe input, for example by decoding `%0A`. Each
- * is mapped to the index of the argument that it decodes.
+ * is mapped to the index of the argument that holds that input.
  */
 const DECODING_FILTERS = new Map([
   ["url_decode", 0],

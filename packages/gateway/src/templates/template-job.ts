@@ -86,7 +86,8 @@ export class TemplateJob {
   /**
    * Reads and parses the template, and creates its job.
    *
-   * @throws if the template cannot be read or is invalid.
+   * @throws if the template cannot be read or is invalid. A syntax error includes its position in
+   *   the template.
    */
   static async open(spec: TemplateSpec, options: TemplateJobOptions): Promise<TemplateJob> {
     const job = new this(spec, await readTemplate(spec), options);
