@@ -92,8 +92,8 @@ export interface SwimDelegate {
    */
   hasFreshBroadcasts?(): boolean;
   /**
-   * Like `takeBroadcasts`, but returns only messages that have never been sent. Leaving out
-   * retransmissions keeps eager gossip packets small. The hook may omit some unsent messages,
+   * Like `takeBroadcasts`, but returns only messages that neither hook has returned before. Leaving
+   * out retransmissions keeps eager gossip packets small. The hook may omit some unsent messages,
    * because `takeBroadcasts` can return them later.
    *
    * @param copies - the number of transmissions to count for each returned message.

@@ -318,8 +318,9 @@ export interface SwimOptions {
    * incarnation exceeds the accused member's known incarnation by more than this limit. The range
    * is 1 to 4,294,967,295. Default 1,048,576.
    *
-   * There is one exception, because a restarted member does not know its previous incarnation: it
-   * refutes any message about itself whose incarnation is below 2³¹, regardless of this limit.
+   * As an exception, a member refutes a message about itself whose incarnation is below 2³¹,
+   * regardless of this limit. This is because a restarted member does not know its previous
+   * incarnation.
    */
   readonly incarnationJumpLimit: number;
   /**

@@ -259,7 +259,7 @@ export class Swim implements ProtocolCore<SwimEvent, SwimReport> {
   /**
    * Requests an extra push/pull, to recover an update that the delegate has missed. At most three
    * extra push/pulls run in each interval between periodic push/pulls. Does nothing if
-   * `eagerGossip` is off or `pushPullIntervalMs` is 0.
+   * `eagerGossip` is off, `pushPullIntervalMs` is 0, or the delegate has no `mergeRemoteState`.
    */
   requestRepair(nowMs: number): void {
     if (this.#phase === "running") this.#pushPull.repairSoon(nowMs);

@@ -31,7 +31,8 @@ const DELAY_PER_CHANGE_MS = 2;
 const MAX_STEADY_DELAY_MS = 80;
 /**
  * While the cluster is growing, the delay between eager rounds is this value times the member
- * count. A longer delay means less gossip, which leaves the seed more time to serve joins.
+ * count, clamped between `MAX_STEADY_DELAY_MS` and `MAX_GROWTH_DELAY_MS`. A longer delay means less
+ * gossip, which leaves the seed more time to serve joins.
  */
 const DELAY_PER_MEMBER_MS = 5;
 const MAX_GROWTH_DELAY_MS = 400;

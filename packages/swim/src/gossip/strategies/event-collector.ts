@@ -32,8 +32,8 @@ const USE_COLLECTOR_THRESHOLD = 12;
  */
 const BATCHING_THRESHOLD = 9;
 /**
- * The minimum time that the collector waits before sending a batch. Each recent event, as counted
- * by the `RateMeter`, adds one millisecond.
+ * The base delay between the collector's batches. A full batch is sent sooner. Each recent event,
+ * as counted by the `RateMeter`, adds one millisecond to the delay.
  */
 const MIN_BATCH_DELAY_MS = 50;
 const MAX_BATCH_DELAY_MS = 200;

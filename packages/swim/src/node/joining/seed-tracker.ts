@@ -42,8 +42,8 @@ export class SeedTracker {
   }
 
   /**
-   * Replaces the tracked seed list, and returns the seeds to contact. Two kinds of seed are
-   * skipped:
+   * Replaces the tracked seed list, and returns the seeds that are worth contacting. Two kinds of
+   * seed are skipped:
    *
    * - Seeds that are already live members.
    * - Seeds that left gracefully, provided that another seed is a live member. A seed that left may

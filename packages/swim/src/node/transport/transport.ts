@@ -85,8 +85,8 @@ export interface Transport {
   /**
    * Sends a datagram.
    *
-   * @param isCopy - true for a redundant copy of an update, sent to speed up gossip. A failure to
-   *   send such a copy need not be reported.
+   * @param isCopy - true for a packet that only speeds up gossip. A failure to send such a packet
+   *   need not be reported.
    */
   sendDatagram(target: Endpoint, bytes: Uint8Array, isCopy?: boolean): void;
   /** Opens a connection. An `opened` or `failed` event follows. */

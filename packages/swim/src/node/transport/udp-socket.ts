@@ -111,9 +111,9 @@ export class UdpSocket {
   /**
    * Sends a datagram. Failures are reported to the handler asynchronously.
    *
-   * @param isCopy - true if the datagram is a redundant copy of an update, so that a failure to
-   *   send it need not be reported. Such a datagram is sent without a completion callback, which
-   *   saves Node a `process.nextTick`.
+   * @param isCopy - true if the datagram only speeds up gossip, so that a failure to send it need
+   *   not be reported. Such a datagram is sent without a completion callback, which saves Node a
+   *   `process.nextTick`.
    */
   send(target: Endpoint, bytes: Uint8Array, isCopy: boolean = false): void {
     if (this.#isClosed) return;
