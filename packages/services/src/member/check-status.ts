@@ -29,9 +29,9 @@ export interface TtlReport {
 }
 
 /**
- * The placeholder heartbeat that is persisted for a TTL check that has never received a real one.
- * It keeps the check critical after a restart. Without it, the check would start in its configured
- * `status`. Older agents read the placeholder as an expired heartbeat.
+ * The placeholder heartbeat that is persisted for a TTL check that has no heartbeat. It keeps the
+ * check critical after a restart. Without it, the check would start in its configured `status`.
+ * Older agents read the placeholder as an expired heartbeat.
  */
 export const NO_HEARTBEAT: TtlReport = { state: "critical", output: NO_REPORT, timeMs: 0 };
 
@@ -94,8 +94,8 @@ export function newCheck(
 
 /**
  * Carries over the state of a check that is declared again with the same ID. A native-format check
- * keeps its state only if its settings are unchanged. A Consul-format check keeps its state even if
- * its settings change, and re-registering it restarts its TTL.
+ * keeps its state only if its settings are unchanged. A Consul-format check keeps its state unless
+ * its type changes, and re-registering it restarts its TTL.
  *
  * @returns `undefined` if the check must start from its initial state.
  */

@@ -98,7 +98,8 @@ export class DocumentFetcher<Member extends TaggedMember> {
 
   /**
    * Whether a request to the local agent is pending or in progress. The fetcher asks the local
-   * agent for a cached copy of a document if no live member announces the document.
+   * agent for a cached copy of a document if a failed member announces the document and no live
+   * member does.
    */
   get isQueryingLocalAgent(): boolean {
     for (const missing of this.#catalogue.missingDocuments()) {

@@ -62,7 +62,8 @@ export interface ListFacts {
   readonly agent: AgentFacts | undefined;
   /**
    * Whether the wait for the initial service documents is over. These are the documents that were
-   * missing when the first push/pull completed. Each must have arrived, been rejected or timed out.
+   * missing when the first push/pull completed. Each must have arrived, been rejected or timed out,
+   * unless its member is not alive.
    */
   readonly hasDocuments: boolean;
   /** Whether a complete list from before the agent started is available. */

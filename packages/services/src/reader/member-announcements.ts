@@ -48,8 +48,8 @@ export interface HeardAnnouncement<Member extends TaggedMember> {
   readonly spared?: readonly string[] | undefined;
   /**
    * Whether the member came under suspicion while a newer announcement was waiting for its
-   * document. If so, this announcement's instances stay deprioritised even after the suspicion
-   * ends.
+   * document. If so, this announcement's instances stay deprioritised until the newer announcement
+   * becomes visible, even if the suspicion ends.
    */
   readonly wasSuspected?: boolean | undefined;
 }

@@ -10,8 +10,8 @@
  * Deviation: each confirmation shortens the timeout, so a late confirmation can move the deadline
  * into the past. If the accusation has spread slowly, the suspect would then be declared dead
  * before its refutation could arrive. Instead, we notify the suspect and give it a grace period of
- * one probe interval. If the suspect's host has refused a TCP connection, the grace period is
- * halved, like the suspicion timeout.
+ * one probe interval. If the suspicion is fully confirmed and the suspect's host has refused a TCP
+ * connection, the grace period is halved, like the suspicion timeout.
  *
  * Deviation: only live members are expected to confirm a suspicion. memberlist also counts members
  * that have recently left or failed, so a small cluster waits for confirmations that cannot arrive.

@@ -11,9 +11,9 @@ export type Directive<Event, Report> =
       readonly target: Endpoint;
       readonly bytes: Uint8Array;
       /**
-       * Marks a packet that only speeds up gossip, so the driver need not report a failure to send
-       * it. Pings and periodic gossip rounds go to the same members, and would report the same
-       * problem.
+       * Marks a redundant copy of an update that only speeds up gossip, so the driver need not
+       * report a failure to send it. Pings and periodic gossip rounds go to the same members, and
+       * would report the same problem.
        */
       readonly isCopy?: true;
     }

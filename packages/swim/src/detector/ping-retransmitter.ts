@@ -20,7 +20,9 @@ export interface RetransmittedProbe extends Pick<AckWaiter, "expectsFrom"> {
   /** The time after which acks are ignored. */
   readonly deadlineMs: number;
   ping(sequenceNumber: number): void;
-  /** Completes the probe when a retransmitted ping is acked. Takes no RTT sample. */
+  /**
+   * Completes the probe after a late ack, such as one for a retransmission. Takes no RTT sample.
+   */
   succeedLate(nowMs: number): void;
 }
 
