@@ -371,7 +371,7 @@ export class SnapshotFile {
 
   /**
    * Rewrites the file from the in-memory state. A failure is always reported. The promise rejects
-   * only if an earlier failure has left the existing file incomplete.
+   * only if the existing file is incomplete, because of this failure or an earlier one.
    */
   async #compact(): Promise<void> {
     const beganMs = this.#clock.nowMs();
@@ -421,9 +421,15 @@ export class SnapshotFile {
     } catch (error) {
       if (!isRenameRefused(error)) throw error;
     }
-    await this.#handle.truncate(0);
-    await this.#handle.append(content);
-    await this.#handle.sync();
+    try {
+      await this.#handle.truncate(0);
+      await this.#handle.append(content);
+      await this.#handle.sync();
+    } catch (error) {
+      // The old content may already be gone, so force another rewrite instead of appending.
+      this.#log.markLost();
+      throw error;
+    }
     return this.#handle;
   }
 

@@ -178,6 +178,24 @@ describe("compaction", () => {
     },
   );
 
+  it("rejects a flush after a failed in-place rewrite, and restores the file on the next flush", async () => {
+    const { file, disk } = await createHarness({ minimumCompactionBytes: 200 });
+    disk.faultCode = "EACCES";
+    disk.faults.add("open");
+    file.record(joined, 0n);
+    await file.flush();
+    recordMany(file);
+    // The disk fills up after the pending lines are appended, but before the rewrite completes.
+    disk.freeBytes = 40 * "event-clock: 10\n".length - 9;
+
+    await expect(file.flush()).rejects.toBeDefined();
+    disk.freeBytes = Infinity;
+    await file.flush();
+
+    expect(disk.text(path)).toContain("alive: a 127.0.0.1:1\n");
+    expect(disk.text(path)).toContain("event-clock: 40\n");
+  });
+
   it("keeps using the old file on failure, and retries after 30 s", async () => {
     const { file, disk, clock, reports } = await createHarness({ minimumCompactionBytes: 200 });
     disk.faults.add("rename");
