@@ -24,7 +24,10 @@ import type { RecordFeed } from "../records/record-feed.ts";
 
 export type { ReaderLink, MissingMember };
 
-/** A cluster member in the RPC client's format, which the gateway also uses for local agents. */
+/**
+ * A cluster member. The gateway uses the RPC client's member format, even if the agent runs in the
+ * same process.
+ */
 export type ClusterMember = RpcMember;
 
 /** The cluster's services and the instances that receive their traffic. */

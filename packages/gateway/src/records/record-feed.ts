@@ -131,7 +131,10 @@ export class RecordFeed {
     });
   }
 
-  /** Appends a gap record, which readers that resume later also receive. */
+  /**
+   * Appends a gap record. It is buffered like any other record, so a reader that resumes later
+   * still learns about the gap.
+   */
   pushGap(reason: GapReason): void {
     this.push({ event: "gap", name: "", fields: { lost: null, reason } });
   }

@@ -235,10 +235,9 @@ export class EventRepair {
     const partner = this.#findLiveMember(message.from);
     const { cluster } = message.kind === "summary" ? message : message.lineage;
     if (partner === undefined || cluster === 0) return;
-    // This member may have sent events before it joined. Its first push/pull resets their
-    // timestamps to the join time, so that peers deliver them as new. A response sent before that
-    // push/pull would carry the original timestamps, and the requester would skip the events as
-    // old. So ignore requests until then.
+    // Ignore repair requests until this member's first push/pull. That push/pull moves the send
+    // times of events that were queued before the join up to the join time. With the original send
+    // times, the requester would skip those events as old.
     if (message.kind === "question" && this.#context.firstSync.atMs === undefined) return;
     if (message.kind !== "answer" && !this.#readTokens.take(nowMs)) return;
     this.#partners.delete(partner.name);

@@ -122,8 +122,8 @@ function longestFittingDrains(
 export function assertRestartable(state: MemberState, context: DeriveContext): void {
   const { keeps = "nothing" } = state.settings;
   if (keeps === "nothing") return;
-  // A drain tag can have both a configured value and a value set at runtime. Test with the longer
-  // value, because the configured value applies again if the runtime drain ends.
+  // A drain tag can have both a configured value and a value set at runtime. Either value may be in
+  // effect after a restart, so the size check uses the value with more bytes.
   const isLonger = (tag: string, value: string): boolean =>
     nameByteLength(value) >= nameByteLength(state.configuredTags[tag] ?? "");
   const otherTags =

@@ -77,8 +77,8 @@ export interface StartSwimOptions
   readonly delegate?: SwimDelegate;
   /**
    * A logger such as `console` or pino, which receives diagnostic reports as rate-limited log
-   * lines. `console` receives no debug lines, because it has no level filter. Default: nothing is
-   * logged.
+   * lines. Debug lines are not sent to `console`, because it has no level filter and would print
+   * them all. Default: nothing is logged.
    */
   readonly log?: Logger;
   /**

@@ -304,9 +304,10 @@ export class EagerGossip implements GossipStrategy {
     // members. Use only half of the retransmit limit here, and leave the rest for periodic rounds,
     // which pick random peers.
     const limit = Math.ceil(this.#transmissionLimit / (isChurnHigh ? 2 : 1));
-    // Standard-gossip peers do not forward along the tree. For events, we therefore send to their
-    // children too, even if that exceeds `limit`. Membership updates stay within `limit`. They
-    // already have enough redundancy, because every member forwards them to all its targets.
+    // A packet that contains only events may go to more than `limit` targets, in order to reach the
+    // children of standard-gossip peers, which do not forward along the tree. If membership updates
+    // are queued (`depth > 0`), the round stays within `limit`. Updates need no extra targets,
+    // because every member forwards each update to all its own targets.
     const maxTargets = this.#broadcasts.depth > 0 ? limit : MAX_EVENT_TARGETS;
     const rows = this.#tree.targets(limit, nowMs, this.#subtreeSize, maxTargets);
     const subtreeSize = this.#subtreeSize;
