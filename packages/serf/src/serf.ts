@@ -217,7 +217,13 @@ export class Serf implements ProtocolCore<SerfEvent, SerfReport | SwimReport> {
    */
   leave(nowMs: number, settled: () => void, onUnsent?: UnsentListener): void {
     this.#enter(nowMs);
-    this.#leaves.leave(nowMs, settled, onUnsent);
+    const finish = (): void => {
+      // A leave can take less time than a coalescing window. The caller usually stops consuming
+      // events next, and would then miss this member's own `member-leave` event.
+      this.#pipeline.flush();
+      settled();
+    };
+    this.#leaves.leave(nowMs, finish, onUnsent);
   }
 
   /**

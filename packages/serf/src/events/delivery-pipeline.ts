@@ -52,7 +52,7 @@ export class DeliveryPipeline {
     for (const coalescer of this.#coalescers) this.#emit(coalescer.takeDue(nowMs));
   }
 
-  /** Delivers all buffered events immediately. Called on shutdown. */
+  /** Delivers all buffered events immediately. Called after a leave and on shutdown. */
   flush(): void {
     for (const coalescer of this.#coalescers) this.#emit(coalescer.flush());
   }

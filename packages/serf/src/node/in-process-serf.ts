@@ -198,6 +198,7 @@ export class InProcessSerf implements LocalSerf {
     if (this.#core.state === "shutdown") {
       throw new SerfError("not-alive", "the member was shut down before it had left");
     }
+    await this.#gate?.delivered();
   }
 
   async forceLeave(name: string, options: { prune?: boolean } & Cancellable = {}): Promise<void> {

@@ -239,7 +239,8 @@ export interface RunningSerf extends AsyncDisposable {
   /**
    * Leaves the cluster gracefully. The member first spends up to `broadcastTimeoutMs` sending its
    * pending user events. It then broadcasts the leave and waits for it to propagate. Afterwards,
-   * the member keeps running in the `left` state until you call `close`.
+   * the member keeps running in the `left` state until you call `close`. The member's own
+   * `member-leave` event is delivered before the call resolves, even if events are coalesced.
    *
    * @throws {SerfError} `leave-in-progress`.
    */

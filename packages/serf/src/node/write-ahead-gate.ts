@@ -73,6 +73,8 @@ export class WriteAheadGate<Event> {
    */
   #isBypassed = false;
   #isReleasing = false;
+  /** Resolves the promises of `delivered`, keyed by the last event that each of them waits for. */
+  readonly #waiters = new Map<Event, (() => void)[]>();
   #timer: NodeJS.Timeout | undefined;
 
   constructor(options: WriteAheadGateOptions<Event>) {
@@ -119,6 +121,15 @@ export class WriteAheadGate<Event> {
     this.#isReleasing = false;
   }
 
+  /** Resolves once the events that have been pushed so far have been delivered. */
+  async delivered(): Promise<void> {
+    const last = this.#held.at(-1) ?? this.#inCurrentWrite.at(-1);
+    if (last === undefined) return;
+    await new Promise<void>((resolve) => {
+      this.#waiters.set(last, [...(this.#waiters.get(last) ?? []), resolve]);
+    });
+  }
+
   async #awaitWrites(): Promise<void> {
     this.#isWaiting = true;
     while (this.#held.length > 0) {
@@ -141,6 +152,8 @@ export class WriteAheadGate<Event> {
 
   #deliverOne(event: Event): void {
     this.#heldBytes -= this.#sizeOf(event);
+    this.#waiters.get(event)?.forEach((resolve) => resolve());
+    this.#waiters.delete(event);
     try {
       this.#deliver(event);
     } catch (error) {

@@ -179,3 +179,24 @@ describe("close() reports events that are still waiting for the first join", () 
     expect(unsentReports).toEqual(["leave"]);
   });
 });
+
+it.each(starts)(
+  "leave() delivers the member's own coalesced leave with $title",
+  async ({ start }) => {
+    const directory = mkdtempSync(join(tmpdir(), "own-leave-"));
+    onTestFinished(() => rmSync(directory, { recursive: true }));
+    const kinds: string[] = [];
+    await using serf = await start({
+      bind,
+      snapshotPath: join(directory, "snapshot"),
+      rejoinAfterLeave: true,
+      leavePropagateDelayMs: 0,
+      memberCoalesce: { coalescePeriodMs: 60_000, quiescentPeriodMs: 60_000 },
+      onEvent: ({ kind }) => kinds.push(kind),
+    });
+
+    await serf.leave();
+
+    expect(kinds).toContain("member-leave");
+  },
+);
