@@ -14,11 +14,11 @@ export interface ConnectRpcOptions {
    * The agent's `host:port`, with IPv6 addresses in brackets, or a Unix socket such as
    * `unix:/run/serf/serf.sock`. Default `127.0.0.1:7373`.
    */
-  readonly address?: string;
+  readonly address?: string | undefined;
   /**
    * The agent's RPC token (`rpc_auth`). Omit it or pass an empty string if the agent has no token.
    */
-  readonly authKey?: string;
+  readonly authKey?: string | undefined;
   /**
    * The timeout in milliseconds. Default 10,000. It applies separately to each of these steps:
    *
@@ -26,9 +26,9 @@ export interface ConnectRpcOptions {
    * - The handshake and authentication together.
    * - Writing each later request. Waiting for the response never times out.
    */
-  readonly timeoutMs?: number;
+  readonly timeoutMs?: number | undefined;
   /** Aborts the connection attempt. It has no effect on the returned client. */
-  readonly signal?: AbortSignal;
+  readonly signal?: AbortSignal | undefined;
 }
 
 const DEFAULT_TIMEOUT_MS = 10_000;
@@ -58,7 +58,7 @@ export async function connectRpc(options: ConnectRpcOptions = {}): Promise<RpcCl
 }
 
 async function openSession(
-  { address, authKey, timeoutMs }: Required<Omit<ConnectRpcOptions, "signal">>,
+  { address, authKey, timeoutMs }: { address: string; authKey: string; timeoutMs: number },
   signal: AbortSignal | undefined,
 ): Promise<RpcSession> {
   const socket = await dial(address, { timeoutMs, signal });

@@ -11,6 +11,12 @@ import { AddressError, parsePort, splitHostPort } from "../../formats/host-port.
 import { parseUnixAddress } from "../unix-address.ts";
 import { RpcError } from "./rpc-error.ts";
 
+/**
+ * The idle time before the first TCP keep-alive probe, as in HashiCorp Serf's client. Without
+ * probes, a client that only reads would never notice that the agent's host has lost power.
+ */
+const KEEP_ALIVE_MS = 15_000;
+
 export interface DialOptions {
   /** The timeout for the connection, in milliseconds. */
   readonly timeoutMs: number;
@@ -30,7 +36,13 @@ export function dial(address: string, options: DialOptions): Promise<Socket> {
   const place = formatTarget(target);
   return new Promise((resolve, reject) => {
     const { signal, timeoutMs } = options;
-    const socket = connect({ ...target, noDelay: true, autoSelectFamily: true });
+    const socket = connect({
+      ...target,
+      noDelay: true,
+      keepAlive: true,
+      keepAliveInitialDelay: KEEP_ALIVE_MS,
+      autoSelectFamily: true,
+    });
     const fail = (reason: unknown): void => {
       release();
       socket.destroy();

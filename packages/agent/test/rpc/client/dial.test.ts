@@ -1,5 +1,9 @@
-import { describe, expect, it } from "vitest";
-import { toDialError } from "../../../src/rpc/client/dial.ts";
+import { once } from "node:events";
+import { readFileSync } from "node:fs";
+import { type AddressInfo, createServer } from "node:net";
+import { describe, expect, it, onTestFinished } from "vitest";
+import { connectRpc } from "../../../src/rpc/client/connect-rpc.ts";
+import { dial, toDialError } from "../../../src/rpc/client/dial.ts";
 
 const target = { host: "agent.example", port: 7373 };
 
@@ -10,6 +14,30 @@ function systemError(fields: object): Error {
 function textOf(error: Error): string {
   return toDialError(error, target).message;
 }
+
+describe("connecting", () => {
+  it.skipIf(process.platform !== "linux")("enables TCP keep-alive", async () => {
+    const server = createServer().listen(0, "127.0.0.1");
+    onTestFinished(() => void server.close());
+    await once(server, "listening");
+    const { port } = server.address() as AddressInfo;
+
+    const socket = await dial(`127.0.0.1:${port}`, { timeoutMs: 30_000 });
+    onTestFinished(() => void socket.destroy());
+
+    // The columns are the remote port, the state, the queues, and the timer, where 2 is keep-alive.
+    const row = new RegExp(`:0*${port.toString(16)} 01 \\S+ 02:`, "i");
+    await expect.poll(() => readFileSync("/proc/net/tcp", "utf8")).toMatch(row);
+  });
+
+  it("accepts undefined options, such as unset environment variables", async () => {
+    const signal = AbortSignal.abort(new Error("cancelled"));
+
+    await expect(
+      connectRpc({ address: undefined, authKey: undefined, timeoutMs: undefined, signal }),
+    ).rejects.toThrow("cancelled");
+  });
+});
 
 describe("toDialError (command line specification §3)", () => {
   it.each([
