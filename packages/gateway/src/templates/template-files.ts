@@ -1,19 +1,21 @@
-/**
- * File access for templates: reading the source, writing temporary files for validation, and the
- * marker file that records a failed command.
- */
+/** File access for templates: reading the source, and writing temporary files for validation. */
 import { randomUUID } from "node:crypto";
 import type { Stats } from "node:fs";
 import { rm, stat, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
-import { basename, dirname, join, resolve } from "node:path";
+import { dirname, join, resolve } from "node:path";
 import { readInputFile } from "@x/agent/formats/internal";
 import { errnoText } from "@x/serf/node/internal";
 import { decodeText } from "@x/swim/internal";
 import { templateLimits } from "./render-limits.ts";
 import type { TemplateSpec } from "./template-spec.ts";
 
-const UNWRITABLE_DIRECTORY_CODES = new Set(["EACCES", "EPERM", "EROFS"]);
+/** The errors for a directory in which this process may not create files. */
+export const UNWRITABLE_DIRECTORY_CODES: ReadonlySet<string> = new Set([
+  "EACCES",
+  "EPERM",
+  "EROFS",
+]);
 
 /**
  * Reads a template file.
@@ -67,12 +69,4 @@ export async function withCandidateFile<Result>(
   } finally {
     await rm(path, { force: true });
   }
-}
-
-/**
- * Returns the path of the marker file that records a failed command. Without the marker, a
- * restarted process would find the target unchanged and never retry the command.
- */
-export function pendingCommandMarker(target: string): string {
-  return join(dirname(target), `.${basename(target)}.command-due`);
 }

@@ -1,13 +1,14 @@
 /** One template with its output file, and the command that runs after a change. */
-import { readFile, rm, writeFile } from "node:fs/promises";
+import { readFile } from "node:fs/promises";
 import { goQuote, harmless } from "@x/agent/formats/internal";
 import { shellWord } from "@x/agent/shell/internal";
 import { replaceFile } from "@x/serf/node/internal";
 import { isDrained } from "@x/serf/services";
 import type { ClusterCatalogue, ServiceList } from "../agent/cluster-agent.ts";
+import { CommandIntent } from "./command-intent.ts";
 import type { TaintOrigin, TaintOwner } from "./tainted-string.ts";
 import { type CommandOutcome, runCommand } from "./shell-command.ts";
-import { pendingCommandMarker, readSource, statsOf, withCandidateFile } from "./template-files.ts";
+import { readSource, statsOf, withCandidateFile } from "./template-files.ts";
 import type { TemplateSpec } from "./template-spec.ts";
 import { type MemberFailure, Template } from "./template.ts";
 
@@ -34,6 +35,12 @@ export interface TemplateJobOptions {
   readonly onWarning?: (text: string) => void;
   /** Receives errors. Default: `report`. @internal */
   readonly onFault?: (text: string) => void;
+  /**
+   * Whether the job belongs to a long-running process. If it is unknown whether the previous
+   * process completed the command, such a job runs it. A one-shot job does not, because it would do
+   * so on every run. Default `false`. @internal
+   */
+  readonly isDaemon?: boolean;
 }
 
 /** The result of updating a template's output file. */
@@ -54,6 +61,7 @@ export interface WriteOptions {
 export class TemplateJob {
   readonly spec: TemplateSpec;
   readonly #check: string;
+  readonly #intent: CommandIntent;
   readonly #report: (text: string) => void;
   readonly #warn: (text: string) => void;
   readonly #reportError: (text: string) => void;
@@ -76,6 +84,7 @@ export class TemplateJob {
     this.spec = spec;
     this.#template = template;
     this.#check = options.check;
+    this.#intent = new CommandIntent(spec.target);
     this.#report = (text) => options.report(harmless(text));
     const { onWarning, onFault } = options;
     this.#warn = onWarning ? (text) => onWarning(harmless(text)) : this.#report;
@@ -91,8 +100,10 @@ export class TemplateJob {
    */
   static async open(spec: TemplateSpec, options: TemplateJobOptions): Promise<TemplateJob> {
     const job = new this(spec, await readTemplate(spec), options);
-    job.#isCommandDue =
-      spec.command !== "" && (await statsOf(pendingCommandMarker(spec.target))) !== undefined;
+    if (spec.command !== "" && (await statsOf(spec.target))?.isFile() === true) {
+      const intent = await job.#intent.read();
+      job.#isCommandDue = intent === "due" || (intent === "unknown" && options.isDaemon === true);
+    }
     return job;
   }
 
@@ -158,7 +169,12 @@ export class TemplateJob {
       if (old?.equals(bytes) === true) return "unchanged";
       const obstacle = (stats && doubt) ?? (await this.#runCheck(text, signal));
       if (obstacle !== undefined) throw new Error(obstacle);
-      await replaceFile(target, text, NEW_FILE_MODE);
+      // A target such as `/dev/null` needs no record, because it is written after every restart.
+      if (command !== "" && stats?.isFile() !== false) await this.#intent.record();
+      await replaceFile(target, text, NEW_FILE_MODE).catch(async (error: unknown) => {
+        if (!this.#isCommandDue) await this.#clearIntent();
+        throw error;
+      });
       this.#written = stats?.isFile() === false ? bytes : undefined;
     } catch (error) {
       this.#writeError = `${target} was not updated: ${(error as Error).message}`;
@@ -194,15 +210,19 @@ export class TemplateJob {
 
   async #noteCommand(fault: string | undefined): Promise<void> {
     const { target } = this.spec;
-    const marker = pendingCommandMarker(target);
     this.#isCommandDue = fault !== undefined;
-    const marked =
-      fault === undefined ? rm(marker, { force: true }) : writeFile(marker, "", { flag: "wx" });
-    // Ignore errors: the marker may already exist, or the directory may be read-only.
-    await marked.catch(() => {});
+    if (fault === undefined) await this.#clearIntent();
     this.#commandError =
       fault === undefined ? "" : `${target} was written, but its command failed: ${fault}`;
     if (fault !== undefined) this.#reportError(this.#commandError);
+  }
+
+  #clearIntent(): Promise<void> {
+    return this.#intent
+      .clear()
+      .catch(({ message }: Error) =>
+        this.#warn(`${this.spec.target}: its command will run again after a restart: ${message}`),
+      );
   }
 
   async #runCheck(text: string, signal: AbortSignal | undefined): Promise<string | undefined> {

@@ -1,4 +1,12 @@
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import {
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
@@ -79,6 +87,44 @@ describe.skipIf(process.platform === "win32")("a template's commands", () => {
     });
     expect(await update("again", { command })).toEqual({ outcome: "unchanged", reports: [] });
     expect(readdirSync(directory).filter((name) => name.includes("again"))).toEqual(["again"]);
+  });
+
+  function openJob(name: string, isDaemon: boolean): Promise<TemplateJob> {
+    const [source, target] = [join(directory, "in"), join(directory, name)];
+    return TemplateJob.open(
+      { source, target, command: "exit 3" },
+      { check: "", report: () => {}, isDaemon },
+    );
+  }
+
+  it("run after a restart if the process died while they were pending", async () => {
+    // The first command takes a copy of what a crash at that moment would leave on the disk.
+    mkdirSync(join(directory, "live"));
+    await update("live/out", { command: `cp -R ${directory}/live ${directory}/crashed` });
+
+    expect(await update("crashed/out", { command: "echo loaded" })).toEqual({
+      outcome: "unchanged",
+      reports: ["loaded"],
+    });
+  });
+
+  it("run when a daemon starts, if no marker can show that they have completed", async () => {
+    // This name leaves no room for the marker's suffix.
+    const name = "x".repeat(250);
+    writeFileSync(join(directory, name), "");
+    expect((await update(name, { command: "true" })).outcome).toBe("changed");
+
+    expect(await (await openJob(name, false)).update([member("a")])).toBe("unchanged");
+    expect(await (await openJob(name, true)).update([member("a")])).toBe("failed");
+  });
+
+  it("are not left pending by a write that failed", async () => {
+    symlinkSync(join(directory, "missing/out"), join(directory, "dangling"));
+
+    expect((await update("dangling", { command: "true" })).outcome).toBe("failed");
+    expect(readdirSync(directory).filter((name) => name.includes("dangling"))).toEqual([
+      "dangling",
+    ]);
   });
 
   it("do not run again for an unchanged name with invalid Unicode", async () => {
