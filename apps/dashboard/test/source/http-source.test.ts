@@ -1,4 +1,7 @@
 /** Tests the connection states that `HttpSource` reports as the agent goes down and recovers. */
+import { once } from "node:events";
+import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
 import { describe, expect, it } from "vitest";
 import type { Connection, SourceObserver } from "../../src/source/cluster-source.ts";
 import { HttpSource } from "../../src/source/http/http-source.ts";
@@ -72,6 +75,24 @@ async function follow(server: FakeGateway): Promise<{
 }
 
 describe("HttpSource", () => {
+  it("fails a query whose agent died", async ({ onTestFinished }) => {
+    const server = createServer((_, response) =>
+      response.end('{"event":"done","error":"client closed"}\n'),
+    );
+    onTestFinished(() => void server.close());
+    await once(server.listen(0, "127.0.0.1"), "listening");
+    const base = new URL(`http://127.0.0.1:${(server.address() as AddressInfo).port}`);
+    const source = new HttpSource(base, fakeSessionStorage());
+
+    const asking = source.ask(
+      { name: "load", payload: "", nodes: [], tags: {}, timeoutMs: undefined },
+      () => {},
+      new AbortController().signal,
+    );
+
+    await expect(asking).rejects.toThrow("responses may be missing: client closed");
+  });
+
   it.concurrent.each(["away", "away, its figures too"] as const)(
     "disconnects while the agent is %s, and reconnects when it recovers",
     async (away) => {

@@ -8,6 +8,8 @@ import type { ClusterAnswers } from "./cluster-agent.ts";
 export interface QueryTally {
   readonly acks: ReadonlySet<string>;
   readonly responses: ReadonlyMap<string, ReturnType<typeof payloadFields>>;
+  /** Why acks or responses may be missing, or `undefined` if none has been lost. */
+  readonly fault: string | undefined;
 }
 
 /** Converts a query's acks and responses to records, only as fast as the client reads them. */
@@ -18,6 +20,7 @@ export class QueryRecords implements RecordSource {
   readonly #responses = new Map<string, ReturnType<typeof payloadFields>>();
   #nextId = 1;
   #lostCount = 0;
+  #error: string | undefined;
   #isDone = false;
 
   constructor(answers: ClusterAnswers) {
@@ -26,7 +29,9 @@ export class QueryRecords implements RecordSource {
   }
 
   get tally(): QueryTally {
-    return { acks: this.#acks, responses: this.#responses };
+    const overflow =
+      this.#lostCount > 0 ? `the gateway dropped ${this.#lostCount} acks and responses` : undefined;
+    return { acks: this.#acks, responses: this.#responses, fault: this.#error ?? overflow };
   }
 
   /** Returns the next records, or `undefined` once the final `done` record has been returned. */
@@ -40,7 +45,8 @@ export class QueryRecords implements RecordSource {
     } catch (error) {
       if (!(error instanceof RpcError)) throw error;
       this.#isDone = true;
-      return [this.#record("done", { ...this.#summary(), error: error.message })];
+      this.#error = error.message;
+      return [...this.#gap(), this.#record("done", { ...this.#summary(), error: error.message })];
     }
   }
 

@@ -1,3 +1,4 @@
+import { RpcError } from "@x/agent/rpc-client";
 import { describe, expect, it } from "vitest";
 import type { ScriptedAgent } from "../support/scripted-agent.ts";
 import { serve, soon } from "../support/http-harness.ts";
@@ -131,4 +132,31 @@ describe("a stream slot", () => {
       expect(await talk(get("/v1/events")).firstText).toContain("200 OK");
     },
   );
+});
+
+describe("a query that is answered with one JSON object", () => {
+  it.each([
+    ["the agent dies", 0, "client closed"],
+    ["responses are dropped", 3, "the gateway dropped 3 acks and responses"],
+  ])("fails with the partial result if %s", async (_, droppedCount, reason) => {
+    const { agent, talk } = await serve();
+    agent.query = async () => ({
+      asked: ["a", "b"],
+      droppedCount,
+      async *[Symbol.asyncIterator]() {
+        yield { kind: "ack", from: "a" } as const;
+        if (droppedCount === 0) throw new RpcError("client-closed", reason);
+      },
+      close: () => {},
+    });
+
+    const client = talk(queryRequest("application/json"));
+    await expect.poll(client.text, soon).toMatch(/\n}/);
+
+    expect(JSON.parse(bodyOf(client.text()))).toMatchObject({
+      status: 503,
+      detail: `The query was sent, but responses may be missing: ${reason}`,
+      Acks: ["a"],
+    });
+  });
 });

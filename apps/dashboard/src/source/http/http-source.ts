@@ -139,6 +139,9 @@ export class HttpSource implements ClusterSource {
       ...(timeoutMs !== undefined && { timeout: `${timeoutMs}ms` }),
     };
     await this.#client.stream("POST", "v1/queries", { body, signal }, (record) => {
+      const { error } = fieldsOf(record);
+      if (typeof error === "string")
+        throw new GatewayError(503, `The query was sent, but responses may be missing: ${error}.`);
       const response = readAnswer(record);
       if (response !== undefined) listener(response);
     });

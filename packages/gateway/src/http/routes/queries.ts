@@ -3,6 +3,7 @@ import { sortedKeys } from "@x/agent/formats/internal";
 import * as z from "zod";
 import type { ClusterQuery } from "../../agent/cluster-agent.ts";
 import { QueryRecords, type QueryTally } from "../../agent/query-records.ts";
+import { HttpProblem } from "../problem-details.ts";
 import { type HttpResponse, jsonResponse } from "../request-response.ts";
 import { type Route, route } from "../route.ts";
 import {
@@ -38,7 +39,7 @@ const querySchema = z
  * Formats a query's results as `serf query -format=json` does. If a member responded several times,
  * its last response wins.
  */
-function tallyJson({ acks, responses }: QueryTally): unknown {
+function tallyJson({ acks, responses }: QueryTally): Record<string, unknown> {
   const textsOf = new Map<string, string>();
   const bytesOf = new Map<string, string>();
   for (const [from, answer] of responses) {
@@ -55,7 +56,11 @@ function tallyJson({ acks, responses }: QueryTally): unknown {
 async function collect({ source, release }: HeldSource<QueryRecords>): Promise<HttpResponse> {
   try {
     while ((await source.next()) !== undefined);
-    return jsonResponse(tallyJson(source.tally));
+    const { tally } = source;
+    if (tally.fault === undefined) return jsonResponse(tallyJson(tally));
+    throw new HttpProblem(503, `The query was sent, but responses may be missing: ${tally.fault}`, {
+      fields: tallyJson(tally),
+    });
   } finally {
     release();
   }
