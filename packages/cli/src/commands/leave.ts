@@ -2,13 +2,9 @@
  * Implements `serf leave`, which makes an agent leave its cluster and stop. Source: CLI
  * specification §5.3.
  */
-import { connectRpc, RpcError } from "@x/agent/rpc-client";
-import { connectionFlags, fail, rpcAddress, withAgent } from "../agent-connection.ts";
-import type { Command, Invocation } from "../command.ts";
+import { connectionFlags, fail, withAgent } from "../agent-connection.ts";
+import type { Command } from "../command.ts";
 import { findUnreachableQuickly, unreachableWarnings, warn } from "../warnings.ts";
-
-const EXIT_POLL_ATTEMPTS = 20;
-const EXIT_POLL_INTERVAL_MS = 100;
 
 export const leaveCommand: Command = {
   name: "leave",
@@ -28,31 +24,10 @@ export const leaveCommand: Command = {
     }
     return withAgent(invocation, "Error leaving", async (client) => {
       const unreachable = await findUnreachableQuickly(client);
-      try {
-        await client.leave();
-      } catch (error) {
-        // A HashiCorp Serf agent may exit before it responds. Treat that as a successful leave.
-        const isLost = error instanceof RpcError && error.code === "client-closed";
-        if (!isLost || !(await hasExited(invocation))) throw error;
-      }
+      await client.leave();
       terminal.writeOut("Graceful leave complete\n");
       warn(terminal, unreachableWarnings(unreachable, "this leave"));
       return 0;
     });
   },
 };
-
-/** Polls the RPC address, and returns whether the agent stops listening within about 2 s. */
-async function hasExited(invocation: Invocation): Promise<boolean> {
-  const address = rpcAddress(invocation);
-  for (let attempt = 0; attempt < EXIT_POLL_ATTEMPTS; attempt += 1) {
-    try {
-      const client = await connectRpc({ address });
-      await client.close();
-    } catch (error) {
-      if (error instanceof RpcError && error.code === "dial-failed") return true;
-    }
-    await new Promise((resolve) => setTimeout(resolve, EXIT_POLL_INTERVAL_MS));
-  }
-  return false;
-}

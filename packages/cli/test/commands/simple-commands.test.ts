@@ -1,6 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { until } from "@x/test-support";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { usage } from "../../src/usage.ts";
 import { eventCommand } from "../../src/commands/event.ts";
@@ -59,6 +60,16 @@ describe("serf join (CLI specification §5.2)", () => {
 describe("serf leave (CLI specification §5.3)", () => {
   it("reports success and ignores extra arguments", async () => {
     expect(await agent.serf(["leave", "now"])).toEqual(result("Graceful leave complete\n"));
+  });
+
+  it("fails if the agent stops before it has confirmed the leave", async () => {
+    agent.leaveEnds = new Promise(() => {});
+
+    const leaving = agent.serf(["leave"]);
+    await until("the leave has begun", () => agent.asked.some(([method]) => method === "leave"));
+    await agent.close();
+
+    expect(await leaving).toEqual(result("Error leaving: client closed\n", 1));
   });
 
   it("prints an error from the agent", async () => {

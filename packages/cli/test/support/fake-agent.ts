@@ -21,6 +21,8 @@ export class FakeAgent {
   answers: readonly Answer[] = [];
   /** Queries stay open until this promise resolves. */
   queryEnds: Promise<void> = Promise.resolve();
+  /** A leave is answered when this promise resolves. */
+  leaveEnds: Promise<void> = Promise.resolve();
   keyOutcome: Partial<KeyOutcome> = {};
   /** The number of addresses that a join reports as contacted. Defaults to all addresses. */
   joinedCount: number | undefined;
@@ -29,11 +31,11 @@ export class FakeAgent {
   readonly #backend = new ScriptedBackend();
   #server: RpcServer | undefined;
 
-  static async start(authKey = ""): Promise<FakeAgent> {
+  static async start(authKey = "", port = 0): Promise<FakeAgent> {
     const agent = new FakeAgent();
     const backend = agent.#backend;
     backend.script = agent.#script();
-    agent.#server = await startRpcServer({ host: "127.0.0.1", port: 0, backend, authKey });
+    agent.#server = await startRpcServer({ host: "127.0.0.1", port, backend, authKey });
     return agent;
   }
 
@@ -99,7 +101,7 @@ export class FakeAgent {
     };
     return {
       join: (addresses) => settled(() => this.joinedCount ?? addresses.length),
-      leave: () => settled(() => undefined),
+      leave: () => settled(() => undefined).then(() => this.leaveEnds),
       forceLeave: () => settled(() => undefined),
       updateTags: () => settled(() => undefined),
       userEvent: fail,
