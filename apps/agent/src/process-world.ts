@@ -1,7 +1,7 @@
 /** Implements `AgentWorld` with the streams and signals of the current process. */
 import { journalPriorities } from "@x/agent/formats/internal";
+import { daemonOutput } from "@x/agent/internal";
 import type { AgentWorld } from "./agent-world.ts";
-import { BoundedOutput } from "./bounded-output.ts";
 import { redirectWarnings, surviveUncaughtErrors } from "./uncaught-errors.ts";
 
 /** The signal that dumps the metrics. Windows has no SIGUSR1. Source: agent specification §7. */
@@ -13,12 +13,9 @@ const SIGNALS: readonly NodeJS.Signals[] = ["SIGINT", "SIGTERM", "SIGHUP", dumpS
  */
 const NON_TERMINATING_SIGNALS: readonly NodeJS.Signals[] = ["SIGHUP", dumpSignal];
 
-/** The maximum time to wait for buffered output to be written before exiting. */
-const FLUSH_TIMEOUT_MS = 5_000;
-
 /** An `AgentWorld` whose output can be flushed before the process exits. */
 export interface ProcessWorld extends AgentWorld {
-  /** Resolves when standard output has been flushed, or after 5 s if its reader has stalled. */
+  /** Resolves when the output has been flushed, or after 5 s if a reader has stalled. */
   written(): Promise<void>;
 }
 
@@ -29,24 +26,11 @@ export interface ProcessWorld extends AgentWorld {
  */
 export function processWorld(usage: () => string): ProcessWorld {
   let reportError: ((text: string) => void) | undefined;
-  const opened: { stdout?: BoundedOutput; stderr?: BoundedOutput } = {};
-  const open = (name: "stdout" | "stderr"): BoundedOutput =>
-    (opened[name] ??= new BoundedOutput(process[name], (count) =>
-      reportError?.(`The reader of ${name} was too slow: ${count} lines were dropped`),
-    ));
-  process.on("exit", () => opened.stdout?.flush());
   // Record signals that arrive during startup, and replay them when a handler is registered.
   const earlySignals = new Set<NodeJS.Signals>();
   for (const signal of NON_TERMINATING_SIGNALS) process.on(signal, () => earlySignals.add(signal));
   return {
-    writeOut: (text) => open("stdout").write(text),
-    written: () => open("stdout").written(FLUSH_TIMEOUT_MS),
-    writeErr(text) {
-      // Flush standard output first, so that a terminal shows both streams in order.
-      opened.stdout?.flush();
-      open("stderr").write(text);
-      open("stderr").flush();
-    },
+    ...daemonOutput((text) => reportError?.(text)),
     withPriority: journalPriorities(),
     get usage(): string {
       return usage();

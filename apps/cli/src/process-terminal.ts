@@ -2,6 +2,7 @@
 import { fstatSync, readFileSync, statSync } from "node:fs";
 import { hideSecrets } from "@x/agent/flags/internal";
 import { journalPriorities, readInputFile } from "@x/agent/formats/internal";
+import { type ProcessOutput, daemonOutput } from "@x/agent/internal";
 import { encodeText } from "@x/agent/rpc-client";
 import type { Terminal } from "@x/cli";
 
@@ -11,24 +12,25 @@ export interface ProcessTerminal extends Terminal {
   end(exitCode: number): void;
 }
 
-/** Creates a `Terminal` for the current process. A broken pipe exits the process silently. */
+/**
+ * Creates a `Terminal` for the current process. A broken pipe exits the process silently, unless
+ * the command is a daemon.
+ */
 export function processTerminal(): ProcessTerminal {
   let interrupt: AbortSignal | undefined;
   let quit: AbortSignal | undefined;
   let stop: AbortSignal | undefined;
-  const opened = new Set<NodeJS.WriteStream>();
-  const write = (stream: NodeJS.WriteStream, text: string): void => {
-    if (!opened.has(stream)) {
-      opened.add(stream);
-      // Exit silently on a broken pipe, as in `serf members | head`.
-      stream.on("error", () => process.exit(1));
-    }
-    // Write raw bytes, because member names and query responses may not be valid UTF-8.
-    stream.write(encodeText(text));
-  };
+  // Exit silently on a broken pipe, as in `serf members | head`.
+  const initial: ProcessOutput = commandOutput(() => {
+    if (output === initial) process.exit(1);
+  });
+  let output = initial;
   return {
-    writeOut: (text) => write(process.stdout, text),
-    writeErr: (text) => write(process.stderr, text),
+    writeOut: (text) => output.writeOut(text),
+    writeErr: (text) => output.writeErr(text),
+    useDaemonOutput(reportLoss) {
+      output = daemonOutput(reportLoss);
+    },
     withPriority: journalPriorities(),
     environment: process.env,
     get isInteractive(): boolean {
@@ -69,14 +71,25 @@ export function processTerminal(): ProcessTerminal {
     hideWords: hideSecrets,
     end(exitCode) {
       process.exitCode = exitCode;
-      // Writes to a pipe can be asynchronous, so flush each stream before exiting.
-      const streams = [...opened];
-      const endNext = (): void => {
-        const stream = streams.pop();
-        if (stream === undefined) process.exit(exitCode);
-        else stream.write("", endNext);
-      };
-      endNext();
+      void output.written().then(() => process.exit(exitCode));
+    },
+  };
+}
+
+/** The output of a command other than a daemon. It waits for a slow reader and drops nothing. */
+function commandOutput(onError: () => void): ProcessOutput {
+  const lastWrites = new Map<NodeJS.WriteStream, Promise<unknown>>();
+  const write = (stream: NodeJS.WriteStream, text: string): void => {
+    if (!lastWrites.has(stream)) stream.on("error", onError);
+    // Write raw bytes, because member names and query responses may not be valid UTF-8.
+    lastWrites.set(stream, new Promise((resolve) => stream.write(encodeText(text), resolve)));
+  };
+  return {
+    writeOut: (text) => write(process.stdout, text),
+    writeErr: (text) => write(process.stderr, text),
+    async written() {
+      // Writes to a pipe can be asynchronous.
+      await Promise.all(lastWrites.values());
     },
   };
 }

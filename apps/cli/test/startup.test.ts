@@ -44,7 +44,9 @@ describe("serf members", async () => {
       ),
     ).toEqual([]);
     expect(
-      matching(/^packages\/agent\/src\/(?!config\/|formats\/|rpc\/|log\/log-(line|level))/),
+      matching(
+        /^packages\/agent\/src\/(?!config\/|formats\/|rpc\/|log\/(log-(line|level)|\w+-output))/,
+      ),
     ).toEqual([]);
     expect(matching(/load-config|agent-flags|rpc\/server/)).toEqual([]);
   });

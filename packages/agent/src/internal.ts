@@ -6,6 +6,7 @@
 export { type BrokenFile, brokenFileText } from "./config/hcl-definitions.ts";
 export { examineConfig, type ExaminedConfig, type ExaminedFiles } from "./config/load-config.ts";
 export { configChanges, reloadedConfig, restartWarning } from "./config/config-reload.ts";
+export { type ProcessOutput, daemonOutput } from "./log/daemon-output.ts";
 export { limitLines } from "./log/line-limit.ts";
 export { isLogLevel } from "./log/log-level.ts";
 export { formatLogJson } from "./log/log-line.ts";

@@ -4,12 +4,12 @@
  * Source: CLI specification §3.
  */
 import { type FlagSpec, valueFlag } from "@x/agent/flags";
-import { readSecret } from "@x/agent/formats/internal";
 import { connectRpc, DEFAULT_RPC_ADDRESS, RpcError, type RpcClient } from "@x/agent/rpc-client";
 import { AUTHENTICATION_REQUIRED } from "@x/agent/rpc-client/internal";
 import { exitFailure, type Invocation, textFlag } from "./command.ts";
 import { sanitiseText } from "./format/sanitise.ts";
-import { readInput, type Terminal, writeLog } from "./terminal.ts";
+import { type Terminal, writeLog } from "./terminal.ts";
+import { readTokenFile } from "./token-file.ts";
 
 /**
  * The commands that connect to an agent and also exist in HashiCorp Serf. Existing scripts may
@@ -92,7 +92,8 @@ export async function withAgent(
   const { terminal } = invocation;
   let client: RpcClient;
   try {
-    client = await connectRpc(await agentAddress(invocation));
+    const { address, authKey } = await agentAddress(invocation);
+    client = await connectRpc({ address, authKey });
   } catch (error) {
     const advice = connectionAdvice(error, rpcAddress(invocation));
     return fail(terminal, `Error connecting to Serf agent: ${errorText(error)}${advice}`);
@@ -106,6 +107,12 @@ export async function withAgent(
   }
 }
 
+/** An RPC token, and the path of its file if it was read from one. */
+export interface GivenToken {
+  readonly authKey: string;
+  readonly tokenFile?: string;
+}
+
 /**
  * Reads the RPC address and token from the flags or the environment. An agent passes its own
  * address and token to its health check and event handler scripts, as `SERF_SELF_RPC_ADDR` and
@@ -115,13 +122,13 @@ export async function withAgent(
  */
 export async function agentAddress(
   invocation: Invocation,
-): Promise<{ readonly address: string; readonly authKey: string }> {
+): Promise<GivenToken & { readonly address: string }> {
   const { flags, terminal } = invocation;
   // Remove the token from the process's visible command line as early as possible, to minimise the
   // time for which tools such as `ps` show it.
   if (flags.values.has("rpc-auth")) terminal.hideWords();
   const address = rpcAddress(invocation);
-  return { address, authKey: await rpcToken(invocation, address) };
+  return { address, ...(await rpcToken(invocation, address)) };
 }
 
 /** Returns the RPC address from `-rpc-addr`, the environment or the default, in that order. */
@@ -161,11 +168,13 @@ function connectionAdvice(error: unknown, address: string): string {
 }
 
 /** Returns the token from `-rpc-auth`, `-rpc-auth-file` or the environment, in that order. */
-async function rpcToken({ flags, terminal }: Invocation, address: string): Promise<string> {
+async function rpcToken({ flags, terminal }: Invocation, address: string): Promise<GivenToken> {
   const given = textFlag(flags, "rpc-auth");
-  if (given !== "") return given;
-  const readToken = (path: string): Promise<string> =>
-    readSecret(`@${path}`, (...input) => readInput(terminal, ...input), "token");
+  if (given !== "") return { authKey: given };
+  const readToken = async (tokenFile: string): Promise<GivenToken> => ({
+    authKey: await readTokenFile(terminal, tokenFile),
+    tokenFile,
+  });
   const file = textFlag(flags, "rpc-auth-file");
   if (file !== "") return readToken(file);
   const { SERF_RPC_AUTH, SERF_RPC_AUTH_FILE, SERF_SELF_RPC_ADDR, SERF_SELF_RPC_AUTH } =
@@ -173,8 +182,7 @@ async function rpcToken({ flags, terminal }: Invocation, address: string): Promi
   // `SERF_SELF_RPC_AUTH` is the token of the agent that started this script. Use it only when
   // connecting to that same agent, so that it never leaks to another one.
   const token = (address === SERF_SELF_RPC_ADDR && SERF_SELF_RPC_AUTH) || SERF_RPC_AUTH;
-  if (token) return token;
-  if (!SERF_RPC_AUTH_FILE) return "";
+  if (token || !SERF_RPC_AUTH_FILE) return { authKey: token ?? "" };
   return readToken(SERF_RPC_AUTH_FILE).catch((error: unknown) => {
     throw new Error(`${errorText(error)} (SERF_RPC_AUTH_FILE)`, { cause: error });
   });

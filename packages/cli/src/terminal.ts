@@ -13,6 +13,8 @@ export interface Terminal {
   writeOut(text: string): void;
   /** Writes to standard error, which carries help, flag parsing errors, warnings and logs. */
   writeErr(text: string): void;
+  /** Makes the process drop output that cannot be written, instead of exiting. @internal */
+  useDaemonOutput?(reportLoss: (text: string) => void): void;
   /** Prefixes log lines with their priority for the systemd journal. @internal */
   readonly withPriority?: WithPriority;
   readonly environment: Readonly<Record<string, string | undefined>>;

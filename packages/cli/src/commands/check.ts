@@ -5,15 +5,10 @@
 import type { LogLevel } from "@x/agent";
 import { valueFlag } from "@x/agent/flags";
 import { harmless } from "@x/agent/formats/internal";
-import {
-  agentAddress,
-  connectionFlags,
-  errorText,
-  fail,
-  failRequest,
-} from "../agent-connection.ts";
+import { connectionFlags, errorText, fail } from "../agent-connection.ts";
 import type { Command, Invocation } from "../command.ts";
 import { serviceFlag } from "../service-flag.ts";
+import { Sidecar } from "../sidecar.ts";
 import { writeLog } from "../terminal.ts";
 import { usage } from "../usage.ts";
 
@@ -52,16 +47,11 @@ export const checkCommand: Command = {
   async run(invocation) {
     const { terminal, positional } = invocation;
     if (positional.length > 0) return fail(terminal, usage(checkCommand));
-    try {
-      return await runChecks(invocation);
-    } catch (error) {
-      return failRequest(invocation, `Error: ${errorText(error)}`);
-    }
+    return Sidecar.run(invocation, (sidecar) => runChecks(invocation, sidecar));
   },
 };
 
-async function runChecks(invocation: Invocation): Promise<number> {
-  const { terminal, flags } = invocation;
+async function runChecks({ terminal, flags }: Invocation, sidecar: Sidecar): Promise<number> {
   const { brokenFileText, readDefinitionFiles, SidecarChecks } =
     await import("@x/agent/services/internal");
   const log = (level: LogLevel, text: string): void =>
@@ -80,8 +70,8 @@ async function runChecks(invocation: Invocation): Promise<number> {
   if (services.length === 0) {
     return fail(terminal, `At least one service must be specified.\n\n${usage(checkCommand)}`);
   }
-  const checks = new SidecarChecks(services, { ...(await agentAddress(invocation)), log });
-  terminal.onHangUp?.(() => {
+  const checks = new SidecarChecks(services, { ...(await sidecar.readAccess()), log });
+  sidecar.onReload(() => {
     try {
       const { definitions, brokenFiles } = read();
       if (brokenFiles.length === 0) checks.reload(definitions);
@@ -90,6 +80,6 @@ async function runChecks(invocation: Invocation): Promise<number> {
       log("ERR", `Failed to reload: ${errorText(error)}`);
     }
   });
-  await checks.run(terminal.stop ?? terminal.interrupt);
+  await checks.run(sidecar.stop);
   return 0;
 }

@@ -2,8 +2,8 @@
 import { valueFlag } from "@x/agent/flags";
 import { connectionFlags } from "../agent-connection.ts";
 import { type Command, numberFlag, textFlag } from "../command.ts";
-import { datacenterFlag, untilInterrupt, withGatewayAgent } from "../gateway-connection.ts";
-import { writeLog } from "../terminal.ts";
+import { datacenterFlag } from "../datacenter-flag.ts";
+import { Sidecar } from "../sidecar.ts";
 
 const DEFAULT_PORT = 8653;
 
@@ -39,8 +39,10 @@ export const dnsCommand: Command = {
     ...connectionFlags,
   ],
   run: (invocation) =>
-    withGatewayAgent(invocation, async ({ agent, onFault }) => {
+    Sidecar.run(invocation, async (sidecar) => {
       const { terminal, flags } = invocation;
+      const { onWarning, onFault } = sidecar.loggers;
+      const { agent } = await sidecar.connect();
       const { parseDatacenter, parseListenAddress, startDnsServer } = await import("@x/gateway");
       const address = textFlag(flags, "dns-addr") || `127.0.0.1:${DEFAULT_PORT}`;
       const server = await startDnsServer({
@@ -51,14 +53,11 @@ export const dnsCommand: Command = {
         ttlSeconds: numberFlag(flags, "dns-ttl", 0) / 1_000,
         preferredTag: textFlag(flags, "dns-prefer"),
         onFault,
-        onWarning: (text) => writeLog(terminal, "WARN", `Warning: ${text}`),
+        onWarning: (text) => onWarning(`Warning: ${text}`),
       });
-      // Supervisors send SIGHUP to request a reload. Without a handler, it would kill the process.
-      terminal.onHangUp?.(() =>
-        terminal.writeOut("SIGHUP is ignored: there is nothing to reload\n"),
-      );
+      sidecar.onReload(() => terminal.writeOut("SIGHUP is ignored: there is nothing to reload\n"));
       terminal.writeOut(`DNS for ${server.domain} at ${server.address}\n`);
-      await untilInterrupt(terminal.stop ?? terminal.interrupt);
+      await sidecar.stopped();
       await server.close();
       return 0;
     }),

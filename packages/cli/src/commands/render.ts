@@ -5,12 +5,12 @@
 import { resolve } from "node:path";
 import { valueFlag } from "@x/agent/flags";
 import { DurationError, parseDuration } from "@x/agent/formats";
-import type { GatewayAgent, RemoteAgent, TemplateJob, TemplateRunnerOptions } from "@x/gateway";
-import { connectionFlags, errorText, fail } from "../agent-connection.ts";
+import type { GatewayAgent, RemoteAgent, TemplateJob } from "@x/gateway";
+import { connectionFlags, fail } from "../agent-connection.ts";
 import { booleanFlag, type Command, type Invocation, textFlag } from "../command.ts";
 import { sanitiseText } from "../format/sanitise.ts";
-import { untilInterrupt, withGatewayAgent } from "../gateway-connection.ts";
-import { type Terminal, writeLog } from "../terminal.ts";
+import { Sidecar } from "../sidecar.ts";
+import type { Terminal } from "../terminal.ts";
 import { usage } from "../usage.ts";
 
 const DEFAULT_WAIT = "500ms:5s";
@@ -58,30 +58,39 @@ export const renderCommand: Command = {
   ],
   async run(invocation) {
     const { terminal, flags } = invocation;
-    const templateFlags = flags.lists.get("template") ?? [];
-    if (templateFlags.length === 0) {
+    if ((flags.lists.get("template") ?? []).length === 0) {
       return fail(terminal, `At least one -template must be specified.\n\n${usage(renderCommand)}`);
     }
-    const isFollowing = !booleanFlag(flags, "once") && !booleanFlag(flags, "dry");
-    // Install the SIGHUP handler before connecting. Without a handler, a SIGHUP during a slow
-    // connection attempt would kill the process.
-    const hangUps = isFollowing ? new SighupLatch(terminal) : undefined;
-    let wait: Wait;
-    let jobs: readonly TemplateJob[];
-    try {
-      wait = parseWait(textFlag(flags, "wait") || DEFAULT_WAIT);
-      jobs = await openJobs(invocation, templateFlags);
-    } catch (error) {
-      return fail(terminal, `Error: ${errorText(error)}`);
-    }
-    const heartbeatId = textFlag(flags, "heartbeat");
-    return withGatewayAgent(invocation, ({ agent }) =>
-      booleanFlag(flags, "dry")
-        ? printAll(terminal, agent, jobs)
-        : writeAll(terminal, { agent, jobs, wait, heartbeatId }, hangUps),
-    );
+    return Sidecar.run(invocation, (sidecar) => render(invocation, sidecar), {
+      isDaemon: isDaemon(invocation),
+    });
   },
 };
+
+function isDaemon({ flags }: Invocation): boolean {
+  return !booleanFlag(flags, "once") && !booleanFlag(flags, "dry");
+}
+
+async function render(invocation: Invocation, sidecar: Sidecar): Promise<number> {
+  const { terminal, flags } = invocation;
+  const wait = parseWait(textFlag(flags, "wait") || DEFAULT_WAIT);
+  const jobs = await openJobs(invocation, sidecar);
+  const { agent } = await sidecar.connect();
+  if (booleanFlag(flags, "dry")) return printAll(terminal, agent, jobs);
+  const { TemplateRunner } = await import("@x/gateway");
+  const heartbeatId = textFlag(flags, "heartbeat");
+  const runner = new TemplateRunner({ agent, jobs, wait, heartbeatId, ...sidecar.loggers });
+  void sidecar.stopped().then(() => runner.close());
+  const succeeded = await runner.updateAll();
+  if (!isDaemon(invocation)) {
+    if (succeeded) return 0;
+    return runner.hasList ? 1 : failWithoutList(terminal, agent);
+  }
+  sidecar.onReload(() => runner.reload());
+  sidecar.loggers.report("Following the members; press Ctrl-C to exit");
+  await runner.follow();
+  return 0;
+}
 
 interface Wait {
   readonly minMs: number;
@@ -105,19 +114,20 @@ function parseWait(text: string): Wait {
 
 /** Loads all templates up front, before any output file is written. */
 async function openJobs(
-  { terminal, flags }: Invocation,
-  templateFlags: readonly string[],
+  invocation: Invocation,
+  { loggers }: Sidecar,
 ): Promise<readonly TemplateJob[]> {
+  const { flags } = invocation;
   const { parseTemplateSpec, TemplateJob } = await import("@x/gateway");
-  const check = textFlag(flags, "check");
-  const specs = templateFlags.map(parseTemplateSpec);
+  const options = { check: textFlag(flags, "check"), isDaemon: isDaemon(invocation), ...loggers };
+  const specs = (flags.lists.get("template") ?? []).map(parseTemplateSpec);
   const targets = specs.map(({ target }) => resolve(target));
   const duplicate = targets.find((target, index) => targets.indexOf(target) !== index);
   if (duplicate !== undefined)
     throw new RangeError(
       `two templates write to ${duplicate}: give each template its own output file`,
     );
-  return Promise.all(specs.map((spec) => TemplateJob.open(spec, { check, ...loggers(terminal) })));
+  return Promise.all(specs.map((spec) => TemplateJob.open(spec, options)));
 }
 
 async function printAll(
@@ -136,62 +146,6 @@ async function printAll(
   return 0;
 }
 
-/**
- * Renders the files and keeps them up to date until the command is stopped.
- *
- * @param hangUps - delivers SIGHUP, which triggers a reload. If `undefined`, the files are rendered
- *   only once.
- */
-async function writeAll(
-  terminal: Terminal,
-  options: TemplateRunnerOptions,
-  hangUps: SighupLatch | undefined,
-): Promise<number> {
-  const { TemplateRunner } = await import("@x/gateway");
-  const runner = new TemplateRunner({ ...options, ...loggers(terminal) });
-  void untilInterrupt(terminal.stop ?? terminal.interrupt).then(() => runner.close());
-  const succeeded = await runner.updateAll();
-  if (hangUps === undefined) {
-    if (succeeded) return 0;
-    return runner.hasList ? 1 : failWithoutList(terminal, options.agent);
-  }
-  hangUps.listen(() => runner.reload());
-  writeLog(terminal, "INFO", "Following the members; press Ctrl-C to exit");
-  await runner.follow();
-  return 0;
-}
-
-function loggers(
-  terminal: Terminal,
-): Record<"report" | "onWarning" | "onFault", (text: string) => void> {
-  return {
-    report: (text) => writeLog(terminal, "INFO", text),
-    onWarning: (text) => writeLog(terminal, "WARN", text),
-    onFault: (text) => writeLog(terminal, "ERR", text),
-  };
-}
-
 function failWithoutList(terminal: Terminal, { link }: GatewayAgent): number {
   return fail(terminal, `Error: files were not updated: ${link.fault}`);
-}
-
-/**
- * Remembers a SIGHUP that arrives before there is a listener, and delivers it once a listener is
- * registered.
- */
-class SighupLatch {
-  #isPending = false;
-  #listener: (() => void) | undefined;
-
-  constructor(terminal: Terminal) {
-    terminal.onHangUp?.(() => {
-      this.#isPending = true;
-      this.#listener?.();
-    });
-  }
-
-  listen(listener: () => void): void {
-    this.#listener = listener;
-    if (this.#isPending) listener();
-  }
 }

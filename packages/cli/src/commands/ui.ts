@@ -1,16 +1,11 @@
 /** Implements `serf ui`, a sidecar that serves the HTTP API and the dashboard for an agent. */
 import { valueFlag } from "@x/agent/flags";
-import { readSecret } from "@x/agent/formats/internal";
 import type { HttpSecretSources, ReloadableHttpServer } from "@x/gateway";
-import { connectionFlags, errorText } from "../agent-connection.ts";
+import { connectionFlags } from "../agent-connection.ts";
 import { type Command, type Invocation, textFlag } from "../command.ts";
-import {
-  datacenterFlag,
-  type GatewaySession,
-  untilInterrupt,
-  withGatewayAgent,
-} from "../gateway-connection.ts";
-import { writeLog } from "../terminal.ts";
+import { datacenterFlag } from "../datacenter-flag.ts";
+import { Sidecar } from "../sidecar.ts";
+import { readTokenFile } from "../token-file.ts";
 
 const DEFAULT_PORT = 8373;
 const CONSUL_PORT = 8500;
@@ -62,14 +57,20 @@ export const uiCommand: Command = {
     ...connectionFlags,
   ],
   run(invocation) {
-    if (invocation.flags.values.has("http-read-token")) invocation.terminal.hideWords();
-    return withGatewayAgent(invocation, (session) => serve(invocation, session));
+    const { terminal, flags } = invocation;
+    if (flags.values.has("http-read-token")) terminal.hideWords();
+    // Handle SIGHUP only if there are files to reload. Otherwise, keep the default behaviour, so
+    // that closing the terminal stops the command.
+    const handlesHangUp = ["http-read-token-file", "http-cert-file"].some(
+      (name) => textFlag(flags, name) !== "",
+    );
+    return Sidecar.run(invocation, (sidecar) => serve(invocation, sidecar), { handlesHangUp });
   },
 };
 
-async function serve(invocation: Invocation, session: GatewaySession): Promise<number> {
-  const { terminal, flags } = invocation;
-  const { agent, address, authKey, onFault } = session;
+async function serve({ terminal, flags }: Invocation, sidecar: Sidecar): Promise<number> {
+  const { report, onWarning, onFault } = sidecar.loggers;
+  const { agent, address, token } = await sidecar.connect();
   const { parseDatacenter, parseListenAddress, readHttpSecrets, startConsulApi, startHttpServer } =
     await import("@x/gateway");
   const names = flags.lists.get("http-name") ?? [];
@@ -83,48 +84,50 @@ async function serve(invocation: Invocation, session: GatewaySession): Promise<n
   const consulAddress = textFlag(flags, "consul-addr");
   const datacenter = parseDatacenter(textFlag(flags, "consul-datacenter"));
   const tokenFile = textFlag(flags, "services-token-file");
-  const options = {
-    agent,
-    token: authKey,
-    servicesToken: tokenFile && (await readSecret(`@${tokenFile}`, undefined, "token")),
-    ...(await readHttpSecrets(sources)),
-    isRpcPrivate: address.startsWith("unix:"),
-    names,
-    onFault,
-    onWarning: (text: string) => writeLog(terminal, "WARN", text),
+  const readServicesToken = async (): Promise<string> =>
+    tokenFile && readTokenFile(terminal, tokenFile);
+  const servers: ReloadableHttpServer[] = [];
+  const start = async (): Promise<void> => {
+    const options = {
+      agent,
+      token: token.current,
+      servicesToken: await readServicesToken(),
+      ...(await readHttpSecrets(sources)),
+      isRpcPrivate: address.startsWith("unix:"),
+      names,
+      onFault,
+      onWarning,
+    };
+    servers.push(
+      await startHttpServer({ ...options, listen: parseListenAddress(httpAddress, DEFAULT_PORT) }),
+    );
+    if (consulAddress === "") return;
+    const listen = parseListenAddress(consulAddress, CONSUL_PORT);
+    servers.push(await startConsulApi({ ...options, listen, datacenter }));
   };
-  const server = await startHttpServer({
-    ...options,
-    listen: parseListenAddress(httpAddress, DEFAULT_PORT),
-  });
-  let consul: ReloadableHttpServer | undefined;
-  const reload = async (): Promise<void> => {
-    try {
-      const settings = { names, ...(await readHttpSecrets(sources)) };
-      for (const each of [server, consul]) each?.reload(settings);
-      writeLog(terminal, "INFO", "Reloaded the files of the HTTP server");
-    } catch (error) {
-      onFault(`Failed to reload, so nothing has changed: ${errorText(error)}`);
-    }
+  const started = start();
+  // Each reload waits for the start and for earlier reloads, whose errors go to their own callers.
+  let lastChange = started;
+  const reload = (tokens?: { token: string; servicesToken: string }): Promise<void> => {
+    const apply = async (): Promise<void> => {
+      const settings = { names, ...tokens, ...(await readHttpSecrets(sources)) };
+      for (const server of servers) server.reload(settings);
+    };
+    return (lastChange = lastChange.then(apply, apply));
   };
-  // Handle SIGHUP only if there are files to reload. Otherwise, keep the default behaviour, so that
-  // closing the terminal stops the command.
-  if (sources.httpReadTokenFile !== "" || sources.httpCertFile !== "") {
-    let reloads = Promise.resolve();
-    terminal.onHangUp?.(() => {
-      reloads = reloads.then(reload);
-    });
-  }
+  // Reread the other secrets too. If they were rotated as well, their old values must not regain
+  // access to the agent.
+  token.onRotate = async (next) =>
+    reload({ token: next, servicesToken: await readServicesToken() });
   try {
-    if (consulAddress !== "") {
-      const listen = parseListenAddress(consulAddress, CONSUL_PORT);
-      consul = await startConsulApi({ ...options, listen, datacenter });
-    }
-    terminal.writeOut(`${server.url}ui/\n`);
+    await started;
+    sidecar.onReload(() => reload().then(() => report("Reloaded the files of the HTTP server")));
+    const [http, consul] = servers;
+    terminal.writeOut(`${http?.url}ui/\n`);
     if (consul !== undefined) terminal.writeOut(`Consul's API at ${consul.url}\n`);
-    await untilInterrupt(terminal.interrupt);
+    await sidecar.stopped();
     return 0;
   } finally {
-    await Promise.all([server.close(), consul?.close()]);
+    await Promise.all(servers.map((server) => server.close()));
   }
 }

@@ -1,5 +1,6 @@
 /** Opens RPC connections to an agent in another process. */
 import { connectRpc, type RpcClient } from "@x/agent/rpc-client";
+import type { TokenSource } from "@x/agent/rpc-client/internal";
 
 /** How long an agent may take to accept a connection, in milliseconds. */
 const CONNECT_TIMEOUT_MS = 5_000;
@@ -10,6 +11,8 @@ export interface RemoteAddress {
   readonly address: string;
   /** The agent's RPC token (`rpc_auth`), or an empty string if the agent has no token. */
   readonly authKey: string;
+  /** Takes precedence over `authKey`. @internal */
+  readonly token?: TokenSource;
 }
 
 /**
@@ -18,8 +21,25 @@ export interface RemoteAddress {
  * @throws {RpcError} if the connection fails or the agent rejects the token.
  */
 export function dialAgent(
-  { address, authKey }: RemoteAddress,
+  { address, authKey, token }: RemoteAddress,
   signal: AbortSignal | undefined,
 ): Promise<RpcClient> {
-  return connectRpc({ address, authKey, timeoutMs: CONNECT_TIMEOUT_MS, ...(signal && { signal }) });
+  return connectRpc({
+    address,
+    authKey: token?.current ?? authKey,
+    timeoutMs: CONNECT_TIMEOUT_MS,
+    signal,
+  });
+}
+
+/**
+ * Like `dialAgent`, but switches to a rotated token. Never use it on behalf of a client: a request
+ * that was admitted with the old token would be executed with the new one.
+ */
+export function dialWithRotation(remote: RemoteAddress, signal: AbortSignal): Promise<RpcClient> {
+  const { address, token } = remote;
+  return (
+    token?.connect((authKey) => dialAgent({ address, authKey }, signal)) ??
+    dialAgent(remote, signal)
+  );
 }

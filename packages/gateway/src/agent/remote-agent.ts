@@ -38,7 +38,7 @@ import { LogFeeds } from "./log-feeds.ts";
 import { queryTargets } from "./member-filter.ts";
 import { RemoteAnswers } from "./remote-query-answers.ts";
 import { RemoteEventSender } from "./remote-event-sender.ts";
-import { dialAgent, type RemoteAddress } from "./remote-address.ts";
+import { dialAgent, dialWithRotation, type RemoteAddress } from "./remote-address.ts";
 import { followRemoteLog } from "./remote-log.ts";
 import { listedMembers } from "./list-state-policy.ts";
 
@@ -102,7 +102,7 @@ export class RemoteAgent implements ClusterAgent {
     this.events = new RecordFeed(Date.now() * 1_000);
     this.#logs = new LogFeeds((level, feed) => followRemoteLog(remote, level, feed));
     this.#replicator = new CatalogueReplicator({
-      dial: (signal) => dialAgent(remote, signal),
+      dial: (signal) => dialWithRotation(remote, signal),
       warn: (text) => (remote.onWarning ?? remote.onChange)?.(text),
       onOpen: (connection) => this.#follow(connection),
       onLink: ({ isAnswering, fault }, { isLost }) => {

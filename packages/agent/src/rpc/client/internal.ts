@@ -13,3 +13,4 @@ export {
   type Permission,
 } from "../commands/calls.ts";
 export { hasReachedNoPeer } from "../../readiness.ts";
+export type { TokenSource } from "./token-source.ts";

@@ -30,6 +30,7 @@ import type { LogLevel } from "../../log/log-level.ts";
 import { connectRpc } from "../../rpc/client/connect-rpc.ts";
 import type { RpcClient } from "../../rpc/client/rpc-client.ts";
 import { RpcError } from "../../rpc/client/rpc-error.ts";
+import type { TokenSource } from "../../rpc/client/token-source.ts";
 import type { AskCluster } from "../../rpc/client/check-output-query.ts";
 import { definitionWarnings } from "../checks/definition-warnings.ts";
 import { RunningCheck } from "../checks/running-check.ts";
@@ -51,6 +52,8 @@ const DOCUMENT_TAKEN =
 export interface RemoteChecksOptions {
   readonly address: string;
   readonly authKey: string;
+  /** Takes precedence over `authKey`. @internal */
+  readonly token?: TokenSource;
   readonly log: (level: LogLevel, text: string) => void;
 }
 
@@ -86,13 +89,12 @@ export class SidecarChecks {
   constructor(definitions: Definitions, options: RemoteChecksOptions) {
     this.#options = options;
     this.#definitions = withoutTtl(definitions);
-    const environment = rpcEnvironment(options.address, options.authKey);
     this.#driver = new MemberDriver(newMember(), {
       log: options.log,
       onChange: (_, before) => {
         if (this.#driver.state.tags !== before.tags) this.#wake();
       },
-      environment: () => environment,
+      environment: () => rpcEnvironment(options.address, options.token?.current ?? options.authKey),
       loadChecks: () => ({ RunningCheck, definitionWarnings }),
     });
   }
@@ -306,8 +308,9 @@ export class SidecarChecks {
   }
 
   #connect(signal: AbortSignal): Promise<RpcClient> {
-    const { address, authKey } = this.#options;
-    return connectRpc({ address, authKey, signal });
+    const { address, authKey, token } = this.#options;
+    const dial = (key: string): Promise<RpcClient> => connectRpc({ address, authKey: key, signal });
+    return token?.connect(dial) ?? dial(authKey);
   }
 
   /** Sleeps for one poll interval, or until a state change or reload. */

@@ -36,16 +36,20 @@ export interface HttpServer {
   close(): Promise<void>;
 }
 
-/** A running server whose allowed host names, read token and certificate can be replaced. */
+/** A running server whose allowed host names, tokens and certificate can be replaced. */
 export interface ReloadableHttpServer extends HttpServer {
   /**
-   * Applies new settings. If the read token changes, the connections that used the old read token
-   * are closed. Other connections stay open.
+   * Applies new settings. If a token changes, the connections that used the old token are closed.
+   * Other connections stay open. `token` and `servicesToken` keep their values if omitted.
    *
    * @throws {RangeError} if the tokens or certificate dates are invalid, or if HTTPS would be
    * turned on or off. The old settings then remain in effect.
    */
-  reload(settings: HttpSecrets & Pick<AccessRules, "names">): void;
+  reload(
+    settings: HttpSecrets &
+      Pick<AccessRules, "names"> &
+      Partial<Pick<Tokens, "token" | "servicesToken">>,
+  ): void;
 }
 
 /**
@@ -91,8 +95,8 @@ export async function serveHttp(
   app: ServedApp,
   options: Pick<ServerOptions, keyof Tokens | "listen" | "tls">,
 ): Promise<ReloadableHttpServer> {
-  const { listen, token, servicesToken, tls, isRpcPrivate = false } = options;
-  let { readToken = "" } = options;
+  const { listen, tls, isRpcPrivate = false } = options;
+  let { token, servicesToken = "", readToken = "" } = options;
   checkHttpAccess(options);
   const { gate } = app;
   const connections = new Connections(gate.limits);
@@ -120,8 +124,13 @@ export async function serveHttp(
   const shown = isIP(listen.host) === 0 && listen.isLoopback ? listen.host : address;
   return {
     url: `${tls === undefined ? "http" : "https"}://${joinHostPort(shown, port)}/`,
-    reload({ names, readToken: nextToken = "", tls: nextTls }) {
-      checkHttpAccess({ listen, token, servicesToken, readToken: nextToken });
+    reload({ names, tls: nextTls, ...given }) {
+      const next = {
+        token: given.token ?? token,
+        servicesToken: given.servicesToken ?? servicesToken,
+        readToken: given.readToken ?? "",
+      };
+      checkHttpAccess({ listen, ...next });
       if ((nextTls === undefined) !== (tls === undefined)) {
         throw new RangeError("turning HTTPS on or off needs a restart");
       }
@@ -129,11 +138,16 @@ export async function serveHttp(
         checkCertificateDates(nextTls);
         certificate?.replace(nextTls);
       }
-      gate.changeRules({ names, token, servicesToken, readToken: nextToken, isRpcPrivate });
-      for (const connection of nextToken === readToken ? [] : connections) {
-        if (connection.role === "reader") connection.destroy();
+      gate.changeRules({ names, ...next, isRpcPrivate });
+      const revokedRoles = [
+        next.token !== token && "operator",
+        next.servicesToken !== servicesToken && "service",
+        next.readToken !== readToken && "reader",
+      ];
+      for (const connection of connections) {
+        if (revokedRoles.some((role) => role === connection.role)) connection.destroy();
       }
-      readToken = nextToken;
+      ({ token, servicesToken, readToken } = next);
     },
     close() {
       certificate?.close();

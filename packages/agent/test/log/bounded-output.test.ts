@@ -2,7 +2,7 @@ import { once } from "node:events";
 import { PassThrough } from "node:stream";
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { describe, expect, it } from "vitest";
-import { BoundedOutput, OUTPUT_BYTES_LIMIT } from "../src/bounded-output.ts";
+import { BoundedOutput, OUTPUT_BYTES_LIMIT } from "../../src/log/bounded-output.ts";
 
 const line = `${"x".repeat(1_023)}\n`;
 

@@ -1,10 +1,10 @@
 /**
- * A bounded write buffer for the agent's standard output or standard error.
+ * A bounded write buffer for a daemon's standard output or standard error.
  *
  * Node buffers writes to a pipe or socket in memory. Without a limit, that buffer would keep
  * growing if the reader, such as a pager or log collector, stalled. Writes to files and terminals
  * are synchronous, so they do not pile up. However, this means that pausing a terminal with Ctrl-S
- * blocks the agent.
+ * blocks the daemon.
  *
  * Source: Node's documentation, "A note on process I/O".
  */
@@ -18,7 +18,7 @@ export interface OutputStream {
   on(event: "error", listener: () => void): unknown;
 }
 
-/** Writes lines to a stream, and keeps the agent running if the reader stalls or exits. */
+/** Writes lines to a stream, and keeps the daemon running if the reader stalls or exits. */
 export class BoundedOutput {
   readonly #stream: OutputStream;
   readonly #onLoss: (lineCount: number) => void;

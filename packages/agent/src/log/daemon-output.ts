@@ -1,0 +1,42 @@
+/**
+ * The standard output and standard error of the agent and its sidecars. A daemon's work matters
+ * more than its log, so output that cannot be written is dropped.
+ */
+import { BoundedOutput } from "./bounded-output.ts";
+
+/** The maximum time to wait for buffered output to be written before exiting. */
+const FLUSH_TIMEOUT_MS = 5_000;
+
+/** The output streams of a process. */
+export interface ProcessOutput {
+  readonly writeOut: (text: string) => void;
+  readonly writeErr: (text: string) => void;
+  /** Flushes the output before the process exits. */
+  readonly written: () => Promise<void>;
+}
+
+/**
+ * Creates output streams that survive a closed pipe, a stalled reader and a full disk.
+ *
+ * @param reportLoss - receives a message about dropped lines once a slow reader has caught up.
+ */
+export function daemonOutput(reportLoss: (text: string) => void): ProcessOutput {
+  const opened: { stdout?: BoundedOutput; stderr?: BoundedOutput } = {};
+  const open = (name: "stdout" | "stderr"): BoundedOutput =>
+    (opened[name] ??= new BoundedOutput(process[name], (count) =>
+      reportLoss(`The reader of ${name} was too slow: ${count} lines were dropped`),
+    ));
+  process.on("exit", () => opened.stdout?.flush());
+  return {
+    writeOut: (text) => open("stdout").write(text),
+    writeErr(text) {
+      // Flush standard output first, so that a terminal shows both streams in order.
+      opened.stdout?.flush();
+      open("stderr").write(text);
+      open("stderr").flush();
+    },
+    async written() {
+      await Promise.all(Object.values(opened).map((each) => each.written(FLUSH_TIMEOUT_MS)));
+    },
+  };
+}
