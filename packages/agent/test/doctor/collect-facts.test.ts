@@ -13,11 +13,13 @@ afterEach(() => agents.close());
 /**
  * Runs the doctor on an agent with one simulated peer. During the first connectivity test, the peer
  * opens its TCP port ("starts") or closes it ("stops"). With "blocks TCP", the port stays closed
- * while UDP works.
+ * while UDP works. With "joins", such a peer joins during the first test.
  *
  * @returns the kinds of the findings.
  */
-async function findingsIfOther(change: "starts" | "stops" | "blocks TCP"): Promise<string[]> {
+async function findingsIfOther(
+  change: "starts" | "stops" | "blocks TCP" | "joins",
+): Promise<string[]> {
   const { agent, port: ownPort } = await agents.start("own");
   const { serf } = agent;
   const port = await freePort();
@@ -27,13 +29,14 @@ async function findingsIfOther(change: "starts" | "stops" | "blocks TCP"): Promi
   if (change === "stops") await listen();
   const place = { address: "127.0.0.1", status: "alive", tags: {} };
   const udp: UdpState = change === "stops" ? "lost" : "works";
+  let hasJoined = change !== "joins";
   const examination = await examine({
     isHere: true,
     process: undefined,
     ask: ({ name, payload, timeoutMs }) => serf.query(name, payload, { timeoutMs, ack: true }),
     members: async () => [
       { ...place, name: "own", port: ownPort },
-      { ...place, name: "other", port },
+      ...(hasJoined ? [{ ...place, name: "other", port }] : []),
     ],
     stats: async () => agent.backend.stats(),
     followServices: () => followServices(serf),
@@ -41,6 +44,7 @@ async function findingsIfOther(change: "starts" | "stops" | "blocks TCP"): Promi
     log: () => [],
     async testPaths({ contacts }) {
       await contacts;
+      hasJoined = true;
       if (change === "starts" && !server.listening) await listen();
       if (change === "stops") server.close();
       return { paths: new Map([["other", { udp }]]), unchecked: [] };
@@ -54,6 +58,7 @@ describe("an examination during which another agent restarts", () => {
     ["starts", []],
     ["stops", ["unreachable-address"]],
     ["blocks TCP", ["tcp-blocked"]],
+    ["joins", ["tcp-blocked"]],
   ] as const)("blames a firewall only if there is one: the peer %s", async (change, kinds) => {
     expect(await findingsIfOther(change)).toEqual(kinds);
   });

@@ -242,6 +242,51 @@ describe("address diagnosis", () => {
     expect(brief({ paths: [path(docker), path(c)] })).toEqual([]);
   });
 
+  it.each([
+    ["10.0.2.15", "10.0.0.3", "private-address"],
+    ["10.0.2.41", "10.0.0.3", "unreachable-address"],
+    ["172.17.4.9", "172.17.4.10", "unreachable-address"],
+  ])(
+    "reports a failed member at %s, beside a healthy one at %s, as %s",
+    (failed, healthy, kind) => {
+      const paths = [
+        path({ ...b, address: failed, status: "failed" }, { tcp: "unanswered", udp: "lost" }),
+        path({ ...c, address: healthy }),
+      ];
+
+      expect(find({ paths })).toMatchObject([{ kind }]);
+    },
+  );
+
+  it("lists a member that accepts TCP connections without serving them as not checked", () => {
+    expect(diagnosis({ paths: onlyB({ tcp: "silent" }) })).toMatchObject({
+      findings: [],
+      unchecked: [expect.stringMatching(/^TCP connections to b,/)],
+    });
+  });
+
+  it("reports a rejected agent even if many later ones have joined since", () => {
+    const rejected = (address: string): string =>
+      `[ERR] memberlist: failed to receive: No installed keys could decrypt the message from=${address}:40000`;
+    const repaired = [11, 12, 13, 14, 15].flatMap((number) => [
+      rejected(`10.0.0.${number}`),
+      `[INFO] serf: EventMemberJoin: web-${number} 10.0.0.${number}`,
+    ]);
+
+    expect(find(logOf(rejected("10.0.0.9"), ...repaired))).toMatchObject([
+      { kind: "other-key", member: "an agent at 10.0.0.9" },
+    ]);
+  });
+
+  it("suggests a firewall rule even if the known chains belong to the other IP family", () => {
+    const chains = [{ family: "ip6", table: "filter", name: "INPUT", hook: "input" }] as const;
+    const paths = onlyB({ udp: "inward-lost", tcp: "unanswered", worksWithOthers: true });
+
+    expect(brief({ paths, network: { ...network, chains } })).toEqual([
+      "not-heard b: nft insert rule inet filter input ip saddr 10.0.0.2 accept",
+    ]);
+  });
+
   it("reports a wrong local address once, but accepts a working NAT address", () => {
     const moved = {
       ...network,

@@ -172,6 +172,20 @@ describe("the doctor in a running agent", () => {
     expect((await diagnose(client)).findings).toMatchObject([{ kind: "clock-jump" }]);
   });
 
+  it.each([
+    ["connects back", 1_400, []],
+    ["sends a datagram instead", 8_000, [expect.stringMatching(/^Inbound TCP/)]],
+  ])(
+    "counts inbound TCP as tested only after a connection: the peer %s",
+    async (_, packetSizeBytes, unchecked) => {
+      const seed = await agents.start("seed", { packetSizeBytes });
+      await using client = await clientOf(await agents.start("own", { startJoin: [seed.address] }));
+      await until("the seed knows both", () => seed.alive().length === 2);
+
+      expect(await diagnose(client)).toMatchObject({ findings: [], unchecked });
+    },
+  );
+
   it("returns its error to the client, and leaves the agent running", async () => {
     const old = await agents.start("old", { protocol: 3 });
     await using client = await clientOf(old);

@@ -45,18 +45,17 @@ const CLOCKS = ["member_time", "event_time", "query_time"];
  */
 export async function examine(doctorTarget: DoctorTarget): Promise<Examination> {
   const first = await examineOnce(doctorTarget);
-  // If a member restarted or rejoined during the tests, run them again to see whether it has
-  // recovered.
+  // If a member joined or restarted during the tests, run them again to get results for it.
   const { examination, returned } =
     first.returned.length === 0 ? first : await examineOnce(doctorTarget);
   if (returned.length === 0) return examination;
-  const note = `Connectivity to ${formatNameList(returned)}, which stopped or restarted during the tests. Run serf doctor again.`;
+  const note = `Connectivity to ${formatNameList(returned)}, which joined, stopped or restarted during the tests. Run serf doctor again.`;
   return { ...examination, unchecked: [...examination.unchecked, note] };
 }
 
 /**
  * Runs all tests once. If a member stops, restarts or rejoins during the tests, its results are
- * discarded and its name is listed in `returned`.
+ * discarded and its name is listed in `returned`, as is the name of a member that joins.
  */
 async function examineOnce(
   doctorTarget: DoctorTarget,
@@ -129,7 +128,9 @@ async function examineOnce(
   const returned = changed
     .map(({ member }) => member.name)
     .filter((name) => restarted.has(name) || now.get(name)?.status === "alive");
-  return { examination, returned };
+  const seen = new Set([...before, ...paths.map(({ member }) => member)].map(({ name }) => name));
+  const joined = members.filter((member) => isLiving(member) && !seen.has(member.name));
+  return { examination, returned: [...returned, ...joined.map(({ name }) => name)] };
 }
 
 /** Tests UDP and TCP connectivity to the other members. This is the slow part of an examination. */

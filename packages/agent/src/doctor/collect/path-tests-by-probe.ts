@@ -42,6 +42,8 @@ const INDIRECT_ATTEMPTS = 3;
 const STREAM_BYTES = 4_000;
 /** The maximum number of members that are asked to connect back. One success is enough. */
 const DIAL_BACK_LIMIT = 8;
+const INBOUND_TCP_UNCHECKED =
+  "Inbound TCP connections: the tested members are unreachable or, like HashiCorp Serf, cannot be asked to connect to this agent. Run serf doctor on another member.";
 const HANDSHAKE: Probe = { path: "handshake", timeoutsMs: [3_000] };
 const KEY_FAILURE = new RegExp(`^(?:malformed|remote-error): .*(?:${KEY_ERRORS})`);
 
@@ -111,7 +113,7 @@ export async function probePaths(
   const callers = living.filter(answers);
   const [clear, lossy] = [callers.filter((name) => !isLossy(name)), callers.filter(isLossy)];
   const testDialBack = (names: readonly string[]): Promise<boolean | undefined> =>
-    testInboundTcp(probe, programs, names.slice(0, DIAL_BACK_LIMIT), inward);
+    testInboundTcp({ probe, acceptedCount }, programs, names.slice(0, DIAL_BACK_LIMIT), inward);
   let acceptsTcp = await testDialBack(clear);
   if (acceptsTcp === undefined && lossy.length > 0 && acceptedCount() === acceptedBefore) {
     // The inbound TCP test was inconclusive, so repeat it with the members whose paths may drop
@@ -135,13 +137,15 @@ export async function probePaths(
   ];
   const why =
     "the test request did not get through. If large TCP messages are also lost on that path, correct its MTU";
+  const unchecked =
+    untested.length === 0 ? [] : [`Large packets from ${formatNameList(untested)}: ${why}.`];
+  if (acceptsTcp === undefined && living.length > 0) unchecked.push(INBOUND_TCP_UNCHECKED);
   return {
     paths,
     acceptsTcp,
     areStreamsLost,
     canShrinkPackets: alive.every((name) => known?.get(name)?.packetSizeBytes !== undefined),
-    unchecked:
-      untested.length === 0 ? [] : [`Large packets from ${formatNameList(untested)}: ${why}.`],
+    unchecked,
   };
 }
 
@@ -178,25 +182,31 @@ function refusalOf(failure: string): UdpPath["refusal"] {
  * Tests whether peers can open TCP connections to this agent. Each peer is asked for a response
  * that is too large for a datagram, which this implementation sends over TCP.
  *
- * HashiCorp Serf sends a fragmented datagram instead, which proves nothing about TCP. If some peers
- * do not respond, the function therefore queries which implementation each peer runs, and ignores
- * those that report none, such as HashiCorp Serf.
+ * HashiCorp Serf and members with a large `packet_size` send a datagram instead, which proves
+ * nothing about TCP. If all peers respond, the agent must therefore also have accepted a connection.
+ * Otherwise, the function queries which implementation each peer runs, and considers only the peers
+ * that use TCP.
  *
  * @param relaying - the peers that responded when asked for a small response. A missing response
  *   counts as a failure only for these peers.
  * @returns `undefined` if the test is inconclusive.
  */
 async function testInboundTcp(
-  probe: Prober,
+  { probe, acceptedCount }: Pick<ProbeParts, "probe" | "acceptedCount">,
   programs: Programs,
   names: readonly string[],
   relaying: ReadonlyMap<string, unknown>,
 ): Promise<boolean | undefined> {
+  const acceptedBefore = acceptedCount();
   const passed = await probe(names, { path: "inward", packetBytes: STREAM_BYTES });
   const silent = names.filter((name) => relaying.has(name) && !passed.has(name));
-  if (silent.length === 0) return passed.size > 0 ? true : undefined;
+  if (silent.length === 0)
+    return passed.size > 0 && acceptedCount() > acceptedBefore ? true : undefined;
   const known = await programs();
-  const isOurs = (name: string): boolean => known.get(name)?.program !== undefined;
-  if ([...passed.keys()].some(isOurs)) return true;
-  return silent.some(isOurs) ? false : undefined;
+  const usesTcp = (name: string): boolean => {
+    const { program, packetSizeBytes = 0 } = known.get(name) ?? {};
+    return program !== undefined && packetSizeBytes < STREAM_BYTES;
+  };
+  if ([...passed.keys()].some(usesTcp)) return true;
+  return silent.some(usesTcp) ? false : undefined;
 }

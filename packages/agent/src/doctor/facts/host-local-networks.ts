@@ -7,7 +7,8 @@ const HOST_LOCAL_NETWORKS: readonly (readonly [name: string, addresses: RegExp])
   ["the loopback network", /^(?:127\.|::1$)/],
   ["Docker's default bridge network", /^172\.17\./],
   ["a link-local network", /^(?:169\.254\.|fe80:)/],
-  ["a virtual machine's NAT network", /^10\.0\.2\./],
+  // Match only the default guest addresses, because 10.0.2.0/24 is also a common cloud subnet.
+  ["a virtual machine's NAT network", /^10\.0\.2\.(?:15|100)$/],
   ["libvirt's default network", /^192\.168\.122\./],
 ];
 

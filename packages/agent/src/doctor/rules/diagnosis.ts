@@ -11,7 +11,12 @@ import { keyFindings } from "./key-findings.ts";
 import { logFindings } from "./log-findings.ts";
 import { memberFindings } from "./member-findings.ts";
 import { findMisleadingAddresses } from "./misleading-address-finding.ts";
-import { healthFindings, networkFindings, localNetworkFindings } from "./network-findings.ts";
+import {
+  connectionNotes,
+  healthFindings,
+  networkFindings,
+  localNetworkFindings,
+} from "./network-findings.ts";
 import {
   singleMemberNotes,
   clockFindings,
@@ -64,6 +69,7 @@ export function diagnosisOf(examination: Examination, rpcAddress?: string): Diag
         ? []
         : singleMemberNotes(examination, serf)),
       ...documentNotes(examination),
+      ...connectionNotes(examination),
       ...examination.unchecked,
       ...(host?.unchecked ?? [HOST_UNCHECKED]),
     ],

@@ -128,13 +128,14 @@ export function logFindings(examination: Examination): readonly Finding[] {
       const groups = match?.slice(1).filter((group) => group !== undefined);
       if (groups !== undefined) last.set(groups[0] ?? "", [index, groups]);
     }
-    return [...last.values()].slice(-SUBJECT_LIMIT).flatMap(([index, groups]): Finding[] => {
+    const findings = [...last.values()].flatMap(([index, groups]): Finding[] => {
       // Pass only the later log lines, so that the rule can check whether the problem was resolved.
       const found = finding(groups, { ...examination, log: log.slice(index + 1) });
       const { ageSeconds = 0, text = "" } = log[index] ?? {};
       const evidence = `${ageSeconds} s ago, the agent logged ${quoted(text)}.`;
       return found === undefined ? [] : [{ ...found, evidence, quotesLog: true }];
     });
+    return findings.slice(-SUBJECT_LIMIT);
   });
 }
 

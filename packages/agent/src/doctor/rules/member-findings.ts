@@ -251,7 +251,10 @@ function addressFinding(
   ).length;
   const isFound = real !== undefined && further.length === 0 && silentCount === 1;
   const network = hostLocalNetworkOf(address);
-  const isPrivate = network !== undefined && network !== hostLocalNetworkOf(self.address);
+  const reachable = examination.paths.flatMap((each) => (each.udp === "works" ? each.member : []));
+  const isPrivate =
+    network !== undefined &&
+    [self, ...reachable].every((each) => hostLocalNetworkOf(each.address) !== network);
   if (!isFound && !isPrivate) return undefined;
   return {
     kind: isPrivate ? "private-address" : "unreachable-address",

@@ -6,7 +6,7 @@
 import { PACKET_BYTES } from "../../config/settings/network.ts";
 import { type Examination, isLiving, type Path } from "../facts/examination.ts";
 import { isSendingForbidden } from "../facts/log-parser.ts";
-import { shellWord } from "../facts/quoting.ts";
+import { formatNameList, shellWord } from "../facts/quoting.ts";
 import type { Finding } from "./finding.ts";
 import { type Group, groupOf, groupsOf } from "./member-findings.ts";
 import { openFirewall, type FirewallOpening, remedy, restartWith } from "./remedies.ts";
@@ -143,6 +143,17 @@ export function networkFindings(
 export function localNetworkFindings(examination: Examination): readonly Finding[] {
   const evidence = "Members were asked to connect to this agent, and none could.";
   return examination.acceptsTcp === false ? [localLoss(examination, NO_TCP_IN, evidence)] : [];
+}
+
+/** Returns a note about the members whose TCP test was inconclusive although UDP works. */
+export function connectionNotes({ paths }: Examination): readonly string[] {
+  const names = paths
+    .filter(({ member, tcp, udp }) => isLiving(member) && udp === "works" && tcp === "silent")
+    .map(({ member }) => member.name);
+  if (names.length === 0) return [];
+  return [
+    `TCP connections to ${formatNameList(names)}, and large packets from there: the test connection was accepted, but not served. Check for a proxy or an overloaded agent.`,
+  ];
 }
 
 /**

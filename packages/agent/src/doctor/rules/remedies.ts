@@ -73,13 +73,12 @@ export function openFirewall(
   openings: readonly FirewallOpening[],
   chains: readonly FirewallChain[] = [],
 ): readonly string[] {
-  const isKnown = chains.some((chain) => openings.some(({ hook }) => hook === chain.hook));
-  return openings.flatMap(({ hook, protocol, field, value }) =>
+  const isKnown = openings.some((opening) => chains.some((chain) => filters(chain, opening)));
+  return openings.flatMap((opening) =>
     (isKnown ? chains : DEFAULT_CHAINS)
-      // An IPv4 table rejects IPv6 addresses, and vice versa.
-      .filter(({ family }) => field !== "saddr" || family === "inet" || family === protocol)
-      .filter((chain) => chain.hook === hook)
+      .filter((chain) => filters(chain, opening))
       .map(({ family, table, name }) => {
+        const { hook, protocol, field, value } = opening;
         // Use iptables for the chains that iptables manages. If nft added the rule instead,
         // iptables might be unable to parse the chain afterwards.
         if (name === hook.toUpperCase() && family !== "inet") {
@@ -90,6 +89,12 @@ export function openFirewall(
         return `nft insert rule ${family} ${shellWord(table)} ${shellWord(name)} ${protocol} ${field} ${value} accept`;
       }),
   );
+}
+
+function filters({ family, hook }: FirewallChain, opening: FirewallOpening): boolean {
+  // An IPv4 table rejects IPv6 addresses, and vice versa.
+  const fitsFamily = opening.field !== "saddr" || family === "inet" || family === opening.protocol;
+  return hook === opening.hook && fitsFamily;
 }
 
 /**
