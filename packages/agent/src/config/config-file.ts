@@ -3,7 +3,7 @@
  *
  * Source: agent specification §2 and its table of error messages.
  */
-import { readdirSync, statSync } from "node:fs";
+import { lstatSync, readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
 import {
   errnoText,
@@ -72,7 +72,7 @@ export function readConfigFiles(
       try {
         decoded = readTextFile(file);
       } catch (error) {
-        report(`Error reading '${file}': open ${file}: ${errnoText(error)}`);
+        report(readFault(file, error));
         continue;
       }
       if (decoded.invalidLine !== undefined) {
@@ -163,9 +163,26 @@ function filesAt(path: string, faults: string[]): readonly string[] {
       .filter((name) => name.endsWith(".json") || HCL_FILE.test(name))
       .sort((left, right) => Buffer.compare(Buffer.from(left), Buffer.from(right)))
       .map((name) => join(path, name))
-      .filter((file) => HCL_FILE.test(file) || !statSync(file).isDirectory());
+      .filter((file) => HCL_FILE.test(file) || !isDirectory(file));
   } catch (error) {
-    faults.push(`Error reading '${path}': open ${path}: ${errnoText(error)}`);
+    faults.push(readFault(path, error));
     return [];
   }
+}
+
+function isDirectory(path: string): boolean {
+  try {
+    return statSync(path).isDirectory();
+  } catch {
+    // Reading the entry as a file fails in the same way, and reports the error under its own name.
+    return false;
+  }
+}
+
+function readFault(path: string, error: unknown): string {
+  const isDangling =
+    (error as NodeJS.ErrnoException).code === "ENOENT" &&
+    lstatSync(path, { throwIfNoEntry: false })?.isSymbolicLink() === true;
+  const advice = isDangling ? ". It is a dangling symbolic link: remove or repair it" : "";
+  return `Error reading '${path}': open ${path}: ${errnoText(error)}${advice}`;
 }

@@ -119,10 +119,11 @@ export function readHclEntries(
  */
 export function rejectedEntries(
   optional: readonly OptionalEntry[],
-  config: Pick<CompleteAgentConfig, "tags" | "protocol" | "services"> & EntryRestrictions,
+  config: Pick<CompleteAgentConfig, "tags" | "role" | "protocol" | "services"> & EntryRestrictions,
   found: { readonly notices: string[]; readonly brokenFiles: BrokenFile[] },
 ): ReadonlySet<ServiceEntry> {
-  const { tags, protocol, refusesTtl = false } = config;
+  const { role, protocol, refusesTtl = false } = config;
+  const tags = role === "" ? config.tags : { ...config.tags, role };
   const errorsOf = (services: readonly unknown[]): readonly string[] => {
     const start = { kind: "start", tags, services } as const;
     const { state, faults = [] } = applyChange(
@@ -145,7 +146,10 @@ export function rejectedEntries(
     group.map(({ entry }) => entry);
   const rejected = new Set<ServiceEntry>();
   if (errorsOf([...config.services, ...entriesOf(optional)]).length === 0) return rejected;
-  const accepted = errorsOf(config.services).length === 0 ? [...config.services] : [];
+  // A required check is invalid on its own if its service is in `optional`.
+  const instances = config.services.filter((entry) => !isCheck({ entry }));
+  const accepted =
+    [[...config.services], instances].find((list) => errorsOf(list).length === 0) ?? [];
   for (const group of groupByInstance(optional)) {
     const faults = errorsOf([...accepted, ...entriesOf(group)]);
     if (faults.length === 0) accepted.push(...entriesOf(group));
@@ -189,6 +193,6 @@ function groupByInstance(
   return groups;
 }
 
-function isCheck({ entry }: OptionalEntry): boolean {
+function isCheck({ entry }: Pick<OptionalEntry, "entry">): boolean {
   return valueUnder("check", entry) !== undefined;
 }

@@ -21,6 +21,8 @@ const USER_INFO = /(?<=:\/\/)(?:[^\s/"]*|[^\s/":]*:(?!\d*\/)[^\s"]*)(?=@)/g;
  * Matches the query string of a URL or path. Group 1 captures the last path segment and the `?`.
  */
 const QUERY = /(\/[^\s/?"']*\?)[^\s"']+/g;
+/** Matches a service in the form `NAME:PORT:/PATH`. */
+const SHORTHAND_WITH_PATH = /^\s*[\w.-]+:\d+:\//;
 /** Matches the service definition keys whose values may be credentials. */
 const SECRET_SERVICE_KEY = /^(?:header|body|token)$/i;
 
@@ -48,7 +50,10 @@ function shownValue({ isSecret, kind }: Setting, value: unknown): JsonValue {
   if (kind === "duration") return exactDuration(Number(value));
   return mapJsonValues(value, (key, item) => {
     if (kind === "items" && SECRET_SERVICE_KEY.test(key)) return mapJsonValues(item, redactString);
-    return typeof item === "string" ? redactUrls(item) : item;
+    if (typeof item !== "string") return item;
+    // The URL of a check fills the whole string, so a space or a quote does not end it.
+    const isWholeUrl = kind === "items" && (/^http$/i.test(key) || SHORTHAND_WITH_PATH.test(item));
+    return redactUrls(isWholeUrl ? item.trim().replaceAll(/[\s"']/g, percentEncoded) : item);
   });
 }
 
@@ -58,6 +63,10 @@ function mapJsonValues(
   rewrite: (key: string, item: unknown) => unknown,
 ): JsonValue {
   return JSON.parse(JSON.stringify(value), rewrite) as JsonValue;
+}
+
+function percentEncoded(character: string): string {
+  return character === "'" ? "%27" : encodeURIComponent(character);
 }
 
 function redactString(_key: string, item: unknown): unknown {

@@ -80,7 +80,7 @@ function bracketAdvice(text: string): string {
   const lastColon = text.lastIndexOf(":");
   const [host, port] = [text.slice(0, lastColon), text.slice(lastColon + 1)];
   const forms = [
-    ...(isIPv6(host) ? [`[${host}]:${port}`] : []),
+    ...(isIPv6(host) && (/^\d+$/.test(port) || !isIPv6(text)) ? [`[${host}]:${port}`] : []),
     ...(isIPv6(text) ? [`[${text}]`] : []),
   ];
   return forms.length === 0 ? "" : `: use ${forms.join(" or ")}`;

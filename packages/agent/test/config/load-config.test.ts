@@ -1,4 +1,4 @@
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
@@ -385,6 +385,47 @@ describe("loadConfig (agent specification §1, §2)", () => {
       `Invalid bind address: address ::1: too many colons in address: use [::1] (key 'bind' in '${good}')`,
       "Unknown profile: x. Valid profiles are: [lan wan local] (flag -profile)",
     ]);
+  });
+
+  it.skipIf(process.platform === "win32")(
+    "names a broken link in a directory, and still checks the other files",
+    () => {
+      const [lock, loop] = [join(tempRoot, ".#web.json"), join(tempRoot, "loop.json")];
+      symlinkSync("ada@laptop.4242", lock);
+      symlinkSync(loop, loop);
+      file("web.json", { profile: "x" });
+
+      expect(errorsOf(`-config-dir=${tempRoot}`)).toEqual([
+        `Error reading '${lock}': open ${lock}: no such file or directory. It is a dangling symbolic link: remove or repair it`,
+        expect.stringContaining(`Error reading '${loop}'`),
+        expect.stringContaining("Unknown profile: x"),
+      ]);
+    },
+  );
+
+  it("skips an .hcl service for which the role leaves no room", () => {
+    file("web.hcl", 'service { name = "web" port = 80 }');
+
+    expect(load(`-config-dir=${tempRoot}`, `-role=${"r".repeat(470)}`).services).toEqual([]);
+  });
+
+  it("skips a duplicate .hcl service even if a JSON check belongs to another .hcl service", () => {
+    const [service, check] = [
+      { name: "db", port: 2 },
+      { name: "alive", service_id: "web", ttl: "1h" },
+    ];
+    file("a.hcl", 'service { name = "web" }\nservice { name = "db" port = 1 }');
+    file("b.json", { service, check });
+
+    expect(load(`-config-dir=${tempRoot}`).services).toEqual([
+      { service: { name: "web" } },
+      { service },
+      { check },
+    ]);
+  });
+
+  it("does not suggest a hexadecimal group of an IPv6 address as its port", () => {
+    expect(errorsOf("-bind=2001:db8::1:abcd")[0]).toContain(": use [2001:db8::1:abcd] (flag");
   });
 
   it("keeps the log level of a running agent if the configured one is invalid (§7)", () => {

@@ -38,6 +38,9 @@ describe("shownConfig", () => {
 
   it.each([
     ["web:80:/up?token=s3cret", "web:80:/up?(hidden)"],
+    ["web:80:/up?q=SELECT 1&token=s3cret", "web:80:/up?(hidden)"],
+    [{ http: `http://db/?q='a'&j="b"&token=s3cret` }, { http: "http://db/?(hidden)" }],
+    [{ HTTP: "http://me:my s3cret@db/up" }, { HTTP: "http://(hidden)@db/up" }],
     [{ http: "https://db?s3cret" }, { http: "https://db?(hidden)" }],
     [{ http: "http://me:s3/cret@db/up" }, { http: "http://(hidden)@db/up" }],
     [{ http: "http://db:80/a@b" }, { http: "http://db:80/a@b" }],
