@@ -1,9 +1,9 @@
 import { once } from "node:events";
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { createServer as createHttpServer } from "node:http";
 import type { AddressInfo, Server } from "node:net";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { delimiter, join } from "node:path";
 import { connect, createServer, type TlsOptions } from "node:tls";
 import { readDefinitions } from "@x/services/internal";
 import { afterAll, describe, expect, it, onTestFinished } from "vitest";
@@ -44,14 +44,30 @@ describe("the trust store of health checks", () => {
   const bundle = join(directory, "bundle.crt");
   const malformed = "-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n";
   writeFileSync(bundle, `${malformed}# A comment\n${readFileSync(system.httpCertFile, "utf8")}`);
+  const [absent, certs] = [join(directory, "absent"), join(directory, "certs")];
+  mkdirSync(join(certs, "java"), { recursive: true });
+  const listed = writeCa(certs, "listed");
+  const problems: string[] = [];
   const secureContext = loadTrustStore(
-    { SSL_CERT_FILE: file.httpCertFile, NODE_EXTRA_CA_CERTS: extra.httpCertFile },
+    {
+      SSL_CERT_DIR: [absent, certs].join(delimiter),
+      SSL_CERT_FILE: file.httpCertFile,
+      NODE_EXTRA_CA_CERTS: extra.httpCertFile,
+    },
     [join(directory, "missing.crt"), bundle],
+    (problem) => problems.push(problem),
   );
+
+  it("reports a directory in SSL_CERT_DIR that cannot be read", () => {
+    expect(problems).toEqual([
+      `SSL_CERT_DIR (${absent}) cannot be read: no such file or directory`,
+    ]);
+  });
 
   it.each([
     ["trusts the system's store", 2, { issuer: system }, /^trusted$/],
     ["trusts SSL_CERT_FILE", 2, { issuer: file }, /^trusted$/],
+    ["trusts SSL_CERT_DIR", 2, { issuer: listed }, /^trusted$/],
     ["trusts NODE_EXTRA_CA_CERTS", 2, { issuer: extra }, /^trusted$/],
     ["rejects any other CA", 2, { issuer: unknown }, /unknown CA/],
     ["rejects an expired certificate", -1, { issuer: system }, /has expired\. Renew/],

@@ -1,5 +1,6 @@
 /** The CAs that HTTPS and gRPC checks trust. By default, Node ignores the system's CA store. */
-import { readFileSync } from "node:fs";
+import { readdirSync, readFileSync, statSync } from "node:fs";
+import { delimiter, join } from "node:path";
 import type * as NodeTls from "node:tls";
 import { errnoText } from "@x/serf/node/internal";
 
@@ -17,10 +18,10 @@ const PEM_CERTIFICATE = /-----BEGIN ((?:TRUSTED )?CERTIFICATE)-----[^-]+-----END
 type Tls = typeof NodeTls & { getCACertificates?: (type: "system") => string[] };
 
 /**
- * Creates a TLS context that trusts Node's default CAs, the system's CA store, `SSL_CERT_FILE` and
- * `NODE_EXTRA_CA_CERTS`. Unreadable files and malformed certificates are skipped.
+ * Creates a TLS context that trusts Node's default CAs, the system's CA store, `SSL_CERT_FILE`,
+ * `SSL_CERT_DIR` and `NODE_EXTRA_CA_CERTS`. Unreadable files and malformed certificates are skipped.
  *
- * @param onProblem - called if either variable points to a file that cannot be fully loaded.
+ * @param onProblem - called if a variable points to a path that cannot be fully loaded.
  * @throws if the process is out of file descriptors, so that an incomplete store is never cached.
  */
 export function loadTrustStore(
@@ -30,10 +31,13 @@ export function loadTrustStore(
 ): NodeTls.SecureContext {
   const tls: Tls = process.getBuiltinModule("node:tls");
   const hasNativeStore = process.platform === "darwin" || process.platform === "win32";
-  const readConfigured = (variable: string): string => {
-    const path = environment[variable];
+  const readConfigured = (
+    variable: string,
+    path = environment[variable],
+    read = readFile,
+  ): string => {
     if (!path) return "";
-    const { content, readError } = readBundle(path);
+    const { content, readError } = readBundle(path, read);
     const problem = readError ? `cannot be read: ${readError}` : contentProblem(content);
     if (problem !== undefined) onProblem?.(`${variable} (${path}) ${problem}`);
     return content;
@@ -42,6 +46,9 @@ export function loadTrustStore(
     systemBundles.reduce((found, path) => found || readBundle(path).content, ""),
     ...(hasNativeStore ? (tls.getCACertificates?.("system") ?? []) : []),
     readConfigured("SSL_CERT_FILE"),
+    ...(environment["SSL_CERT_DIR"] ?? "")
+      .split(delimiter)
+      .map((path) => readConfigured("SSL_CERT_DIR", path, readDirectory)),
     // Add these certificates explicitly, because Node 20 drops them from a context as soon as
     // another CA is added.
     readConfigured("NODE_EXTRA_CA_CERTS"),
@@ -54,9 +61,24 @@ export function loadTrustStore(
   return store;
 }
 
-function readBundle(path: string): { readonly content: string; readonly readError?: string } {
+function readFile(path: string): string {
+  return readFileSync(path, "latin1");
+}
+
+/** Concatenates the readable files of a directory. As in Go, they need no hashed names. */
+function readDirectory(directory: string): string {
+  const readRegular = (path: string): string => (statSync(path).isFile() ? readFile(path) : "");
+  return readdirSync(directory)
+    .map((name) => readBundle(join(directory, name), readRegular).content)
+    .join("\n");
+}
+
+function readBundle(
+  path: string,
+  read = readFile,
+): { readonly content: string; readonly readError?: string } {
   try {
-    return { content: readFileSync(path, "latin1") };
+    return { content: read(path) };
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException;
     if (code === "EMFILE" || code === "ENFILE") throw error;
