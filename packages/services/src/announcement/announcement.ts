@@ -119,9 +119,9 @@ function fitsPortTag({ fields, state }: AnnouncedInstance): boolean {
  * port, uses the member's address and has a service name that is a DNS label. The first usable
  * eligible instance is chosen, or the first eligible instance if none is usable.
  */
-function selectForPortTags(
+export function selectForPortTags(
   instances: readonly AnnouncedInstance[],
-  { role = "" }: Tags,
+  { role = "" }: Tags = {},
 ): readonly AnnouncedInstance[] {
   const byName = new Map<string, AnnouncedInstance>();
   for (const instance of instances) {

@@ -8,8 +8,10 @@ import {
 } from "../announcement/announcement.ts";
 import { CHECK_LIMIT, type CheckDefinition } from "../definitions/check-definition.ts";
 import { quoteIfNeeded } from "../instance/instance-names.ts";
+import type { AnnouncedInstance } from "../instance/instance.ts";
 import type { Tags } from "../instance/service-tags.ts";
 import type { MemberState } from "./member-state.ts";
+import type { Drain } from "./service-calls-api.ts";
 
 /** The first protocol version that has tags. Source: Serf specification §8.1. */
 const TAGS_PROTOCOL = 3;
@@ -25,12 +27,22 @@ export function announcementOf(
   state: Pick<MemberState, "instances" | "drains" | "document">,
   otherTags: Tags,
 ): Announcement {
+  return announcement({
+    instances: announcedInstances(state),
+    hash: state.document.hash,
+    otherTags,
+  });
+}
+
+/** Returns the member's instances with the states that it announces for them. */
+export function announcedInstances(
+  state: Pick<MemberState, "instances"> & { readonly drains: readonly Drain[] },
+): readonly AnnouncedInstance[] {
   const reasons = new Map(state.drains.map(({ id, reason }) => [id, reason]));
-  const instances = state.instances.map(({ definition: { fields }, state: checked }) => {
+  return state.instances.map(({ definition: { fields }, state: checked }) => {
     const drainReason = reasons.get(fields.id);
     return { fields, state: drainReason === undefined ? checked : "drained", drainReason } as const;
   });
-  return announcement({ instances, hash: state.document.hash, otherTags });
 }
 
 /**

@@ -1,11 +1,13 @@
 /** Responds to queries for instance details that are not gossiped, such as check output. */
 import {
+  announcedInstances,
   type Drain,
   drainOf,
   heldUntilMs,
   isSameService,
   type MemberState,
   outputOf,
+  selectForPortTags,
   unhealthySinceMs,
 } from "@x/services/internal";
 import { encodeCheckResponse } from "../../rpc/client/check-output-query.ts";
@@ -32,10 +34,12 @@ export function instanceQueryResponse(
   const asked = Buffer.from(payload).toString();
   if (name === CHECK_QUERY) {
     const named = instances.filter((each) => isSameService(each.definition.fields.service, asked));
-    // This query asks for the check output behind a service's port tag. A port tag represents only
-    // one of the service's instances, a usable one if possible. To describe the same instance,
-    // prefer one in state `warning`, which is still usable, to one that is failing.
-    const found = named.find(({ state }) => state === "warning") ?? named[0];
+    // Describe the instance behind the service's port tag, if the service has one.
+    const [tagged] = selectForPortTags(announcedInstances({ instances: named, drains }));
+    const found =
+      named.find(({ definition }) => definition.fields === tagged?.fields) ??
+      named.find(({ state }) => state === "warning") ??
+      named[0];
     if (found === undefined) return undefined;
     const state = found.state === "held" || found.state === "standby" ? "critical" : found.state;
     return encodeCheckResponse(state, outputOf(found, now()), byteLimit);
