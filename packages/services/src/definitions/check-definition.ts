@@ -353,7 +353,7 @@ function hostAndPort(text: string): { readonly host: string; readonly port: numb
 
 function readScript(fields: FieldReader): Extract<CheckKind, { kind: "script" }> | undefined {
   const args = fields.texts("args");
-  const script = args?.length ? args : fields.text("script")?.trim();
+  const script = isUnset(args) ? fields.text("script")?.trim() : args;
   if (script === "") return fields.addError("its script is empty");
   return script === undefined ? undefined : { kind: "script", script };
 }

@@ -52,7 +52,7 @@ export function deriveState(
   const isRetagged =
     isRedeclared || draft.otherTags !== before.otherTags || draft.drains !== before.drains;
   const drains = isRetagged
-    ? reuseIfSame(before.drains, reconcileDrains(declared, now))
+    ? reuseIfSame(before.drains, reconcileDrains(before, declared, now))
     : before.drains;
   const memberChecks = reuseIfSame(
     before.memberChecks,

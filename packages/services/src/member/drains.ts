@@ -97,16 +97,29 @@ export function withoutExpiredDrains(state: MemberState, now: Now): MemberState 
  * record for each drain tag. A per-instance drain has no drain tag, so its record is kept as long
  * as the instance exists. Unchanged records keep their object identity.
  */
-export function reconcileDrains(state: MemberState, now: Now): readonly Drain[] {
+export function reconcileDrains(
+  before: MemberState,
+  state: MemberState,
+  now: Now,
+): readonly Drain[] {
   const known = new Map(state.drains.map((drain) => [targetKey(drain), drain]));
   const tagged = new Map(drainsInTags(state.otherTags).map((drain) => [targetKey(drain), drain]));
   const ids = new Set(fieldsOf(state).map(({ id }) => id));
+  // An instance that replaces a drained one may capitalise the ID differently.
+  const movedToSuccessor = (drain: Drain): readonly Drain[] => {
+    const earlier = fieldsOf(before);
+    const id = [...ids].find((each) => findById(earlier, each)?.id === drain.id);
+    return id === undefined ? [] : [{ ...drain, id }];
+  };
   return [
     ...Array.from(tagged, ([key, drain]) => {
       const old = known.get(key);
       return old?.reason === drain.reason ? old : { ...drain, sinceMs: old?.sinceMs ?? now.unixMs };
     }),
-    ...[...known.values()].filter(({ id }) => id !== undefined && ids.has(id)),
+    ...[...known.values()].flatMap((drain) => {
+      if (drain.id === undefined) return [];
+      return ids.has(drain.id) ? drain : movedToSuccessor(drain);
+    }),
   ];
 }
 

@@ -60,7 +60,10 @@ export function inheritedChecks(
   heir: InstanceDefinition,
 ): readonly CheckDefinition[] {
   const hidden = configured.find((each) => replacement(each, [heir]));
-  return [...(hidden?.checks ?? []), ...checksOwnedBy(heir.fields.id, configuredChecks)];
+  return [
+    ...(hidden?.checks ?? []),
+    ...checksOwnedBy((hidden ?? heir).fields.id, configuredChecks),
+  ];
 }
 
 /** Filters standalone checks by instance ID. Pass `undefined` for member-level checks. */

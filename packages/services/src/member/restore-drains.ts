@@ -28,8 +28,8 @@ export interface RestoredDrains {
  * as a single member-wide drain. Every form keeps the originally drained instances out of rotation.
  */
 export function shorterDrainFallbacks({ tags, drains }: RestoredDrains): readonly RestoredDrains[] {
-  const saved = drainsInTags(tags);
-  if (saved.length === 0) return [];
+  const ofInstances = drains.filter(({ id }) => id !== undefined);
+  if (drainsInTags(tags).length + ofInstances.length === 0) return [];
   const truncated = (byteLimit: number, how: string): RestoredDrains => {
     const entries = Object.entries(tags).map(
       ([tag, value]) => [tag, isDrainTag(tag) ? truncateOutput(value, byteLimit) : value] as const,
@@ -44,13 +44,15 @@ export function shorterDrainFallbacks({ tags, drains }: RestoredDrains): readonl
   };
   const memberWide = {
     tags: { ...withoutDrainTags(tags), [drainTagName()]: "" },
-    drains: drains.filter(({ id }) => id !== undefined),
+    drains: ofInstances,
     warnings: [`${NO_ROOM}, so the whole member is drained instead`],
   };
   return [
     truncated(REASON_BYTES, `truncated to ${REASON_BYTES} bytes`),
     truncated(0, "dropped"),
     memberWide,
+    // The drain of an instance needs the document tag, which can be longer than a port tag.
+    { ...memberWide, drains: [] },
   ];
 }
 

@@ -155,9 +155,9 @@ function parsed(text: string): Readonly<Record<string, unknown>> {
   try {
     const value: unknown = JSON.parse(text);
     return isObject(value) ? value : {};
-  } catch (error) {
-    // Do not reuse the parser's message, because it quotes input that may contain secrets.
-    throw new RangeError("it is not valid JSON", { cause: error });
+  } catch {
+    // Drop the parser's error, even as a `cause`, because it quotes input that may contain secrets.
+    throw new RangeError("it is not valid JSON");
   }
 }
 

@@ -251,3 +251,9 @@ describe("a normalised definition", () => {
     );
   });
 });
+
+it("runs the script of a check whose args are empty strings", () => {
+  const [web] = readDefinitions([{ name: "web", check: { script: "true", args: [""] } }]);
+
+  expect(web?.checks).toMatchObject([{ script: "true" }]);
+});

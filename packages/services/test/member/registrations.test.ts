@@ -437,3 +437,25 @@ describe("a restart does not improve a TTL check", () => {
     expect(member.states).toBe("web critical");
   });
 });
+
+describe("a registration that capitalises the name of a configured instance differently", () => {
+  it("keeps the instance's standalone check", () => {
+    const check = { name: "alive", service_id: "web", ttl: "1h" };
+    const member = new TestMember({ services: [{ name: "web", port: 80 }, { check }] });
+
+    member.apply({ kind: "register", services: [{ service: { name: "Web", port: 80 } }] });
+
+    expect(member.states).toBe("Web critical");
+  });
+
+  it("keeps the instance's drain, and so does the deregistration", () => {
+    const member = new TestMember({ services: [{ name: "web", port: 80 }] });
+    member.apply({ kind: "drain", id: "web" });
+
+    member.apply({ kind: "register", services: [{ name: "Web", port: 80 }] });
+    expect(member.state.drains).toMatchObject([{ id: "Web" }]);
+
+    member.apply({ kind: "deregister", id: "Web" });
+    expect(member.state.drains).toMatchObject([{ id: "web" }]);
+  });
+});

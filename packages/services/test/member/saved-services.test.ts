@@ -1,0 +1,23 @@
+import { inspect } from "node:util";
+import { readSaved } from "@x/services";
+import { expect, it } from "vitest";
+import { TestMember } from "../support/test-member.ts";
+
+it("rejects a damaged file without quoting its content", async () => {
+  const error = await Promise.resolve('{"Authorization": s3cret}').then(readSaved).catch(inspect);
+
+  expect(error).toContain("it is not valid JSON");
+  expect(error).not.toContain("s3cret");
+});
+
+it("starts drained if the tags have grown too large for the saved drain of an instance", () => {
+  const services = [{ name: "web", port: 80 }];
+  const grown = { services, tags: { a: "x".repeat(430) } };
+  const member = new TestMember({ services });
+  member.apply({ kind: "drain", id: "web" });
+
+  member.restart(undefined, grown);
+
+  expect(new TestMember(grown).states).toBe("web passing");
+  expect(member.state.tags).toMatchObject({ "serf.drain": "" });
+});
