@@ -27,8 +27,8 @@ export interface RenderMember {
 export interface RenderInput {
   /** Sorted by name. */
   readonly members: readonly RenderMember[];
-  /** The name of the local member. */
-  readonly self: string;
+  /** The local member. It remains available as `self` if it is omitted from `members`. */
+  readonly self: RenderMember | undefined;
 }
 
 export function renderInputOf(catalogue: ClusterCatalogue): RenderInput {
@@ -45,7 +45,7 @@ export function renderInputOf(catalogue: ClusterCatalogue): RenderInput {
       .map((instance) => [asServed(instance), lastResorts.get(instance)] as const);
     return { member, instances, serving, isLastResort: presumed.has(member) };
   });
-  return { members, self: catalogue.self };
+  return { members, self: members.find(({ member }) => member.name === catalogue.self) };
 }
 
 /** Filters the members by name. */
@@ -56,12 +56,22 @@ export function only(renderInput: RenderInput, isKept: (name: string) => boolean
   };
 }
 
-/** Removes the given members and instances. */
+/**
+ * Removes the given members and instances. If the local member is an owner although it is no longer
+ * in `members`, the template reads its value through `self`, which is then removed too.
+ */
 export function without(renderInput: RenderInput, owners: readonly TaintOwner[]): RenderInput {
   const keyOf = (member: string, instance?: string): string => JSON.stringify([member, instance]);
   const keys = new Set(owners.map(({ member, instance }) => keyOf(member, instance)));
+  const own = renderInput.self?.member.name;
+  const isSelfAtFault =
+    owners.some(({ member }) => member === own) &&
+    !renderInput.members.some(({ member }) => member.name === own);
   return withMembersReplaced(
-    only(renderInput, (name) => !keys.has(keyOf(name))),
+    only(
+      isSelfAtFault ? { ...renderInput, self: undefined } : renderInput,
+      (name) => !keys.has(keyOf(name)),
+    ),
     (shown) => withInstances(shown, (id) => !keys.has(keyOf(shown.member.name, id))),
   );
 }
@@ -77,7 +87,8 @@ export function withMembersReplaced(
   renderInput: RenderInput,
   vary: (shown: RenderMember) => RenderMember,
 ): RenderInput {
-  return { ...renderInput, members: renderInput.members.map(vary) };
+  const { members, self } = renderInput;
+  return { members: members.map(vary), self: self && vary(self) };
 }
 
 /**

@@ -4,7 +4,7 @@
  */
 import { joinHostPort } from "@x/agent/formats";
 import { decodeName, encodeName } from "@x/swim/wire/internal";
-import type { FilterImplOptions, Liquid } from "liquidjs";
+import { defaultOperators, type FilterImplOptions, type Liquid, type Operators } from "liquidjs";
 import {
   taintIfUnsafe,
   TaintedString,
@@ -50,13 +50,31 @@ type Handler = (this: unknown, ...values: unknown[]) => unknown;
 export function registerTaintFilters(engine: Liquid, setting: FilterSetting): void {
   engine.registerFilter("shell", shellQuoted);
   engine.registerFilter("word", uniqueWord);
-  engine.registerFilter("host_port", (host, port) => joinHostPort(String(host), Number(port)));
+  engine.registerFilter("host_port", hostPort);
   // Replace Liquid's built-in `raw` filter, which would bypass the check for tainted strings in the
   // output.
   engine.registerFilter("raw", (value: unknown) => value);
   for (const [name, implementation] of Object.entries(engine.filters)) {
     engine.registerFilter(name, propagateTaint(name, implementation, setting));
   }
+}
+
+/** Liquid's operators, applied to plain strings. Their results are booleans, which need no taint. */
+export const untaintingOperators: Operators = Object.fromEntries(
+  Object.entries(defaultOperators).map(([name, operator]) => [
+    name,
+    (...operands: unknown[]) =>
+      Reflect.apply(operator, undefined, operands.map(untaint)) as boolean,
+  ]),
+);
+
+function hostPort(host: unknown, port: unknown): string {
+  // Like any other missing value, the address of `services.db[0]` is empty if the list is empty.
+  if (host === undefined || host === null) return "";
+  if (!/^\s*\d+\s*$/.test(String(port)) || Number(port) > 65_535) {
+    throw new RangeError("the port of host_port is missing, or is not a number from 0 to 65535");
+  }
+  return joinHostPort(String(host), Number(port));
 }
 
 /**
@@ -112,6 +130,7 @@ function propagateTaint(
   return function* (this: unknown, ...values: unknown[]) {
     const origins = originsOf(values);
     const result: unknown = yield handler.apply(this, values.map(untaintArgument));
+    if (name.startsWith("group_by")) return mergeGroups(result as readonly Group[]);
     return origins.length === 0 ? result : taintResult(result, origins);
   };
 }
@@ -140,14 +159,30 @@ function uniqueTexts(list: unknown): unknown {
   if (!Array.isArray(list)) return list;
   const found = new Map<unknown, unknown>();
   for (const item of list as readonly unknown[]) {
-    const known = found.get(untaint(item));
-    const both = known instanceof TaintedString && item instanceof TaintedString;
-    found.set(
-      untaint(item),
-      both
-        ? new TaintedString(item.valueOf(), [...known.origins, ...item.origins])
-        : (known ?? item),
-    );
+    found.set(untaint(item), mergeEqual(found.get(untaint(item)), item));
   }
   return [...found.values()];
+}
+
+interface Group {
+  name: unknown;
+  readonly items: unknown[];
+}
+
+/** Merges the groups whose names are equal tainted strings, which Liquid compares by identity. */
+function mergeGroups(groups: readonly Group[]): readonly Group[] {
+  const found = new Map<unknown, Group>();
+  for (const { name, items } of groups) {
+    const group = found.get(untaint(name)) ?? { name: undefined, items: [] };
+    group.name = mergeEqual(group.name, name);
+    for (const item of items) group.items.push(item);
+    found.set(untaint(name), group);
+  }
+  return [...found.values()];
+}
+
+function mergeEqual(known: unknown, item: unknown): unknown {
+  return known instanceof TaintedString && item instanceof TaintedString
+    ? new TaintedString(item.valueOf(), [...known.origins, ...item.origins])
+    : (known ?? item);
 }

@@ -79,11 +79,6 @@ export class TaintedString {
     yield this;
   }
 
-  /** Implements Liquid's `contains` operator. */
-  indexOf(part: unknown): number {
-    return this.#text.indexOf(String(part));
-  }
-
   equals(other: unknown): boolean {
     return this.#text === untaint(other);
   }

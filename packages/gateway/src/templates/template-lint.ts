@@ -8,8 +8,8 @@ import type { MissingField } from "./missing-fields.ts";
 import { FIELDS } from "./template-variables.ts";
 
 const VARIABLES: readonly string[] = ["members", "services", "self"];
-/** Matches `raw` and `comment` blocks, whose contents Liquid does not parse. */
-const UNPARSED_BLOCK = /\{%-?\s*(raw|comment)\s*-?%\}[^]*?\{%-?\s*end\1\s*-?%\}/g;
+/** Matches `raw` and `comment` blocks and inline comments, whose contents Liquid does not parse. */
+const UNPARSED_BLOCK = /\{%-?\s*(raw|comment)\s*-?%\}[^]*?\{%-?\s*end\1\s*-?%\}|\{%-?\s*#[^]*?%\}/g;
 /** Matches Go template actions such as `{{ .Name }}`, `{{ range … }}` or `{{ key "a" }}`. */
 const GO_ACTION =
   /\{\{-?\s*(?:[.$][a-z]|\.\s*-?\}\}|\/\*|(?:range|with|if)\s+\w|(?!not\s)[a-z]\w*\s+["`$.(])/i;

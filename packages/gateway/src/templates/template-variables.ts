@@ -122,7 +122,9 @@ export function templateScope(
   return {
     members: missing.watch("the list of members", members),
     services: templateServices(shown, spellings, missing),
-    self: members[shown.findIndex(({ member }) => member.name === self)] ?? null,
+    self:
+      members[shown.findIndex(({ member }) => member.name === self?.member.name)] ??
+      (self === undefined ? null : templateMember(self, missing)),
   };
 }
 

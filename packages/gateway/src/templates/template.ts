@@ -8,7 +8,7 @@
 import { isDrained } from "@x/serf/services";
 import { Liquid, type Template as ParsedTemplate } from "liquidjs";
 import type { ClusterCatalogue } from "../agent/cluster-agent.ts";
-import { registerTaintFilters } from "./taint-filters.ts";
+import { registerTaintFilters, untaintingOperators } from "./taint-filters.ts";
 import { originsIn, type TaintOrigin, type TaintOwner } from "./tainted-string.ts";
 import { MissingFields } from "./missing-fields.ts";
 import { limitedContext, templateLimits } from "./render-limits.ts";
@@ -90,6 +90,7 @@ export class Template {
     const engine = new Liquid({
       strictFilters: true,
       ownPropertyOnly: true,
+      operators: untaintingOperators,
       outputEscape: (value: unknown) => this.#checkOutput(value),
     });
     for (const readsFiles of ["include", "render", "layout"]) delete engine.tags[readsFiles];

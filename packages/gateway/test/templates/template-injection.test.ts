@@ -171,3 +171,84 @@ describe("the word filter", () => {
     );
   });
 });
+
+describe("a template with unsafe or invalid member data", () => {
+  const racks = [
+    member("a", { x: "rack 1" }),
+    member("b", { x: "rack 1" }),
+    member("c", { x: " " }),
+  ];
+
+  function renderOn(self: string, source: string, members: readonly ClusterMember[]): string {
+    const catalogue = portTagCatalogue(members);
+    catalogue.update({ self }, 0);
+    return new Template(source, "t").render(catalogue).text;
+  }
+
+  it.each(['group_by: "tags.x"', 'group_by_exp: "m", "m.tags.x | downcase"'])(
+    "puts equal strings in one group, whose name stays tainted: %s",
+    (filter) => {
+      const groups = (body: string): string =>
+        renderOn(
+          "a",
+          `{% assign all = members | ${filter} %}{% for g in all %}${body}{% endfor %}`,
+          racks,
+        );
+
+      expect(groups("{{ g.name | json }}{{ g.items.size }}")).toBe('"rack 1"2" "1');
+      expect(groups("{{ g.name }}")).toBe("");
+    },
+  );
+
+  it.each([
+    ["m.tags.x == blank", "c"],
+    ["blank != m.tags.x", "ab"],
+    ["empty == m.tags.x", ""],
+    ['m.tags.x contains "ck 1"', "ab"],
+  ])("evaluates %s as for any other string", (condition, names) => {
+    expect(each(`{% if ${condition} %}{{ m.name }}{% endif %}`, racks).text).toBe(names);
+  });
+
+  it.each([{}, { x: "http" }, { x: "65536" }])(
+    "omits a member that gives host_port no valid port: %j",
+    (tags) => {
+      const members = [member("bad", tags), member("good", { x: "80" })];
+
+      expect(each("{{ m.ip | host_port: m.tags.x }};", members)).toMatchObject({
+        text: "10.0.0.1:80;",
+        failures: [{ member: "bad" }],
+      });
+    },
+  );
+
+  it("renders host_port as empty for an instance that does not exist", () => {
+    expect(renderOn("a", "[{{ services.db[0].ip | host_port: services.db[0].port }}]", racks)).toBe(
+      "[]",
+    );
+  });
+
+  it("keeps self if the local member is omitted from the lists", () => {
+    const source = "bind {{ self.ip }};{% for m in members %}{{ m.tags.x }}{% endfor %}";
+
+    expect(renderOn("bad", source, pair("ok", EVIL))).toBe("bind 10.0.0.1;ok");
+  });
+
+  it.each(["self.tags.role", 'self.services | map: "name"'])(
+    "never writes an unsafe value from %s",
+    (value) => {
+      expect(renderOn("a", `[{{ ${value} }}]`, [member("a", { role: EVIL })])).toBe("[]");
+    },
+  );
+
+  it("finds the member that causes an error in a branch that depends on self", () => {
+    const source =
+      "{% for m in members %}{% if m.tags.zone == self.tags.zone %}" +
+      "{% for i in (1..m.tags.x) %}{{ m.name }}{% endfor %}{% endif %}{% endfor %}";
+    const members = [
+      member("bad", { zone: "eu", x: "999999999" }),
+      member("good", { zone: "eu", x: "1" }),
+    ];
+
+    expect(renderOn("good", source, members)).toBe("good");
+  });
+});

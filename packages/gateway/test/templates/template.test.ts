@@ -156,3 +156,7 @@ describe("Template", () => {
     ).toHaveLength(2);
   });
 });
+
+it("accepts Go template syntax in an inline comment", () => {
+  expect(new Template("{% # was {{ .Name }} %}{{ self.name }}", "t").lintWarnings()).toEqual([]);
+});
