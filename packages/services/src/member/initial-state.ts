@@ -2,6 +2,7 @@
 import { nameByteLength } from "@x/swim/wire/internal";
 import type { InstanceDefinition } from "../definitions/instance-definition.ts";
 import {
+  isDrainTag,
   isSameService,
   serviceTagName,
   startDrain,
@@ -43,6 +44,8 @@ export function initialState(
   const draft = { ...empty, configuredTags: tags, ...readConfigured(services) };
   const whole = { tags: start.keptTags ?? drainTags(saved), drains: saved.drains, warnings: [] };
   const shorter = shorterDrainFallbacks(whole);
+  const hasDrainTags = Object.keys(whole.tags).some(isDrainTag);
+  const shortest = (hasDrainTags ? shorter.at(-1) : undefined) ?? { ...whole, drains: [] };
   const stateWith = (restored: Restored, kept: RestoredDrains): MemberState => {
     const { instances: registered, loneChecks: registeredChecks, skippedChecks } = restored;
     const heirs = saved.heirs.filter((id) => registered.some(({ fields }) => fields.id === id));
@@ -53,9 +56,7 @@ export function initialState(
       { ...context, savedReport: reportFinder(saved, skippedChecks) },
     );
   };
-  const restored = restoreRegistered(saved, (candidate) =>
-    stateWith(candidate, shorter.at(-1) ?? whole),
-  );
+  const restored = restoreRegistered(saved, (candidate) => stateWith(candidate, shortest));
   const { state, warnings } = longestFittingDrains(whole, shorter, (kept) =>
     stateWith(restored, kept),
   );

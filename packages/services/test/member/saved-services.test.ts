@@ -21,3 +21,13 @@ it("starts drained if the tags have grown too large for the saved drain of an in
   expect(new TestMember(grown).states).toBe("web passing");
   expect(member.state.tags).toMatchObject({ "serf.drain": "" });
 });
+
+it("restores the drain of an instance beside a configured drain tag that fills the tags", () => {
+  const tags = { "serf.drain.web": "x".repeat(455) };
+  const member = new TestMember({ services: [{ name: "web", id: "blue" }], tags });
+  member.apply({ kind: "drain", id: "blue" });
+
+  member.restart();
+
+  expect(member.state.drains).toMatchObject([{ service: "web" }, { id: "blue" }]);
+});
