@@ -59,7 +59,7 @@ export function registerTaintFilters(engine: Liquid, setting: FilterSetting): vo
   }
 }
 
-/** Liquid's operators, applied to plain strings. Their results are booleans, which need no taint. */
+/** Liquid's operators, applied to plain strings. Their results are booleans and need no taint. */
 export const untaintingOperators: Operators = Object.fromEntries(
   Object.entries(defaultOperators).map(([name, operator]) => [
     name,
@@ -119,6 +119,13 @@ function propagateTaint(
     typeof implementation === "function" ? implementation : implementation.handler
   ) as Handler;
   if (name === "uniq") return (list) => uniqueTexts(list);
+  if (name.startsWith("group_by")) {
+    // The list is passed with its taint, because its items reappear inside the groups.
+    return function* (this: unknown, list: unknown, ...rest: unknown[]) {
+      const groups: unknown = yield handler.call(this, list, ...rest.map(untaint));
+      return mergeGroups(groups as readonly Group[]);
+    };
+  }
   const isQuoting = QUOTING_FILTERS.has(name) || (isMarkup && MARKUP_FILTERS.has(name));
   const originsOf = (values: readonly unknown[]): Origins => {
     if (isQuoting) return [];
@@ -130,7 +137,6 @@ function propagateTaint(
   return function* (this: unknown, ...values: unknown[]) {
     const origins = originsOf(values);
     const result: unknown = yield handler.apply(this, values.map(untaintArgument));
-    if (name.startsWith("group_by")) return mergeGroups(result as readonly Group[]);
     return origins.length === 0 ? result : taintResult(result, origins);
   };
 }

@@ -155,8 +155,9 @@ export class Template {
     try {
       return { ...this.#renderGuarded(renderInput), failures: [] };
     } catch (error) {
-      const withoutMembers = this.#renderGuarded(only(renderInput, () => false));
-      const errors = this.#findErrors(renderInput);
+      const self = this.#selfForTrials(renderInput);
+      const withoutMembers = this.#renderGuarded({ members: [], self });
+      const errors = this.#findErrors({ ...renderInput, self });
       if (errors.length === 0) throw error;
       const rest = this.#renderGuarded(without(renderInput, errors));
       // If omitting the failing members leaves no member in the output, the template is probably at
@@ -166,6 +167,16 @@ export class Template {
       if (!areAllDecodingErrors && rest.text === withoutMembers.text) throw error;
       const failures = errors.map(({ error: { message }, ...owner }) => ({ ...owner, message }));
       return { ...rest, failures };
+    }
+  }
+
+  /** Returns the local member, without its instances if they would make every trial render fail. */
+  #selfForTrials({ self }: RenderInput): RenderInput["self"] {
+    try {
+      this.#renderGuarded({ members: [], self });
+      return self;
+    } catch {
+      return self && withInstances(self, () => false);
     }
   }
 

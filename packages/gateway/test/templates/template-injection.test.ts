@@ -227,6 +227,22 @@ describe("a template with unsafe or invalid member data", () => {
     );
   });
 
+  it.each(["m.tags.x", 'm.tags.x | split: ","'])(
+    "keeps the taint of the strings that it groups: %s",
+    (list) => {
+      const body = `{{ ${list} | group_by_exp: "x", "x" | map: "name" }}`;
+
+      expect(each(body, pair("ok", `a,${EVIL}`)).text).toBe("ok");
+    },
+  );
+
+  it("omits only the local instance that causes an error through self", () => {
+    const source = "{% for s in self.services %}{{ s.ip | host_port: s.port }}{% endfor %}";
+    const own = member("a", { role: "batch", "service.web": "80:passing" });
+
+    expect(renderOn("a", source, [own, member("b", {})])).toBe("10.0.0.1:80");
+  });
+
   it("keeps self if the local member is omitted from the lists", () => {
     const source = "bind {{ self.ip }};{% for m in members %}{{ m.tags.x }}{% endfor %}";
 

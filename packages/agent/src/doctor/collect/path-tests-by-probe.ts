@@ -183,7 +183,7 @@ function refusalOf(failure: string): UdpPath["refusal"] {
  * that is too large for a datagram, which this implementation sends over TCP.
  *
  * HashiCorp Serf and members with a large `packet_size` send a datagram instead, which proves
- * nothing about TCP. If all peers respond, the agent must therefore also have accepted a connection.
+ * nothing about TCP. If all peers respond, the agent must also have accepted a connection.
  * Otherwise, the function queries which implementation each peer runs, and considers only the peers
  * that use TCP.
  *

@@ -19,7 +19,7 @@ type Tls = typeof NodeTls & { getCACertificates?: (type: "system") => string[] }
 
 /**
  * Creates a TLS context that trusts Node's default CAs, the system's CA store, `SSL_CERT_FILE`,
- * `SSL_CERT_DIR` and `NODE_EXTRA_CA_CERTS`. Unreadable files and malformed certificates are skipped.
+ * `SSL_CERT_DIR` and `NODE_EXTRA_CA_CERTS`. Unreadable files and invalid certificates are skipped.
  *
  * @param onProblem - called if a variable points to a path that cannot be fully loaded.
  * @throws if the process is out of file descriptors, so that an incomplete store is never cached.
