@@ -18,12 +18,18 @@ import {
 } from "../instance/service-tags.ts";
 import { type AnnouncedInstance, toCheckState, isUsableState } from "../instance/instance.ts";
 import { nonDefaultFields } from "./service-document.ts";
-import { documentTag, reasonTagName, withheldTag } from "./state-tags.ts";
+import { DOCUMENT_TAG, documentTag, reasonTagName, withheldTag } from "./state-tags.ts";
 
 /** The maximum encoded size of a member's tags. Source: Serf specification §8.1. */
 export const TAG_BYTES_LIMIT = 512;
 /** The number of tag bytes reserved for a drain reason. */
 export const REASON_BYTES = 31;
+
+/** An instance of the announcing member. */
+export interface LocalInstance extends AnnouncedInstance {
+  /** Whether to reserve space for the instance without announcing it yet. */
+  readonly isPending?: boolean | undefined;
+}
 
 /** The input to {@link announcement}. */
 export interface AnnouncementInput {
@@ -31,7 +37,7 @@ export interface AnnouncementInput {
    * The instances, in the same order as in the service document. An empty entry in the document is
    * `undefined` here.
    */
-  readonly instances: readonly (AnnouncedInstance | undefined)[];
+  readonly instances: readonly (LocalInstance | undefined)[];
   /** The `documentHash` of these instances. */
   readonly hash: string;
   /** The member's tags other than those that announce instances. This includes its drain tags. */
@@ -62,17 +68,27 @@ export function announcement(input: AnnouncementInput): Announcement {
   const instances = input.instances.filter((instance) => instance !== undefined);
   if (instances.length === 0) return { tags: {}, hasRoomForDrain: true };
   const portTagCandidates = selectForPortTags(instances, otherTags);
-  const states = input.instances.map((instance) => instance?.state);
+  const states = input.instances.map((instance) =>
+    instance?.isPending ? undefined : instance?.state,
+  );
   const documentTags = documentTag({ hash, states });
   const fitsPortTags =
     portTagCandidates.length === instances.length && instances.every(fitsPortTag);
   const encodings = fitsPortTags ? [longestTags(portTagCandidates), documentTags] : [documentTags];
+  // A pending instance keeps its `critical` port tag if the always passing `role` would otherwise
+  // replace it. Prefer a document then, which hides both from the consumers that fetch it.
+  const isRole = ({ fields }: LocalInstance): boolean =>
+    isSameService(fields.service, otherTags["role"] ?? "");
+  if (instances.some((each) => each.isPending && isRole(each)) && !(DOCUMENT_TAG in otherTags))
+    encodings.reverse();
   const drained = withLongestDrain(otherTags, instances);
   for (const others of [drained, otherTags]) {
     const encoding = encodings.find((tags) => fits({ ...others, ...tags }));
     if (encoding === undefined) continue;
     const budget = new TagBudget({ ...others, ...encoding });
-    const included = portTagCandidates.filter((each) => budget.take(longestTags([each])));
+    const included = portTagCandidates
+      .filter((each) => budget.take(longestTags([each])))
+      .filter((each) => !each.isPending || isRole(each));
     const extras = [
       withheldTag(
         encoding === documentTags
@@ -81,7 +97,11 @@ export function announcement(input: AnnouncementInput): Announcement {
       ),
       ...input.instances.map(reasonTag),
     ].filter((tags) => budget.take(tags));
-    const parts = [encoding, serviceTags(included.map(portTagService)), ...extras];
+    const parts = [
+      encoding === documentTags ? encoding : {},
+      serviceTags(included.map(portTagService)),
+      ...extras,
+    ];
     return {
       tags: Object.fromEntries(parts.flatMap((tags) => Object.entries(tags))),
       hasRoomForDrain: others === drained,
@@ -120,10 +140,10 @@ function fitsPortTag({ fields, state }: AnnouncedInstance): boolean {
  * eligible instance is chosen, or the first eligible instance if none is usable.
  */
 export function selectForPortTags(
-  instances: readonly AnnouncedInstance[],
+  instances: readonly LocalInstance[],
   { role = "" }: Tags = {},
-): readonly AnnouncedInstance[] {
-  const byName = new Map<string, AnnouncedInstance>();
+): readonly LocalInstance[] {
+  const byName = new Map<string, LocalInstance>();
   for (const instance of instances) {
     const { service, port, ownAddress } = instance.fields;
     if (port === undefined || ownAddress !== undefined || !isServiceName(service)) continue;

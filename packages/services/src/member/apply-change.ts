@@ -31,7 +31,7 @@ import {
   startingDrainNotes,
 } from "./log-notes.ts";
 import type { Now } from "./now.ts";
-import { discardWarnings, tagsAfterReload } from "./non-service-tags.ts";
+import { discardWarnings, tagsAfterReload, withTagsEdit } from "./non-service-tags.ts";
 import {
   displacedWarnings,
   PROGRAM_SOURCES,
@@ -71,6 +71,7 @@ export function applyChange(before: MemberState, change: MemberChange, now: Now)
       now,
       isRegistration: change.kind === "register" || change.kind === "announce",
       firstResults,
+      pendingUntilMs: "pendingUntilMs" in change ? change.pendingUntilMs : undefined,
       savedReport: () => undefined,
     });
     const { state, notes = [], warnings = [], added = [] } = step;
@@ -168,11 +169,12 @@ function applyAnnouncement(
 
 function applyReload(
   before: MemberState,
-  { tags = {}, services }: MemberConfig,
+  { tags = {}, services, tagsEdit }: MemberConfig,
   deriveAndValidate: (draft: MemberState) => MemberState,
 ): Step {
   const declared = readConfigured(services);
-  const otherTags = tagsAfterReload(before, tags);
+  const kept = tagsAfterReload(before, tags);
+  const otherTags = tagsEdit === undefined ? kept : withTagsEdit(kept, tagsEdit);
   const draft = { ...before, ...declared, configuredTags: tags, expired: [], otherTags };
   let state: MemberState;
   try {
@@ -189,7 +191,7 @@ function applyReload(
     if (note === false) throw error;
     throw new RangeError(`${error.message}. ${note}`, { cause: error });
   }
-  const warnings = discardWarnings(before, otherTags);
+  const warnings = discardWarnings(before, kept);
   const overrideWarnings = [
     ...shadowingWarnings(state.configured, state.registered),
     ...displacedWarnings(state.configured, state.announced),

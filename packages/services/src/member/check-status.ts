@@ -57,6 +57,11 @@ export interface CheckStatus extends Judgement {
    * unexpired heartbeat.
    */
   readonly reportDueMs: number;
+  /**
+   * Set while the check's instance is withheld until the first result: the time at which `status`
+   * applies instead, in monotonic milliseconds.
+   */
+  readonly pendingUntilMs?: number | undefined;
 }
 
 /**
@@ -127,7 +132,13 @@ export function withResult(check: CheckStatus, result: CheckResult, now: Now): C
   const resultSinceMs = startsStreak ? now.unixMs : check.resultSinceMs;
   const { state, results } = judge(check, result.state, check.definition);
   const sinceMs = hasStandbyChanged || state !== check.state ? resultSinceMs : check.sinceMs;
-  return { ...inState(check, state, now), results, output, resultSinceMs, sinceMs };
+  return {
+    ...inState(withoutPending(check, now), state, now),
+    results,
+    output,
+    resultSinceMs,
+    sinceMs,
+  };
 }
 
 /** Applies a heartbeat immediately, bypassing the `rise` and `fall` thresholds. */
@@ -139,9 +150,29 @@ export function withReport(check: CheckStatus, given: TtlReport, now: Now): Chec
   return { ...inState(check, report.state, now), output: report.output, report, reportDueMs };
 }
 
-/** Marks a TTL check as critical if its heartbeat has expired. */
+/** Whether the check keeps its instance from being announced, because it has no result yet. */
+export function isPending({ pendingUntilMs }: CheckStatus): boolean {
+  return pendingUntilMs !== undefined;
+}
+
+function withoutPending(check: CheckStatus, now: Now): CheckStatus {
+  if (!isPending(check)) return check;
+  const criticalSinceMs = check.state === "critical" ? now.monotonicMs : Infinity;
+  return { ...check, pendingUntilMs: undefined, criticalSinceMs };
+}
+
+/** Returns when `checkAt` next changes the check, in monotonic milliseconds, or `Infinity`. */
+export function checkDeadlineMs({ pendingUntilMs, reportDueMs }: CheckStatus): number {
+  return pendingUntilMs ?? reportDueMs;
+}
+
+/**
+ * Ends an overdue wait for the first result, and marks a TTL check as critical if its heartbeat has
+ * expired.
+ */
 export function checkAt(check: CheckStatus, now: Now): CheckStatus {
-  if (now.monotonicMs < check.reportDueMs) return check;
+  if (now.monotonicMs < checkDeadlineMs(check)) return check;
+  if (isPending(check)) return withoutPending(check, now);
   const lastOutput = check.report?.output ?? "";
   const last = lastOutput === "" || lastOutput === NO_REPORT ? "" : `; last output: ${lastOutput}`;
   const output = truncateOutput(`no report within ${exactDuration(ttlOf(check))}${last}`);

@@ -7,9 +7,11 @@ import { truncateOutput, isStandbyOutput, formatTimestamp } from "../instance/st
 import { worstState } from "./check-thresholds.ts";
 import {
   checkAt,
+  checkDeadlineMs,
   type CheckResult,
   type CheckStatus,
   inState,
+  isPending,
   newCheck,
   redeclaredCheck,
   removalMs,
@@ -38,6 +40,11 @@ export interface CheckedInstance {
   readonly memberChecks: readonly CheckStatus[];
   /** The state derived from health checks and flap damping, ignoring drains. */
   readonly state: OwnInstance["state"];
+  /**
+   * Whether the instance is withheld from the cluster until its checks have a first result. Its
+   * `state` is `standby` in the meantime.
+   */
+  readonly isPending?: boolean;
   readonly hold: FlapHold;
   /**
    * Whether the instance's native-format checks were all non-critical when its state was last
@@ -59,6 +66,8 @@ export interface CheckStart {
   readonly isRegistration: boolean;
   /** The first results of new checks, indexed by check key. */
   readonly firstResults: ReadonlyMap<string, CheckResult> | undefined;
+  /** See `MemberConfig.pendingUntilMs`. */
+  readonly pendingUntilMs?: number | undefined;
   /** Looks up the last heartbeat that was persisted before a restart. */
   readonly savedReport: (instanceId: string, checkId: string) => TtlReport | undefined;
   readonly now: Now;
@@ -68,24 +77,35 @@ export interface CheckStart {
 export type CheckOwner = Pick<InstanceFields, "id"> &
   Partial<Pick<InstanceFields, "ownAddress" | "port">>;
 
+/** The checks that an instance or the member declares. */
+interface DeclaredChecks {
+  readonly owner: CheckOwner;
+  readonly declared: readonly CheckDefinition[];
+  /** Whether the cluster already knows an instance that these checks apply to. */
+  readonly isAnnounced: boolean;
+}
+
 /** Builds the check states of an instance or of the member. Unchanged checks keep their state. */
 export function defineChecks(
-  {
-    owner,
-    declared,
-  }: { readonly owner: CheckOwner; readonly declared: readonly CheckDefinition[] },
+  { owner, declared, isAnnounced }: DeclaredChecks,
   before: readonly CheckStatus[],
-  { host, isRegistration, firstResults, savedReport, now }: CheckStart,
+  { host, isRegistration, firstResults, pendingUntilMs, savedReport, now }: CheckStart,
 ): readonly CheckStatus[] {
   return declared.map((given) => {
     const definition = withDefaultAddress(given, owner.ownAddress ?? host, owner.port);
     const key = JSON.stringify([owner.id, definition]);
     const old = before.find((each) => each.definition.id === given.id);
+    const kept = old && redeclaredCheck(old, { key, definition }, { isRegistration, now });
     const check =
-      (old && redeclaredCheck(old, { key, definition }, { isRegistration, now })) ??
-      newCheck({ key, definition }, old?.report ?? savedReport(owner.id, given.id), now);
+      kept ?? newCheck({ key, definition }, old?.report ?? savedReport(owner.id, given.id), now);
     const result = old?.key === key ? undefined : firstResults?.get(key);
-    return result === undefined ? check : withResult(check, result, now);
+    const latest = result === undefined ? check : withResult(check, result, now);
+    const hasState = kept !== undefined || definition.kind === "ttl" || latest.results.length > 0;
+    if (hasState || pendingUntilMs === undefined) return latest;
+    if (!isAnnounced) return { ...latest, pendingUntilMs, criticalSinceMs: Infinity };
+    // Take the output too, because it distinguishes a standby from a critical instance.
+    const [{ state, output } = { ...latest, state: "passing" as const }] = worstChecks(before);
+    return { ...inState(latest, state, now), output };
   });
 }
 
@@ -95,10 +115,15 @@ export function defineInstance(
   before: CheckedInstance | undefined,
   start: CheckStart,
 ): CheckedInstance {
-  const defined = defineChecks({ owner: definition.fields, declared }, before?.checks ?? [], start);
+  const isAnnounced = before !== undefined && before.isPending !== true;
+  const defined = defineChecks(
+    { owner: definition.fields, declared, isAnnounced },
+    before?.checks ?? [],
+    start,
+  );
   const isInPlace =
     start.isRegistration &&
-    before !== undefined &&
+    isAnnounced &&
     before.definition.fields.ownAddress === definition.fields.ownAddress &&
     before.definition.fields.port === definition.fields.port;
   const checks = isInPlace ? inheritCheckStates(defined, before.checks, start.now) : defined;
@@ -140,6 +165,8 @@ export function deriveStateFromChecks(
   const { memberChecks, isDrained, now } = context;
   const nowMs = now.monotonicMs;
   const checks = instance.checks.map((check) => checkAt(check, now));
+  if (checks.some(isPending) || memberChecks.some(isPending))
+    return { ...instance, checks, memberChecks, state: "standby", isPending: true };
   const worst = worstChecks([...checks, ...memberChecks]);
   const checked = worst[0]?.state ?? "passing";
   // Checks defined in Consul's format do not count towards flapping, because Consul has no flap
@@ -152,7 +179,7 @@ export function deriveStateFromChecks(
   const hasFlapped = instance.wasUsable === !isUsable && !isDrained;
   const counted = hasFlapped ? holdAfterChange(instance.hold, nowMs) : instance.hold;
   const hold = instance.definition.form === "own" ? holdAt(counted, nowMs) : NO_HOLD;
-  const next = { ...instance, checks, memberChecks, hold, wasUsable: isUsable };
+  const next = { ...instance, checks, memberChecks, hold, wasUsable: isUsable, isPending: false };
   if (checked === "critical") {
     const isStandby = worst.every(({ output }) => isStandbyOutput(output));
     return { ...next, state: isStandby ? "standby" : "critical" };
@@ -172,7 +199,7 @@ export function instanceDeadlineMs(instance: CheckedInstance): number {
   return Math.min(
     hold.releaseMs ?? Infinity,
     hasPendingUpdate ? heldNewsMs : Infinity,
-    ...checks.map((check) => Math.min(check.reportDueMs, removalMs(check))),
+    ...checks.map((check) => Math.min(checkDeadlineMs(check), removalMs(check))),
   );
 }
 
@@ -201,7 +228,8 @@ export function unhealthySinceMs({ checks, memberChecks }: CheckedInstance): num
 /** Combines the latest output of the instance's worst checks into one message. */
 export function outputOf(instance: CheckedInstance, now: Now): string {
   const { checks, memberChecks } = instance;
-  const outputs = worstChecks([...checks, ...memberChecks]).map((check) =>
+  const all = [...checks, ...memberChecks];
+  const outputs = (instance.isPending ? all.filter(isPending) : worstChecks(all)).map((check) =>
     checks.includes(check)
       ? check.output
       : `the member's check ${quoteIfNeeded(truncateOutput(check.definition.id))}: ${check.output}`,

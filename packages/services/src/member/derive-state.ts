@@ -68,7 +68,10 @@ export function deriveState(
     return deriveStateFromChecks(instance, { memberChecks, isDrained, now });
   });
   const checked = { ...declared, drains, instances, memberChecks };
-  const hasNewState = instances.some(({ state }, at) => state !== before.instances[at]?.state);
+  const hasNewState = instances.some(
+    ({ state, isPending }, at) =>
+      state !== before.instances[at]?.state || isPending !== before.instances[at].isPending,
+  );
   const announced = isRetagged || hasNewState ? deriveTags(checked) : checked;
   return { ...announced, saved: deriveSaved(announced, before.saved) };
 }
@@ -99,8 +102,9 @@ function deriveInstances(
     if (isSame && draft.host === before.host) return old;
     return defineInstance({ definition, declared }, old, start);
   });
+  const isAnnounced = draft.instances.some(({ isPending }) => isPending !== true);
   const memberChecks = defineChecks(
-    { owner: { id: "" }, declared: ofMember },
+    { owner: { id: "" }, declared: ofMember, isAnnounced },
     draft.memberChecks,
     start,
   );

@@ -4,11 +4,11 @@ import {
   type Announcement,
   announcement,
   encodedLength,
+  type LocalInstance,
   TAG_BYTES_LIMIT,
 } from "../announcement/announcement.ts";
 import { CHECK_LIMIT, type CheckDefinition } from "../definitions/check-definition.ts";
 import { quoteIfNeeded } from "../instance/instance-names.ts";
-import type { AnnouncedInstance } from "../instance/instance.ts";
 import type { Tags } from "../instance/service-tags.ts";
 import type { MemberState } from "./member-state.ts";
 import type { Drain } from "./service-calls-api.ts";
@@ -37,11 +37,13 @@ export function announcementOf(
 /** Returns the member's instances with the states that it announces for them. */
 export function announcedInstances(
   state: Pick<MemberState, "instances"> & { readonly drains: readonly Drain[] },
-): readonly AnnouncedInstance[] {
+): readonly LocalInstance[] {
   const reasons = new Map(state.drains.map(({ id, reason }) => [id, reason]));
-  return state.instances.map(({ definition: { fields }, state: checked }) => {
+  return state.instances.map(({ definition: { fields }, state: checked, isPending }) => {
     const drainReason = reasons.get(fields.id);
-    return { fields, state: drainReason === undefined ? checked : "drained", drainReason } as const;
+    return drainReason === undefined
+      ? { fields, state: checked, isPending }
+      : { fields, state: "drained" as const, drainReason };
   });
 }
 

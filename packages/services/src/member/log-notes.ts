@@ -1,6 +1,7 @@
 /** Generates log lines by comparing the member's state before and after a change. */
 import { quoteIfNeeded } from "../instance/instance-names.ts";
 import { truncateOutput, formatTimestamp } from "../instance/strings.ts";
+import { type CheckStatus, isPending } from "./check-status.ts";
 import { type CheckedInstance, outputOf } from "./checked-instance.ts";
 import { targetFlag, targetKey, describeTarget } from "./drain-targets.ts";
 import type { MemberState } from "./member-state.ts";
@@ -47,10 +48,12 @@ export function instanceNotes(before: MemberState, after: MemberState, now: Now)
  */
 export function memberCheckNotes(before: MemberState, after: MemberState): MemberNote[] {
   if (before.memberChecks === after.memberChecks) return [];
+  const hasState = (check: CheckStatus): boolean => !isPending(check);
   const states = new Map(
-    before.memberChecks.map(({ definition, state }) => [definition.id, state]),
+    before.memberChecks.filter(hasState).map(({ definition, state }) => [definition.id, state]),
   );
   return after.memberChecks
+    .filter(hasState)
     .filter(({ definition, state }) => states.get(definition.id) !== state)
     .map(({ definition, state, output }) => {
       const text = `The member's check ${quoteIfNeeded(truncateOutput(definition.id))} is ${state}: ${JSON.stringify(output)}`;
@@ -79,8 +82,9 @@ export function startingDrainNotes({ drains }: MemberState): MemberNote[] {
   });
 }
 
-function loggedState({ hold, state }: CheckedInstance): CheckedInstance["state"] {
-  return hold.releaseMs === undefined ? state : "held";
+function loggedState(instance: CheckedInstance): string {
+  if (instance.isPending) return "not announced yet";
+  return instance.hold.releaseMs === undefined ? instance.state : "held";
 }
 
 function describeDrain(drain: Drain): string {

@@ -5,6 +5,7 @@ import type { CheckResult } from "./check-status.ts";
 import type { Elsewhere } from "./drains.ts";
 import type { MemberState } from "./member-state.ts";
 import type { MemberNote } from "./log-notes.ts";
+import type { TagsEdit } from "./non-service-tags.ts";
 import type { ProgramResult, ProgramSource } from "./program-instances.ts";
 import type { CheckRun } from "./check-results.ts";
 import type { SavedServices } from "./saved-services.ts";
@@ -38,6 +39,14 @@ export interface MemberConfig extends NewChecks {
    * Service definitions in the format of the agent's configuration. `applyChange` validates them.
    */
   readonly services: readonly unknown[];
+  /** On a reload, the edit of the tags file to apply. */
+  readonly tagsEdit?: TagsEdit | undefined;
+  /**
+   * How long to withhold a new instance that has a check without a result, as a deadline in
+   * monotonic milliseconds. An existing instance keeps its state until that result. Default: such a
+   * check starts in its configured `status`.
+   */
+  readonly pendingUntilMs?: number | undefined;
 }
 
 /** The change that initialises a member. It must be applied first. */

@@ -11,7 +11,7 @@ import { findById } from "../instance/instance-names.ts";
 import type { InstanceFields } from "../instance/instance.ts";
 import type { Tags } from "../instance/service-tags.ts";
 import { truncateOutput } from "../instance/strings.ts";
-import type { CheckStatus } from "./check-status.ts";
+import { checkDeadlineMs, type CheckStatus } from "./check-status.ts";
 import { type CheckedInstance, heldUntilMs, instanceDeadlineMs } from "./checked-instance.ts";
 import type { Now } from "./now.ts";
 import { NOTHING_SAVED, type SavedServices } from "./saved-services.ts";
@@ -124,7 +124,7 @@ export function emptyMember(settings: MemberSettings): MemberState {
 export function waitMsOf({ instances, memberChecks, drains }: MemberState, now: Now): number {
   const waitsMs = [
     ...instances.map((instance) => instanceDeadlineMs(instance) - now.monotonicMs),
-    ...memberChecks.map(({ reportDueMs }) => reportDueMs - now.monotonicMs),
+    ...memberChecks.map((check) => checkDeadlineMs(check) - now.monotonicMs),
     ...drains.map(({ untilMs = Infinity }) => untilMs - now.unixMs),
   ];
   return Math.max(0, Math.min(...waitsMs));
@@ -154,7 +154,10 @@ export function findInstance(state: MemberState, id: string): CheckedInstance | 
 
 /** Marks every instance as critical, for the final announcement when health checking stops. */
 export function allCritical(state: MemberState): MemberState {
-  return { ...state, instances: state.instances.map((each) => ({ ...each, state: "critical" })) };
+  return {
+    ...state,
+    instances: state.instances.map((each) => ({ ...each, state: "critical", isPending: false })),
+  };
 }
 
 /** Lists the instances for API clients, omitting check settings because they may hold secrets. */

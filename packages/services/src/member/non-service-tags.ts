@@ -19,6 +19,27 @@ export function keptTags(state: MemberState): Tags {
   return state.settings.keeps === "tags" ? state.otherTags : runTimeDrains(state);
 }
 
+/** The contents of the tags file before and after the operator edited it. */
+export interface TagsEdit {
+  readonly before: Tags;
+  readonly after: Tags;
+}
+
+/**
+ * Applies an edit of the tags file as a three-way merge, so that tags that have changed since the
+ * file was written are kept. So are drains and the tags of `serf check`, which a file from a
+ * provisioning tool would lack.
+ */
+export function withTagsEdit(tags: Tags, { before, after }: TagsEdit): Tags {
+  const isDeleted = (tag: string): boolean =>
+    Object.hasOwn(before, tag) && !Object.hasOwn(after, tag);
+  return {
+    ...tagsWhere(tags, (tag) => isDrainTag(tag) || !isDeleted(tag)),
+    ...tagsWhere(after, (tag, value) => value !== before[tag]),
+    ...serfCheckOwnedTags(tags),
+  };
+}
+
 /** Returns the member's tags after a configuration reload. */
 export function tagsAfterReload(state: MemberState, configured: Tags): Tags {
   const { otherTags, configuredTags } = state;

@@ -119,6 +119,9 @@ export interface RegisterOptions {
   readonly isLimited?: boolean | undefined;
 }
 
+/** The start of the warning that a change is applied, but not saved. @internal */
+export const UNSAVED_PREFIX = "the agent cannot write ";
+
 /** The warnings returned by a successful call. */
 export interface Warned {
   readonly warnings: readonly string[];

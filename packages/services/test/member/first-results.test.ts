@@ -1,0 +1,91 @@
+import { describe, expect, it } from "vitest";
+import { listedInstances } from "../../src/announcement/instances-from-tags.ts";
+import { applyChange } from "../../src/member/apply-change.ts";
+import type { MemberChange } from "../../src/member/member-change.ts";
+import {
+  checksOf,
+  emptyMember,
+  fieldsOf,
+  type MemberState,
+  waitMsOf,
+} from "../../src/member/member-state.ts";
+
+const pendingUntilMs = 10_000;
+const at = (ms: number) => ({ monotonicMs: ms, unixMs: ms });
+
+function apply(before: MemberState, change: MemberChange, ms = 0): MemberState {
+  const { state, faults } = applyChange(before, change, at(ms));
+  if (state === undefined) throw new Error(faults[0]?.message);
+  return state;
+}
+
+const start = (services: unknown[], tags = {}): MemberState =>
+  apply(emptyMember({ hash: () => "hash" }), { kind: "start", services, tags, pendingUntilMs });
+
+const withResult = (member: MemberState, state: "passing" | "critical", output = ""): MemberState =>
+  apply(member, { kind: "result", key: checksOf(member)[0]?.key ?? "", state, output });
+
+/** The instances as a consumer sees them. */
+function seen(state: MemberState, readsDocument = "serf.services" in state.tags): string[] {
+  const member = { name: "a", address: "127.0.0.1", status: "alive", tags: state.tags } as const;
+  return listedInstances(member, readsDocument ? fieldsOf(state) : []).map(
+    (each) => `${each.id} ${each.withheld ?? each.state}`,
+  );
+}
+
+describe.each([
+  ["port tags", {}],
+  ["a service document", { tags: ["v1"] }],
+])("an instance without a first result, announced by %s", (_, fields) => {
+  const web = (script: string, more = {}) => ({
+    name: "web",
+    port: 80,
+    ...fields,
+    check: { script, ...more },
+  });
+  const db = { name: "db", port: 5432 };
+
+  it.each([
+    ["passing", "", "passing"],
+    ["critical", "", "critical"],
+    ["critical", "standby", "standby"],
+  ] as const)(
+    "is withheld until it is %s %s, and keeps that state on a reload",
+    (result, output, state) => {
+      const started = start([web("a"), db]);
+      expect([seen(started), seen(started, false)]).toEqual([["db passing"], ["db passing"]]);
+
+      const checked = withResult(started, result, output);
+      const reloaded = apply(checked, { kind: "reload", services: [web("b"), db], pendingUntilMs });
+
+      for (const each of [checked, reloaded, apply(reloaded, { kind: "time" }, pendingUntilMs)])
+        expect(seen(each)).toEqual(["db passing", `web ${state}`]);
+      expect(seen(withResult(reloaded, "critical"))).toContain("web critical");
+    },
+  );
+
+  it.each(["passing", "critical"])("gets its status %s at the deadline", (status) => {
+    const started = start([web("a", { status })]);
+
+    expect([seen(started), waitMsOf(started, at(0))]).toEqual([[], pendingUntilMs]);
+    expect(seen(apply(started, { kind: "time" }, pendingUntilMs))).toEqual([`web ${status}`]);
+  });
+
+  it("is not replaced by the role", () => {
+    const started = start([web("a", { status: "passing" })], { role: "web" });
+
+    expect(seen(started, false)).not.toContain("web passing");
+    expect(seen(started)).toEqual([]);
+    expect(started.tags["role"]).toBe("web");
+  });
+
+  it("waits for a check of the whole member", () => {
+    const started = start([
+      { ...db, ...fields },
+      { check: { name: "disk", args: ["a"], interval: "1s" } },
+    ]);
+
+    expect([seen(started), waitMsOf(started, at(0))]).toEqual([[], pendingUntilMs]);
+    expect(seen(withResult(started, "passing"))).toEqual(["db passing"]);
+  });
+});
