@@ -42,6 +42,7 @@ const ownProcess = [
  * Unix sockets, paths or errors. `npm run test:windows` covers some of the same features.
  */
 const needsPosix = [
+  "apps/agent/test/lifecycle/**",
   "apps/agent/test/reload-and-validate.test.ts",
   "apps/agent/test/systemd-notify.test.ts",
   "apps/cli/test/process-list-secrets.test.ts",

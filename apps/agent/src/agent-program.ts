@@ -7,19 +7,11 @@
  *
  * Source: agent specification §2 (order), §3 (start output), §7 (signals and exit codes).
  */
-import {
-  type Agent,
-  AgentError,
-  AgentLog,
-  type LogLevel,
-  type Metrics,
-  type ReloadOutcome,
-} from "@x/agent";
-import { brokenFileText, errnoText, limitLines } from "@x/agent/internal";
+import { AgentError, AgentLog, type LogLevel } from "@x/agent";
+import { brokenFileText, errnoText, limitLines, settlesWithin } from "@x/agent/internal";
 import { FlagError } from "@x/agent/flags";
 import { agentFlags, flagAdvice } from "@x/agent/flags/internal";
 import { FullNode, SettingError } from "@x/gateway/node/internal";
-import { longDelay } from "@x/swim/internal";
 import type { AgentWorld } from "./agent-world.ts";
 import { banner } from "./banner.ts";
 import { tuneV8 } from "./v8-tuning.ts";
@@ -29,9 +21,9 @@ import { logFormatFromArgs, ProgramOutput } from "./program-output.ts";
 import { type ReadConfig, readConfig } from "./read-config.ts";
 import { Reloader } from "./reload.ts";
 import { SystemdNotifier } from "./systemd-notify.ts";
-import { SignalLoop } from "./signal-loop.ts";
+import { ProgramSignals, type StopCause } from "./program-signals.ts";
 import { startupErrorAdvice } from "./startup-error-advice.ts";
-import { errorsWithOrigin } from "./preflight-checks.ts";
+import { errorsWithOrigin } from "./prepare.ts";
 
 /**
  * Runs an agent until it shuts down.
@@ -63,133 +55,153 @@ export async function runAgentProgram(
     ? world.onWarning?.((text) => output.writeErr(text, "WARN"))
     : undefined;
   try {
-    return await startAndRun(read, world, output);
+    return await new AgentProgram(read, world, output).run();
   } finally {
     stopWarnings?.();
   }
 }
 
-/** Starts the agent, runs it until shutdown, and returns the exit code. */
-async function startAndRun(
-  read: ReadConfig,
-  world: AgentWorld,
-  output: ProgramOutput,
-): Promise<number> {
-  const { config, origin, words } = read;
-  const log = new AgentLog({
-    level: config.logLevel.toUpperCase() as LogLevel,
-    format: config.logFormat === "json" ? "json" : "text",
-    writeTerminal: (text) => world.writeOut(text),
-    withPriority: (level, text) => world.withPriority?.("stdout", level, text) ?? text,
-    now: () => new Date(),
-  });
-  const signals = new SignalLoop(world);
-  let program: AgentProgram | undefined;
-  try {
-    const node = await FullNode.open(config, {
-      log,
-      say: (text) => output.printStatus(text),
-      onAgentStart: () => signals.listen(),
-      onEnd: (kind) => signals.noteEnd(kind),
-      async onReloadRequest() {
-        if (program === undefined) throw new AgentError("refused", "the agent is still starting");
-        return program.reload();
-      },
-    });
-    node.parts.agent.files.broken = read.brokenFiles.map(({ file }) => file);
-    program = new AgentProgram(node, { world, output, signals, words });
-  } catch (error) {
-    signals.close();
-    if (!(error instanceof AgentError)) throw error;
-    // Deviation: HashiCorp Serf discards the buffered log lines when startup fails. We print them,
-    // followed by the error, which is easiest to spot on the last line.
-    log.openGate();
-    log.close();
-    const source = error.field === undefined ? "" : origin(error.field);
-    output.printStatus(
-      `${startupErrorMessage(error, origin)}${source}${startupErrorAdvice(error, config)}`,
-      "ERR",
-    );
-    return 1;
-  }
-  return program.run();
-}
-
-/** The process-level dependencies of `AgentProgram`. */
-interface ProgramParts {
-  readonly world: AgentWorld;
-  readonly output: ProgramOutput;
-  readonly signals: SignalLoop;
-  readonly words: readonly string[];
-}
-
 class AgentProgram {
-  readonly #node: FullNode;
+  readonly #read: ReadConfig;
   readonly #world: AgentWorld;
   readonly #output: ProgramOutput;
-  readonly #agent: Agent;
   readonly #log: AgentLog;
-  readonly #metrics: Metrics;
-  readonly #reloader: Reloader;
-  readonly #signals: SignalLoop;
   readonly #systemd: SystemdNotifier;
+  readonly #signals = new ProgramSignals();
+  /** The functions that release what `run` has acquired. */
+  readonly #cleanups: ((() => void) | undefined)[] = [];
+  #reloader: Reloader | undefined;
 
-  constructor(node: FullNode, { world, output, signals, words }: ProgramParts) {
-    const { agent, log, metrics } = node.parts;
-    this.#node = node;
+  constructor(read: ReadConfig, world: AgentWorld, output: ProgramOutput) {
+    this.#read = read;
     this.#world = world;
     this.#output = output;
-    this.#agent = agent;
-    this.#log = log;
-    this.#metrics = metrics;
-    this.#signals = signals;
-    this.#reloader = new Reloader(words, { ...node.parts, output });
-    this.#systemd = new SystemdNotifier(process.env, (text) => log.log("WARN", "agent", text));
+    this.#log = new AgentLog({
+      level: read.config.logLevel.toUpperCase() as LogLevel,
+      format: read.config.logFormat === "json" ? "json" : "text",
+      writeTerminal: (text) => world.writeOut(text),
+      withPriority: (level, text) => world.withPriority?.("stdout", level, text) ?? text,
+      now: () => new Date(),
+    });
+    this.#systemd = new SystemdNotifier(process.env, (text) =>
+      this.#log.log("WARN", "agent", text),
+    );
   }
 
-  /**
-   * Joins the cluster, streams the log and handles signals until shutdown.
-   *
-   * @returns the exit code.
-   */
+  /** Starts the agent, runs it until shutdown, and returns the exit code. */
   async run(): Promise<number> {
-    const { config } = this.#agent;
-    this.#output.write(banner(config, this.#agent.network, this.#agent.rpcAddress, this.#node));
-    const logLimited = limitLines("faults", (level, text) => this.#log.log(level, "agent", text));
-    for (const text of unwritableFileWarnings(config, process.env)) logLimited("WARN", text);
-    const removeErrorHandler = this.#world.onFault?.((text) => logLimited("ERR", text));
-    const stopSampling = startSampling(this.#metrics, (text) => logLimited("WARN", text));
-    // Tune V8 and initialise encryption in a later event loop iteration, so that this work does not
-    // delay clients that are already waiting for the RPC server.
-    setImmediate(() => {
-      tuneV8();
-      this.#agent.prepareEncryption();
-    });
-    let logGateTimer: NodeJS.Timeout | undefined;
+    const running = this.#startAndServe();
     try {
-      // Joining can be slow, so SIGINT and SIGTERM must be able to interrupt it.
-      const hasJoined = await this.#signals.untilSignal(this.#join());
-      if (hasJoined !== true) return await this.#shutDown(1);
-      this.#output.write("\n==> Log data will now stream in as it occurs:\n\n");
-      logGateTimer = setTimeout(() => this.#log.openGate(), LOG_GATE_DELAY_MS);
-      this.#systemd.notifyWhenReady(this.#agent);
-      return await this.#shutDown(await this.#loop());
+      await Promise.race([running, this.#signals.forced]);
+      if (await settlesWithin(running, FORCED_STOP_MS)) return await running;
+      this.#giveUp("the stop was forced before the agent's files were saved");
+      return 1;
     } finally {
-      clearTimeout(logGateTimer);
       this.#log.openGate();
-      stopSampling();
-      removeErrorHandler?.();
-      this.#signals.close();
+      for (const cleanUp of this.#cleanups) cleanUp?.();
       this.#log.close();
     }
   }
 
-  async #join(): Promise<boolean> {
-    const { startJoin, replayOnJoin } = this.#agent.config;
+  async #startAndServe(): Promise<number> {
+    const node = await this.#open();
+    if (node === undefined) return 1;
+    // A forced stop discards the events that are still queued for handler scripts.
+    void this.#signals.forced.then(() => node.agent.abandonHandlers());
+    try {
+      return await this.#serve(node);
+    } finally {
+      await Promise.all([this.#systemd.notify("stopping"), this.#close(node)]);
+    }
+  }
+
+  /** @returns `undefined` if startup failed or was interrupted. */
+  async #open(): Promise<FullNode | undefined> {
+    const { config, origin } = this.#read;
+    const signals = this.#signals;
+    try {
+      return await FullNode.open(config, {
+        log: this.#log,
+        signal: signals.stopping,
+        say: (text) => this.#output.printStatus(text),
+        // Until then, SIGINT and SIGTERM terminate the process, even while it waits for a pipe.
+        onAgentStart: () =>
+          this.#cleanups.push(this.#world.onSignal((signal) => signals.handle(signal))),
+        onEnd: (end) => signals.stop(end),
+        onReloadRequest: async () => {
+          if (this.#reloader !== undefined) return this.#reloader.reload();
+          throw new AgentError("refused", "the agent is still starting");
+        },
+      });
+    } catch (error) {
+      if (!(error instanceof AgentError)) throw error;
+      // Deviation: HashiCorp Serf discards the buffered log lines when startup fails. We print them,
+      // followed by the error, which is easiest to spot on the last line.
+      this.#log.openGate();
+      const source = error.field === undefined ? "" : origin(error.field);
+      const text = signals.stopping.aborted
+        ? "Startup was interrupted"
+        : `${startupErrorMessage(error, origin)}${source}${startupErrorAdvice(error, config)}`;
+      this.#output.printStatus(text, "ERR");
+      return undefined;
+    }
+  }
+
+  /**
+   * Joins the cluster, streams the log and handles signals until there is a reason to stop.
+   *
+   * @returns the exit code.
+   */
+  async #serve(node: FullNode): Promise<number> {
+    const { agent, metrics } = node.parts;
+    const [output, signals, systemd] = [this.#output, this.#signals, this.#systemd];
+    const reloader = new Reloader(this.#read.words, {
+      ...node.parts,
+      output,
+      systemd,
+      stopping: signals.stopping,
+    });
+    systemd.noteStarting();
+    this.#reloader = reloader;
+    agent.files.broken = this.#read.brokenFiles.map(({ file }) => file);
+    output.write(banner(agent.config, agent.network, agent.rpcAddress, node));
+    const logLimited = limitLines("faults", (level, text) => this.#log.log(level, "agent", text));
+    for (const text of unwritableFileWarnings(agent.config, process.env)) logLimited("WARN", text);
+    this.#cleanups.push(
+      this.#world.onFault?.((text) => logLimited("ERR", text)),
+      startSampling(metrics, (text) => logLimited("WARN", text)),
+    );
+    // Tune V8 and initialise encryption in a later event loop iteration, so that this work does not
+    // delay clients that are already waiting for the RPC server.
+    setImmediate(() => {
+      tuneV8();
+      agent.prepareEncryption();
+    });
+    // Joining can be slow, so a stop must be able to interrupt it.
+    const joined = await Promise.race([this.#join(node), signals.stopped]);
+    if (joined === false || joined === "SIGINT" || joined === "SIGTERM") return 1;
+    if (joined !== true) return this.#stop(node, joined);
+    output.write("\n==> Log data will now stream in as it occurs:\n\n");
+    const logGateTimer = setTimeout(() => this.#log.openGate(), LOG_GATE_DELAY_MS);
+    this.#cleanups.push(() => clearTimeout(logGateTimer));
+    systemd.notifyWhenReady(agent);
+    signals.onOther((signal) => {
+      if (signal === "SIGUSR1") {
+        sampleProcess(metrics);
+        return output.writeErr(metrics.dump(), "INFO");
+      }
+      output.printStatus("Caught signal: hangup");
+      reloader.reloadSoon();
+    });
+    return this.#stop(node, await signals.stopped);
+  }
+
+  async #join(node: FullNode): Promise<boolean> {
+    const { startJoin, replayOnJoin } = node.agent.config;
     if (startJoin.length > 0)
       this.#output.printStatus(`Joining cluster...(replay: ${replayOnJoin})`);
     try {
-      const count = await this.#node.join();
+      const count = await node.join();
       if (count > 0)
         this.#output.write(`    Join completed. Synced with ${count} initial agents\n`);
       return true;
@@ -203,47 +215,37 @@ class AgentProgram {
   }
 
   /**
-   * Handles signals and node events until one of them shuts the agent down.
+   * Reports why the agent stops, and leaves the cluster if the settings ask for that.
    *
    * @returns the exit code.
    */
-  async #loop(): Promise<number> {
-    for (;;) {
-      const cause = await this.#signals.next();
-      switch (cause.kind) {
-        case "shutdown-requested":
-          return 0;
-        case "member-closed":
-          this.#log.log("WARN", "agent", "Serf shutdown detected, quitting");
-          this.#output.printStatus(
-            "This member was shut down because another running member has the same name. See the log " +
-              "for its address. Stop that member, or choose a unique -node name.",
-            "ERR",
-          );
-          // Deviation: HashiCorp Serf exits with 0 here, which a supervisor treats as a clean stop.
-          // We exit with 1, so that the supervisor sees a failure and can restart the agent.
-          return 1;
-        case "retry-exhausted":
-          return 1;
-        case "signal": {
-          if (cause.signal === "SIGUSR1") {
-            sampleProcess(this.#metrics);
-            this.#output.writeErr(this.#metrics.dump(), "INFO");
-            break;
-          }
-          this.#output.printStatus(`Caught signal: ${signalText(cause.signal)}`);
-          if (cause.signal === "SIGHUP") await this.reload();
-          else return this.#isGraceful(cause.signal) ? this.#leaveGracefully() : 1;
-          break;
-        }
+  async #stop(node: FullNode, cause: StopCause): Promise<number> {
+    const { config, serf } = node.agent;
+    switch (cause) {
+      case "shutdown-requested":
+        return 0;
+      case "member-closed":
+        this.#log.log("WARN", "agent", "Serf shutdown detected, quitting");
+        this.#output.printStatus(
+          "This member was shut down because another running member has the same name. See the log " +
+            "for its address. Stop that member, or choose a unique -node name.",
+          "ERR",
+        );
+        // Deviation: HashiCorp Serf exits with 0 here, which a supervisor treats as a clean stop.
+        // We exit with 1, so that the supervisor sees a failure and can restart the agent.
+        return 1;
+      case "retry-exhausted":
+        return 1;
+      case "SIGINT":
+      case "SIGTERM": {
+        const isInterrupt = cause === "SIGINT";
+        this.#output.printStatus(`Caught signal: ${isInterrupt ? "interrupt" : "terminated"}`);
+        const isGraceful = isInterrupt ? !config.skipLeaveOnInterrupt : config.leaveOnTerminate;
+        // A first signal does not cut short a leave that a client has requested.
+        const isLeaving = serf.state === "leaving" || serf.state === "left";
+        return isGraceful || isLeaving ? this.#leaveGracefully(node) : 1;
       }
     }
-  }
-
-  #isGraceful(signal: NodeJS.Signals): boolean {
-    const { config } = this.#agent;
-    if (signal === "SIGINT") return !config.skipLeaveOnInterrupt;
-    return signal === "SIGTERM" && config.leaveOnTerminate;
   }
 
   /**
@@ -251,62 +253,44 @@ class AgentProgram {
    *
    * @returns the exit code: 0 if the leave completes, or 1 after a second signal or a timeout.
    */
-  async #leaveGracefully(): Promise<number> {
+  async #leaveGracefully({ agent }: FullNode): Promise<number> {
     this.#output.printStatus("Gracefully shutting down agent...");
     // Deviation: HashiCorp Serf times out after 3 s, although a leave can take longer (agent
     // specification §7). A leave consists of two broadcasts and a wait for them to propagate, and
     // our timeout allows for all three steps.
-    const limitMs = 2 * this.#agent.config.broadcastTimeoutMs + LEAVE_MARGIN_MS;
-    const forcedStop = this.#waitForForcedStop().then(() => 1);
-    const left = this.#agent.leave().then(
-      () => 0,
-      (error: unknown) => {
-        this.#output.printStatus(`Error: ${(error as Error).message}`, "ERR");
-        return undefined;
-      },
+    const limitMs = 2 * agent.config.broadcastTimeoutMs + LEAVE_MARGIN_MS;
+    let exitCode = 1;
+    const left = agent.leave().then(
+      () => (exitCode = 0),
+      (error: unknown) => this.#output.printStatus(`Error: ${(error as Error).message}`, "ERR"),
     );
-    const timer = new AbortController();
-    const timedOut = longDelay(limitMs, timer.signal).then(() => 1);
-    const outcome = await Promise.race([forcedStop, left, timedOut]);
-    const exitCode = outcome ?? (await Promise.race([forcedStop, timedOut]));
-    timer.abort();
+    await settlesWithin(Promise.race([left, this.#signals.forced]), limitMs);
     return exitCode;
   }
 
   /**
-   * Waits for SIGINT, SIGTERM or SIGHUP while the agent is shutting down. Such a signal forces the
-   * stop, so the events that are still queued for handler scripts are discarded.
+   * Closes the node. An error, such as a full disk, does not change the exit code: a supervisor
+   * would restart an agent that has left, and the agent would rejoin.
    */
-  async #waitForForcedStop(): Promise<void> {
-    await this.#signals.secondSignal();
-    this.#agent.abandonHandlers();
-  }
-
-  /** Reloads the configuration, in response to SIGHUP or `serf reload`. */
-  async reload(): Promise<ReloadOutcome> {
-    void this.#systemd.notify("reloading");
+  async #close(node: FullNode): Promise<void> {
     try {
-      return await this.#reloader.reload();
-    } finally {
-      void this.#systemd.notify("ready");
-    }
-  }
-
-  async #shutDown(exitCode: number): Promise<number> {
-    const notified = this.#systemd.notify("stopping");
-    void this.#waitForForcedStop();
-    let hasClosed = true;
-    try {
-      await this.#node.close();
+      await node.close();
     } catch (error) {
-      // Closing fails if, for example, the disk is too full to flush the snapshot.
-      this.#output.printStatus(`Error shutting down: ${errnoText(error)}`, "ERR");
-      hasClosed = false;
+      if (error instanceof AgentError && error.code === "shutdown-timeout")
+        this.#giveUp(error.message);
+      else this.#output.printStatus(`Error shutting down: ${errnoText(error)}`, "ERR");
     }
-    await notified;
-    return hasClosed ? exitCode : 1;
+  }
+
+  #giveUp(reason: string): void {
+    this.#log.openGate();
+    this.#output.printStatus(`Error shutting down: ${reason}`, "ERR");
+    this.#world.killOnExit?.();
   }
 }
+
+/** How long a forced stop waits for the agent's files to be saved. */
+const FORCED_STOP_MS = 2_000;
 
 /**
  * How long the log stays buffered after startup. The delay lets the agent serve waiting RPC clients
@@ -319,15 +303,6 @@ const LOG_GATE_DELAY_MS = 30;
  * leave timeout is this value plus the timeouts of the two leave broadcasts.
  */
 const LEAVE_MARGIN_MS = 3_000;
-
-function signalText(signal: NodeJS.Signals): string {
-  const descriptions: Partial<Record<NodeJS.Signals, string>> = {
-    SIGINT: "interrupt",
-    SIGTERM: "terminated",
-    SIGHUP: "hangup",
-  };
-  return descriptions[signal] ?? signal;
-}
 
 function startupErrorMessage(error: AgentError, origin: ReadConfig["origin"]): string {
   if (error instanceof SettingError) return error.message;

@@ -34,4 +34,9 @@ export interface AgentWorld {
    * @returns a function that restores the default behaviour.
    */
   onWarning?(report: (text: string) => void): () => void;
+  /**
+   * Makes the process end with SIGKILL, after a shutdown that did not finish. A normal exit would
+   * wait for the file system calls that are in progress, which never end if the disk hangs.
+   */
+  killOnExit?(): void;
 }

@@ -40,6 +40,8 @@ export function processWorld(usage: () => string): ProcessWorld {
       return surviveUncaughtErrors(report);
     },
     onWarning: redirectWarnings,
+    // Registered last, so that the other `exit` listeners flush the output first.
+    killOnExit: () => void process.on("exit", () => process.kill(process.pid, "SIGKILL")),
     onSignal(handler) {
       const listeners = SIGNALS.map((signal) => {
         // Report SIGBREAK on Windows as SIGUSR1, so that the handler is platform-independent.

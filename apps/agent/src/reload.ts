@@ -8,32 +8,27 @@
  * Source: agent specification §7.
  */
 import { hostname } from "node:os";
-import type { ReloadOutcome } from "@x/agent";
-import {
-  configChanges,
-  examineConfig,
-  type ExaminedConfig,
-  isLogLevel,
-  reloadedConfig,
-  restartWarning,
-} from "@x/agent/internal";
-import { changedTokenFiles, type NodeParts } from "@x/gateway/node/internal";
-import { nonLocalAddressWarnings } from "./non-local-addresses.ts";
-import { joinAddressErrors } from "./validate-joins-and-handlers.ts";
-import { findPortConflicts } from "./port-conflicts.ts";
+import type { CompleteAgentConfig, ReloadOutcome } from "@x/agent";
+import { configChanges, examineConfig, isLogLevel, Mutex, restartWarning } from "@x/agent/internal";
+import type { NodeParts } from "@x/gateway/node/internal";
+import { errorsWithOrigin, prepare, type Prepared } from "./prepare.ts";
 import type { ProgramOutput } from "./program-output.ts";
-import { errorsWithOrigin, runChecks, preflightChecks } from "./preflight-checks.ts";
+import type { SystemdNotifier } from "./systemd-notify.ts";
 
-/** The components that a reload updates, and the output for its messages. */
+/** The components that a reload updates or reports to. */
 export interface ReloadedParts extends NodeParts {
   readonly output: ProgramOutput;
+  readonly systemd: SystemdNotifier;
+  /** Aborted when the agent starts to shut down. */
+  readonly stopping: AbortSignal;
 }
 
 /** Reloads an agent's configuration and prints the outcome. */
 export class Reloader {
   readonly #args: readonly string[];
   readonly #parts: ReloadedParts;
-  #lastReload: Promise<unknown> = Promise.resolve();
+  readonly #reloads = new Mutex();
+  #waitingCount = 0;
 
   /** @param words - the agent's command-line arguments. */
   constructor(words: readonly string[], parts: ReloadedParts) {
@@ -41,98 +36,94 @@ export class Reloader {
     this.#parts = parts;
   }
 
-  /** Applies the configuration if it is valid. Concurrent reloads are serialised. */
+  /** Reloads in the background, unless a reload that has yet to read the files is waiting. */
+  reloadSoon(): void {
+    if (this.#waitingCount === 0) void this.reload();
+  }
+
+  /** Applies the configuration if it is valid. Concurrent reloads are serialised. Never rejects. */
   reload(): Promise<ReloadOutcome> {
-    const reloaded = this.#lastReload.then(async () => {
-      const { agent, output } = this.#parts;
+    const { agent, output, systemd } = this.#parts;
+    this.#waitingCount += 1;
+    return this.#reloads.run(async () => {
+      this.#waitingCount -= 1;
+      void systemd.notify("reloading");
       output.printStatus("Reloading configuration...");
       const logged: string[] = [];
-      const outcome = await this.#apply((text) => logged.push(text));
+      const outcome = await this.#apply((text) => logged.push(text)).catch((error: Error) =>
+        rejected([error.message], []),
+      );
       agent.files.reloadFailedAt = outcome.faults.length > 0 ? new Date().toISOString() : undefined;
       for (const notice of outcome.notices) output.printStatus(notice, "WARN");
       for (const error of outcome.faults) output.printStatus(error, "ERR");
-      for (const key of outcome.restartKeys)
-        output.printStatus(`Warning: ${restartWarning(key)}`, "WARN");
-      return { ...outcome, notices: [...outcome.notices, ...logged] };
+      const unapplied = outcome.restartKeys.map(restartWarning);
+      for (const text of unapplied) output.printStatus(`Warning: ${text}`, "WARN");
+      void systemd.notify("ready");
+      return {
+        ...outcome,
+        notices: [...outcome.notices, ...logged.filter((text) => !unapplied.includes(text))],
+      };
     });
-    this.#lastReload = reloaded.catch(() => undefined);
-    return reloaded;
   }
 
   async #apply(onWarning: (text: string) => void): Promise<ReloadOutcome> {
-    const { agent, log } = this.#parts;
-    const examined = examineConfig(this.#args, hostname);
+    const { agent, log, stopping } = this.#parts;
+    const read = examineConfig(this.#args, hostname);
     // As in HashiCorp Serf, an invalid log level does not block the rest of the reload.
-    const isLevelKnown = isLogLevel(examined.config.logLevel.toUpperCase());
-    const next = isLevelKnown ? examined.config : { ...examined.config, logLevel: log.level };
-    const config = reloadedConfig(agent.config, next);
-    const checks = preflightChecks.filter(({ isForReload }) => isForReload);
-    const reloadErrors = [
-      ...examined.faults,
-      ...examined.brokenFiles.map(({ fault }) => fault),
-      ...(await runChecks(checks, { ...examined, config })),
-    ];
-    const startupErrors = (await preflightErrors({ ...examined, config: next })).filter(
-      (text) => !reloadErrors.includes(text),
-    );
-    // Run the same checks on the running configuration. An error that occurs there too, such as a
-    // full disk or a deleted token file, was not caused by the new configuration. Such an error
-    // becomes a warning and does not block the reload.
-    const existingErrors =
-      startupErrors.length > 0 ? await preflightErrors({ ...examined, config: agent.config }) : [];
+    const isLevelKnown = isLogLevel(read.config.logLevel.toUpperCase());
+    const next = isLevelKnown ? read.config : { ...read.config, logLevel: log.level };
+    const prepared = await prepare(read, "reload");
+    // An error that the running configuration has too, such as a full disk or a deleted token file,
+    // was not caused by the new configuration. It becomes a warning and does not block the reload.
+    const { errors: existing } =
+      prepared.errors.length === 0
+        ? prepared
+        : await prepare({ ...read, config: agent.config }, "reload");
     const faults = [
-      ...reloadErrors,
-      ...startupErrors.filter((text) => !existingErrors.includes(text)),
+      ...prepared.loadErrors,
+      ...prepared.errors.filter((text) => !existing.includes(text)),
     ];
-    // An invalid `retry_join` address does not prevent startup, so it does not block a reload
-    // either.
-    const warnings = [
-      ...startupErrors.filter((text) => existingErrors.includes(text)),
-      ...joinAddressErrors(examined, ["retryJoin"]),
+    const noticesBeside = (errors: readonly string[]): string[] => [
+      ...prepared.notices,
+      ...prepared.errors
+        .filter((text) => !errors.some((error) => text.startsWith(error)))
+        .map((text) => `Warning: ${text}`),
     ];
-    const notices = [
-      ...examined.notices,
-      ...warnings.map((text) => `Warning: ${text}`),
-      ...(await nonLocalAddressWarnings(examined, [...reloadErrors, ...startupErrors])),
-    ];
-    const rejected = (all: readonly string[]): ReloadOutcome => {
-      return {
-        notices,
-        faults: [...all, "Failed to reload configs"],
-        reloadedKeys: [],
-        restartKeys: [],
-      };
-    };
-    if (faults.length > (isLevelKnown ? 0 : 1)) return rejected(faults);
     const { reloadedKeys, restartKeys } = configChanges(agent.config, next);
+    const fileKeys = await this.#changedFiles(next, prepared);
+    if (stopping.aborted) faults.push("The agent is shutting down");
+    if (faults.length > (isLevelKnown ? 0 : 1)) return rejected(faults, noticesBeside(faults));
     try {
-      await agent.reload(config, onWarning);
+      await agent.reload(next, onWarning);
     } catch (error) {
-      return rejected([...faults, ...errorsWithOrigin(error, examined.origin)]);
+      faults.push(...errorsWithOrigin(error, read.origin));
+      return rejected(faults, noticesBeside(faults));
     }
     agent.files.broken = [];
-    const fileKeys = [
-      ...changedTokenFiles(agent.config, this.#parts),
-      ...((await agent.files.hasOtherKeys()) ? ["keyring_file"] : []),
-    ];
     return {
-      notices,
+      notices: noticesBeside(faults),
       faults,
       reloadedKeys,
       restartKeys: [...new Set([...restartKeys, ...fileKeys])],
     };
   }
+
+  /** Returns the settings whose file is read only at startup, and has changed since then. */
+  async #changedFiles(next: CompleteAgentConfig, { tokens }: Prepared): Promise<string[]> {
+    const { agent, tokens: used } = this.#parts;
+    const isFromFile = (field: "rpcAuth" | "servicesToken"): boolean =>
+      next[field] === "" && agent.config[field] === "";
+    return [
+      isFromFile("rpcAuth") && tokens.authKey !== used.authKey && "rpc_auth_file",
+      isFromFile("servicesToken") &&
+        tokens.servicesToken !== used.servicesToken &&
+        "services_token_file",
+      (await agent.files.hasOtherKeys()) && "keyring_file",
+    ].filter((key) => key !== false);
+  }
 }
 
-/**
- * Returns the errors that would prevent the agent from starting with this configuration: failed
- * preflight checks, port conflicts and invalid `start_join` addresses.
- */
-async function preflightErrors(examined: ExaminedConfig): Promise<readonly string[]> {
-  const found = [
-    ...(await runChecks(preflightChecks, examined)),
-    ...(await findPortConflicts(examined)),
-    ...joinAddressErrors(examined, ["startJoin"]),
-  ];
-  return [...new Set(found)];
+function rejected(errors: readonly string[], notices: readonly string[]): ReloadOutcome {
+  const faults = [...errors, "Failed to reload configs"];
+  return { notices, faults, reloadedKeys: [], restartKeys: [] };
 }

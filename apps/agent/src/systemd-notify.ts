@@ -36,6 +36,7 @@ export class SystemdNotifier {
    */
   #lastSend: Promise<void> = Promise.resolve();
   #isStarting = false;
+  #isStopping = false;
 
   /**
    * @param environment - the process environment. `NOTIFY_SOCKET` is deleted from it, so that the
@@ -48,13 +49,18 @@ export class SystemdNotifier {
     delete environment["NOTIFY_SOCKET"];
   }
 
+  /** Suppresses the notifications of reloads until `notifyWhenReady` has reported readiness. */
+  noteStarting(): void {
+    this.#isStarting = true;
+  }
+
   /**
    * Sends `READY=1` when the agent becomes ready. An agent that reaches no peers becomes ready only
    * after `ready_timeout`, so this method also extends systemd's start timeout accordingly.
    */
   notifyWhenReady(agent: StartingAgent): void {
-    if (agent.readiness.isReady) return void this.notify("ready");
-    this.#isStarting = true;
+    this.#isStarting = !agent.readiness.isReady;
+    if (!this.#isStarting) return void this.notify("ready");
     const waitMs = Math.ceil(agent.config.readyTimeoutMs + START_MARGIN_MS);
     void this.#send([`EXTEND_TIMEOUT_USEC=${waitMs}000`, "STATUS=Waiting to join the cluster"]);
     const unsubscribe = agent.subscribeReadiness(() => {
@@ -67,9 +73,10 @@ export class SystemdNotifier {
 
   /** Reports a state, and resolves when the send succeeds or fails. A no-op without systemd. */
   notify(state: SystemdState): Promise<void> {
-    // Do not report reloads during startup. A reload ends with `READY=1`, which systemd would take
-    // to mean that startup has finished.
-    if (this.#isStarting && state !== "stopping") return this.#lastSend;
+    // Do not report reloads during startup or shutdown. A reload ends with `READY=1`, which
+    // systemd would take to mean that the agent is up.
+    if (this.#isStopping || (this.#isStarting && state !== "stopping")) return this.#lastSend;
+    this.#isStopping = state === "stopping";
     const assignments = [MESSAGES[state]];
     if (state === "reloading") {
       assignments.push(`MONOTONIC_USEC=${process.hrtime.bigint() / NANOSECONDS_PER_MICROSECOND}`);

@@ -1,10 +1,6 @@
 /** Finds configuration errors that would prevent startup or joining, without running an agent. */
-import { savedFileWarnings, serviceWarnings } from "@x/agent/internal";
-import { nonLocalAddressWarnings } from "./non-local-addresses.ts";
-import { handlerWarnings, joinAddressErrors } from "./validate-joins-and-handlers.ts";
-import { findPortConflicts } from "./port-conflicts.ts";
+import { prepare } from "./prepare.ts";
 import { readConfig } from "./read-config.ts";
-import { runChecks, preflightChecks } from "./preflight-checks.ts";
 
 const NO_FILE_WARNING =
   "No configuration file was read, so only flags and defaults were checked. Specify files with -config-file or -config-dir.";
@@ -39,31 +35,13 @@ export async function validateConfig(
   } = {},
 ): Promise<Validation> {
   const read = await readConfig(words);
-  // Deduplicate, because a preflight check may repeat an error that parsing has already found.
-  const errors = [...new Set([...read.faults, ...(await runChecks(preflightChecks, read))])];
-  const addressNotices = await nonLocalAddressWarnings(read, errors);
-  const serviceNotices = (await serviceWarnings(read.config)).map(
-    ({ entry, text }) => `Warning: ${text}${read.origin("services", entry)}`,
-  );
-  const fileNotices = (await savedFileWarnings(read.config)).map((text) => `Warning: ${text}`);
+  const { loadErrors, errors, notices } = await prepare(read, "validate");
   // Warn that there is no configuration file only if loading reported no errors. `fileCount` is
   // also 0 if a file was given but could not be read, and that failure has its own error message.
   const lacksFile =
     options.expectsFile === true && read.fileCount === 0 && read.faults.length === 0;
   return {
-    faults: [
-      ...errors,
-      ...read.brokenFiles.map(({ fault }) => fault),
-      ...(await findPortConflicts(read)),
-      ...joinAddressErrors(read, ["startJoin", "retryJoin"]),
-    ],
-    notices: [
-      ...read.notices,
-      ...addressNotices,
-      ...handlerWarnings(read),
-      ...serviceNotices,
-      ...fileNotices,
-      ...(lacksFile ? [NO_FILE_WARNING] : []),
-    ],
+    faults: [...loadErrors, ...errors],
+    notices: lacksFile ? [...notices, NO_FILE_WARNING] : notices,
   };
 }

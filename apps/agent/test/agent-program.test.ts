@@ -31,7 +31,7 @@ async function runExpectingFailure(...more: string[]): Promise<FakeWorld> {
 }
 
 describe("runAgentProgram", () => {
-  it("prints an error and exits with 1 if the disk is full during shutdown", async () => {
+  it("exits with 0 after a leave on a full disk, so that a supervisor does not restart it", async () => {
     const close = Reflect.get(Agent.prototype, "close") as (this: Agent) => Promise<void>;
     const spy = vi.spyOn(Agent.prototype, "close").mockImplementation(async function (
       this: Agent,
@@ -45,7 +45,7 @@ describe("runAgentProgram", () => {
 
     world.send("SIGINT");
 
-    expect(await running).toBe(1);
+    expect(await running).toBe(0);
     spy.mockRestore();
     expect(world.stdout).toContain("==> Error shutting down: no space left on device\n");
   });
@@ -84,6 +84,7 @@ describe("runAgentProgram", () => {
       "==> Gracefully shutting down agent...",
       "    TIME [INFO] agent: requesting graceful leave from Serf",
       "    TIME [INFO] serf: EventMemberLeave: foo 127.0.0.1",
+      "    TIME [INFO] agent: Received event: member-leave",
       "    TIME [INFO] agent: requesting serf shutdown",
       "    TIME [INFO] agent: shutdown complete",
       "",

@@ -1,4 +1,4 @@
-import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { diagnose } from "@x/agent/doctor";
@@ -105,6 +105,8 @@ describe("a reload", () => {
     [{ http_addr: "127.0.0.1:8600", dns_addr: "127.0.0.1:8600" }, "both use port 8600"],
     [{ encrypt_key: "c2hvcnQ=" }, "key size"],
     [{ start_join: ["127.0.0.1:0"] }, "Invalid join address"],
+    [{ ready_timeout: "-1s" }, "ready_timeout"],
+    [{ advertise: "127.0.0.1:0" }, "specify the port"],
     [{ protocol: 2, services: ["web:80"] }, "Services require tags"],
   ])(
     "rejects a configuration containing %j, which would break the next startup",
@@ -120,6 +122,41 @@ describe("a reload", () => {
       expect(await client.members()).toMatchObject([{ tags: { v: "1" } }]);
     },
   );
+
+  it.each(["on", "off"])(
+    "reports that turning TLS %s needs a restart, and applies the rest",
+    async (change) => {
+      const { httpCertFile, httpKeyFile } = writeCertificate(directory, "agent");
+      const tls = { http_cert_file: httpCertFile, http_key_file: httpKeyFile };
+      const { client } = await start({ http_addr: "127.0.0.1:0", ...(change === "off" && tls) });
+      const before = await client.config();
+      if (change === "off") rmSync(httpCertFile);
+
+      file("a.json", { http_addr: "127.0.0.1:0", tags: { v: "2" }, ...(change === "on" && tls) });
+
+      expect(await client.reload()).toEqual({
+        faults: [],
+        notices: [],
+        reloadedKeys: ["tags"],
+        restartKeys: Object.keys(tls),
+      });
+      expect(await client.config()).toEqual({ ...before, tags: { v: "2" } });
+    },
+  );
+
+  it("applies an edit of the tags file, and keeps the drain", async () => {
+    const path = file("tags", { a: "1", b: "1" });
+    const { client } = await start({ tags_file: path });
+    await client.services.drain({ reason: "disk" });
+    expect((await client.reload())?.notices).toEqual([]);
+
+    file("tags", { a: "2", c: "2" });
+
+    expect((await client.reload())?.notices).toEqual([expect.stringContaining("tags file")]);
+    const tags = { a: "2", c: "2", "serf.drain": "disk" };
+    expect((await client.members())[0]?.tags).toEqual(tags);
+    expect(JSON.parse(readFileSync(path, "utf8"))).toEqual(tags);
+  });
 
   it("that failed is reported by the doctor until a reload succeeds", async () => {
     const { client, world } = await start({});
@@ -239,6 +276,7 @@ describe("log_format json", () => {
     world.send("SIGHUP");
     world.send("SIGUSR1");
     await world.prints("serf-agent.serf.member.join");
+    await world.prints("Failed to reload configs");
 
     expect(records(world)).toEqual(
       expect.arrayContaining([
@@ -496,6 +534,30 @@ describe("validateConfig", () => {
     expect(await errorsFor(good.httpCertFile, good.httpKeyFile, "")).toEqual([
       expect.stringContaining("contains no token"),
     ]);
+  });
+
+  it("compares the contents of token files", async () => {
+    const flags = [
+      `-rpc-auth-file=${file("full", "same\n")}`,
+      `-http-read-token-file=${file("read", "same")}`,
+    ];
+
+    expect((await validateConfig([...flags, "-http-addr=127.0.0.1"])).faults).toEqual([
+      expect.stringContaining("must differ"),
+    ]);
+  });
+
+  it("warns about a token of several lines, as startup does", async () => {
+    const token = "# production\nSECRET";
+    const flag = `-rpc-auth-file=${file("token", token)}`;
+    const { world } = await start({}, token, [flag]);
+
+    expect(await validateConfig([flag])).toEqual({
+      faults: [],
+      notices: [expect.stringContaining("several lines")],
+    });
+    expect(world.stdout).toContain("several lines");
+    expect(world.stdout).not.toContain("SECRET");
   });
 
   it("validates the tags file and the keyring file", async () => {

@@ -11,7 +11,9 @@ export type AgentErrorCode =
   /** The agent rejected the operation. */
   | "refused"
   /** No seed responded to the join. */
-  | "join-failed";
+  | "join-failed"
+  /** Shutdown gave up waiting for a task, such as a write to a disk that hangs. */
+  | "shutdown-timeout";
 
 /**
  * Thrown when an agent operation fails. The message is for operators and matches HashiCorp Serf.

@@ -9,26 +9,34 @@
  */
 import { respondWithin } from "@x/serf/internal";
 import { type LocalSerf, startSerf } from "@x/serf/node";
-import { searchingSerf } from "@x/serf/node/internal";
+import { errnoText, searchingSerf } from "@x/serf/node/internal";
 import { prepareAead, resolveJoinAddress } from "@x/swim/internal";
 import { AgentBackend } from "./backend/agent-backend.ts";
 import { AgentError } from "./agent-error.ts";
 import type { AgentNetwork } from "./config/agent-network.ts";
-import { type AgentStartOptions, completeParts, startConfig } from "./start/agent-defaults.ts";
+import {
+  type AgentStartOptions,
+  completeParts,
+  type OwningNode,
+  startConfig,
+} from "./start/agent-defaults.ts";
 import { operatorCommands } from "./backend/operator-commands.ts";
 import { openRpc } from "./agent-rpc.ts";
 import type { CompleteAgentParts } from "./start/agent-parts.ts";
-import { type AgentFiles, agentFiles, setUpAgent } from "./start/load-tags-and-keys.ts";
+import { type AgentFiles, agentFiles, agentKeys } from "./start/load-tags-and-keys.ts";
+import { Findings } from "./start/findings.ts";
+import { prepareAgent } from "./start/prepare-agent.ts";
+import { Mutex } from "./tasks/mutex.ts";
+import { TaskScope } from "./tasks/task-scope.ts";
 import type { AgentConfig, CompleteAgentConfig } from "./config/agent-config.ts";
 
 import { configChanges, reloadedConfig, restartWarning } from "./config/config-reload.ts";
 import { openDiscovery } from "./agent-discovery.ts";
-import type { MdnsDiscovery } from "./discovery/mdns.ts";
 import { reportedEvent, type EventOrLoss } from "./events/agent-event.ts";
 import { EventFanout } from "./events/event-fanout.ts";
 import { HandlerRunner } from "./handler/handler-runner.ts";
 import { parseHandlerSpec } from "./handler/handler-spec.ts";
-import { stopAndFlushEvents } from "./handler/flush-on-shutdown.ts";
+import { FLUSH_TIMEOUT_MS, stopAndFlushEvents } from "./handler/flush-on-shutdown.ts";
 import { rpcEnvironment } from "./handler/rpc-environment.ts";
 import { agentLines, limitLines } from "./log/line-limit.ts";
 import { ServiceChangeLog } from "./log/service-change-log.ts";
@@ -63,7 +71,11 @@ import { handleVersionQuery } from "./telemetry/version-query.ts";
  */
 const LOST_EVENTS = quantityMetrics["events-lost"].parts;
 
+/** The deadline of a shutdown: the time for the event handlers, and 5 s for everything else. */
+const SHUTDOWN_TIMEOUT_MS = FLUSH_TIMEOUT_MS + 5_000;
+
 interface StartedParts {
+  readonly fullNode: OwningNode | undefined;
   readonly localServices: AgentServices;
   readonly found: LoadedCatalogue | undefined;
   readonly serviceLog: ServiceChangeLog;
@@ -89,9 +101,11 @@ export class Agent {
   readonly #readiness: ReadinessTracker;
   readonly #persistentCatalogue: PersistentCatalogue;
   readonly #unusedSettings = new UnusedSettings();
+  readonly #fullNode: OwningNode | undefined;
+  readonly #scope = new TaskScope();
+  readonly #reloads = new Mutex();
   #config: CompleteAgentConfig;
   #rpc: RpcServer | undefined;
-  #mdns: MdnsDiscovery | undefined;
   #retries: JoinRetries | undefined;
   #leaving: Promise<void> | undefined;
   #closing: Promise<void> | undefined;
@@ -100,13 +114,14 @@ export class Agent {
     parts: CompleteAgentParts,
     serf: LocalSerf,
     events: EventFanout,
-    { localServices, found, serviceLog, files }: StartedParts,
+    { fullNode, localServices, found, serviceLog, files }: StartedParts,
   ) {
     this.#parts = parts;
     this.#config = parts.config;
     this.#serf = serf;
     this.#events = events;
     this.#localServices = localServices;
+    this.#fullNode = fullNode;
     this.files = files;
     this.services = createServiceCalls(localServices, serf);
     const { config, log, metrics } = parts;
@@ -168,10 +183,19 @@ export class Agent {
    * @throws {TypeError} naming a configuration field that has the wrong type.
    */
   static async start(given: AgentStartOptions = {}): Promise<Agent> {
-    const parts = await completeParts(given, () => void agent.close());
+    const parts = await completeParts(given, () => {
+      agent.close().catch((error: unknown) => {
+        log.log("ERR", "agent", `Error shutting down: ${errnoText(error)}`);
+      });
+    });
     const { config, network, log } = parts;
-    const setup = await setUpAgent(config, agentLines(log));
-    const localServices = await AgentServices.start(config, setup.tags, {
+    const { fullNode } = given;
+    const findings = new Findings("start");
+    const prepared = fullNode?.prepared ?? (await prepareAgent(config, findings, agentLines(log)));
+    if (prepared === undefined) throw findings.errors[0]?.cause;
+    const { keyring, keyKeeping } = agentKeys(config, prepared.savedKeys);
+    const localServices = await AgentServices.start(config, prepared.stateFiles, {
+      signal: fullNode?.signal,
       advertised: () => predictAdvertiseAddress(network),
       log: agentLines(log),
     });
@@ -186,7 +210,8 @@ export class Agent {
     const earlyReports: MemberReport[] = [];
     let forwardReport = (report: MemberReport): void => void earlyReports.push(report);
     try {
-      const options = memberOptions(parts, { ...setup, tags: localServices.startTags });
+      fullNode?.signal?.throwIfAborted();
+      const options = memberOptions(parts, localServices.startTags, keyring);
       serf = await startSerf({
         ...options,
         onEvent: (event) => deliver(event),
@@ -205,8 +230,9 @@ export class Agent {
       throw new AgentError("start-failed", text, { cause: error, field });
     }
     warnOfUnencryptedGossip(serf, config, log);
-    const files = agentFiles(config, setup.keyring);
+    const files = agentFiles(config, keyring);
     const agent: Agent = new Agent(parts, serf, events, {
+      fullNode,
       localServices,
       found,
       serviceLog,
@@ -218,7 +244,7 @@ export class Agent {
     };
     for (const report of earlyReports.splice(0)) forwardReport(report);
     await localServices.attach(serf);
-    const queryContext = { config, log, keyKeeping: setup.keyKeeping };
+    const queryContext = { config, log, keyKeeping };
     deliver = (event) => {
       if (event.kind !== "query") return events.handle(event);
       agent.#persistentCatalogue.catalogue.answer(event);
@@ -230,7 +256,7 @@ export class Agent {
         events.handle(event);
     };
     for (const event of earlyEvents.splice(0)) deliver(event);
-    if (given.isFullNode !== true) agent.#unusedSettings.watch(config, given);
+    if (fullNode === undefined) agent.#unusedSettings.watch(config, given);
     return agent;
   }
 
@@ -287,12 +313,16 @@ export class Agent {
    */
   async startDiscovery(): Promise<void> {
     this.#unusedSettings.noteUsed("discover");
-    this.#mdns = await openDiscovery(this.#parts, this.#serf.localMember.endpoint, (addresses) =>
+    const join = (addresses: readonly string[]): Promise<number> =>
       this.backend.join(addresses, {
-        ignoreOldEvents: !this.#parts.config.replayOnJoin,
+        ignoreOldEvents: !this.#config.replayOnJoin,
         onOutcomes: (outcomes) => this.#readiness.addOutcomes("discover", outcomes),
-      }),
-    );
+      });
+    await this.#scope.run(async (signal) => {
+      const mdns = await openDiscovery(this.#parts, this.#serf.localMember.endpoint, join);
+      if (signal.aborted) mdns?.close();
+      else signal.addEventListener("abort", () => mdns?.close());
+    });
   }
 
   /**
@@ -317,8 +347,15 @@ export class Agent {
     // because the `Agent` constructor supplies all of them.
     const backend = this.backend as Backend;
     const settings = { ...options, authKey, backend, onDrop };
-    this.#rpc = await openRpc(this.#parts, settings, this.#serf);
-    await this.#localServices.rpcStarted(rpcEnvironment(this.rpcAddress ?? "", authKey));
+    await this.#scope.run(async (signal) => {
+      this.#rpc = await openRpc(this.#parts, settings, this.#serf);
+      if (signal.aborted) await this.#rpc.close();
+      else
+        await this.#localServices.rpcStarted(
+          rpcEnvironment(this.rpcAddress ?? "", authKey),
+          this.#fullNode?.signal ?? signal,
+        );
+    });
   }
 
   /** Loads the encryption code in advance, so that the first join need not wait for it. */
@@ -348,6 +385,7 @@ export class Agent {
    */
   startRetryJoin(onExhausted: () => void): void {
     this.#unusedSettings.noteUsed("retryJoin");
+    if (this.#scope.signal.aborted) return;
     const { log, network } = this.#parts;
     const defaultPort = network.bind.port || this.#serf.localMember.endpoint.port;
     this.#retries ??= new JoinRetries(
@@ -379,43 +417,56 @@ export class Agent {
 
   /**
    * Applies the reloadable settings, such as handlers, tags, services and the log level. A change
-   * to any other setting logs a warning and takes effect only after a restart.
+   * to any other setting logs a warning and takes effect only after a restart. Concurrent calls are
+   * applied in call order.
    *
    * @param next - the whole configuration, such as `{ ...agent.config, tags }`.
    * @param onWarning - receives each warning that the reload logs, for example that tags were
    *   discarded.
-   * @throws if the reload fails. Normally no setting has then been applied. However, an agent
-   *   started with `startNode` reloads its HTTP server last. If that step fails, the other settings
-   *   have already taken effect.
+   * @throws if the reload fails, in which case nothing has changed.
    */
   async reload(next: AgentConfig, onWarning?: (text: string) => void): Promise<void> {
-    const { log, onReloaded } = this.#parts;
+    const { log } = this.#parts;
     if ("config" in Object(next))
       throw new TypeError(
         "reload expects the configuration itself: call reload(config), not reload({ config })",
       );
-    const config = reloadedConfig(this.#config, next);
-    const { restartKeys } = configChanges(this.#config, startConfig(next));
-    const level = config.logLevel === this.#config.logLevel ? undefined : levelOf(config);
-    const handlers = config.eventHandlers.flatMap(parseHandlerSpec);
-    const warnings = await this.#localServices.reload(config);
-    this.#config = config;
-    this.#handlers.setHandlers(handlers);
-    this.#retries?.reload(config);
-    const unapplied = restartKeys.map(restartWarning);
-    for (const text of unapplied) log.log("WARN", "agent", text);
-    for (const text of [...warnings, ...unapplied]) onWarning?.(text);
+    const wanted = startConfig(next);
+    const warnings = await this.#scope.run((signal) =>
+      this.#reloads.run(() => this.#reload(wanted, signal)),
+    );
+    for (const text of warnings) onWarning?.(text);
     // A failed tag broadcast does not fail the reload, because the settings are already applied.
     await this.#localServices.announce().catch((error: unknown) => {
       log.log("WARN", "agent", `Failed to announce the new tags: ${(error as Error).message}`);
     });
-    if (level !== undefined) log.setLevel(level);
-    await onReloaded?.(config);
+  }
+
+  /** Prepares everything that can fail, and then commits it in one synchronous step. */
+  async #reload(next: CompleteAgentConfig, signal: AbortSignal): Promise<readonly string[]> {
+    const { log } = this.#parts;
+    const config = reloadedConfig(this.#config, next);
+    const unapplied = configChanges(this.#config, next).restartKeys.map(restartWarning);
+    const level = config.logLevel === this.#config.logLevel ? undefined : levelOf(config);
+    const handlers = config.eventHandlers.flatMap(parseHandlerSpec);
+    const commitServers = await this.#fullNode?.prepareReload(next);
+    const commit = (): void => {
+      this.#config = config;
+      this.#handlers.setHandlers(handlers);
+      this.#retries?.reload(config);
+      commitServers?.();
+      for (const text of unapplied) log.log("WARN", "agent", text);
+      if (level !== undefined) log.setLevel(level);
+    };
+    return [...(await this.#localServices.reload(config, commit, signal)), ...unapplied];
   }
 
   /**
-   * Closes RPC connections and stops the member. Queued event handlers get up to 10 s to finish.
-   * Repeated calls return the same promise.
+   * Closes RPC connections and stops the member. Queued event handlers get up to 10 s to finish,
+   * and so do running handlers after a `leave`. Repeated calls return the same promise.
+   *
+   * @throws the system's error if the snapshot cannot be saved. Everything is closed regardless.
+   * @throws {AgentError} `shutdown-timeout` after 15 s.
    */
   close(): Promise<void> {
     this.#closing ??= this.#closeAll();
@@ -431,19 +482,33 @@ export class Agent {
   }
 
   async #closeAll(): Promise<void> {
+    const stopped = this.#scope.run(() => this.#stopComponents());
+    const ended = this.#scope.close(SHUTDOWN_TIMEOUT_MS);
+    // The error is thrown below, once the other tasks have ended too.
+    stopped.catch(() => undefined);
+    if (!(await ended)) {
+      const text = `gave up after ${SHUTDOWN_TIMEOUT_MS / 1_000}s: check whether the disk with the agent's files hangs`;
+      throw new AgentError("shutdown-timeout", text);
+    }
+    await stopped;
+    this.#parts.log.log("INFO", "agent", "shutdown complete");
+  }
+
+  async #stopComponents(): Promise<void> {
     const { log } = this.#parts;
     this.#retries?.stop();
     this.#readiness.close();
     this.#unusedSettings.close();
     const saving = Promise.all([this.#localServices.close(), this.#persistentCatalogue.close()]);
-    this.#mdns?.close();
     this.#events.beginStop();
-    await stopAndFlushEvents(this.#serf, this.#handlers, async () => {
-      await this.#rpc?.close();
-      log.log("INFO", "agent", "requesting serf shutdown");
-    });
-    this.#events.close();
-    await saving;
-    log.log("INFO", "agent", "shutdown complete");
+    try {
+      await stopAndFlushEvents(this.#serf, this.#handlers, async () => {
+        await this.#rpc?.close();
+        log.log("INFO", "agent", "requesting serf shutdown");
+      });
+    } finally {
+      this.#events.close();
+      await saving;
+    }
   }
 }

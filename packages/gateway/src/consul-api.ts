@@ -1,5 +1,5 @@
 /** Lazily loads `consul/` when the Consul-compatible server is started. */
-import type { ServerOptions, ReloadableHttpServer } from "./http/server/http-server.ts";
+import type { ServerOptions, ServedHttp } from "./http/server/http-server.ts";
 
 /**
  * Starts a Consul-compatible API server.
@@ -9,7 +9,7 @@ import type { ServerOptions, ReloadableHttpServer } from "./http/server/http-ser
  */
 export async function startConsulApi(
   options: ServerOptions & { readonly datacenter: string },
-): Promise<ReloadableHttpServer> {
+): Promise<ServedHttp> {
   const { serveConsulApi } = await import("./consul/consul-server.ts");
   return serveConsulApi(options, options.datacenter);
 }

@@ -47,7 +47,10 @@ describe.concurrent("queued handler events", { timeout: 60_000 }, () => {
     const { agent, handled, release } = await busyAgent(test);
 
     const exited = agent.kill(signal);
-    await agent.sees("Waiting up to 10s for scripts to handle 4 events");
+    // After a leave, the event that is being handled counts too.
+    await agent.sees(
+      `Waiting up to 10s for scripts to handle ${signal === "SIGINT" ? 5 : 4} events`,
+    );
     release();
 
     test.expect([await exited, handled()]).toEqual([signal === "SIGINT" ? 0 : 1, NAMES.join("")]);

@@ -76,6 +76,7 @@ const PACKAGES: Readonly<Record<string, Layers>> = {
   },
   "packages/agent": {
     folders: [
+      "tasks",
       "formats",
       "rpc",
       "log",

@@ -206,13 +206,17 @@ export interface ClusterSource {
    */
   ask(query: Question, onReply: (reply: Answer) => void, signal: AbortSignal): Promise<void>;
   forceLeave(name: string, options: { readonly prune: boolean }): Promise<void>;
-  /** Starts or ends a drain of the local member, a local service or a local instance. */
+  /**
+   * Starts or ends a drain of the local member, a local service or a local instance.
+   *
+   * @returns a warning if the change could not be saved.
+   */
   drain?(change: {
     readonly isDrained: boolean;
     readonly service?: string | undefined;
     readonly id?: string | undefined;
     readonly reason?: string;
-  }): Promise<void>;
+  }): Promise<string | undefined>;
   /** Fetches a service's health check outputs and drain times from the members that run it. */
   serviceDetails?(service: string, signal: AbortSignal): Promise<ServiceJson>;
   /** Runs the checks of `serf doctor`, which takes a few seconds. Not available in simulations. */

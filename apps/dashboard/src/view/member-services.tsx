@@ -75,14 +75,14 @@ function DrainForm({ member, model, source, instances }: DrainFormProps): Compon
     event.preventDefault();
     setConfirming(false);
     void run(async () => {
-      await source.drain?.({ isDrained: true, reason: reason.trim() });
-      return "The member is drained and gets no new traffic.";
+      const warning = await source.drain?.({ isDrained: true, reason: reason.trim() });
+      return withWarning("The member is drained and gets no new traffic.", warning);
     });
   };
   const end = (which: { service?: string; id?: string } = {}): void => {
     void run(async () => {
-      await source.drain?.({ isDrained: false, ...which });
-      return "The drain has ended.";
+      const warning = await source.drain?.({ isDrained: false, ...which });
+      return withWarning("The drain has ended.", warning);
     });
   };
   // Read the member's tags from the service list if possible. The member list is fetched
@@ -154,4 +154,8 @@ function DrainForm({ member, model, source, instances }: DrainFormProps): Compon
 
 function focus(input: HTMLInputElement | null): void {
   input?.focus();
+}
+
+function withWarning(text: string, warning: string | undefined): string {
+  return warning === undefined ? text : `${text} Warning: ${warning}`;
 }

@@ -31,7 +31,12 @@ import { definitionWarnings } from "../services/checks/definition-warnings.ts";
 import { commandOf } from "../services/checks/probes.ts";
 import { RunningCheck } from "../services/checks/running-check.ts";
 import { instanceQueryResponse } from "../services/member/instance-query-responder.ts";
-import { MemberDriver, newMember, applyOrThrow } from "../services/member/member-driver.ts";
+import {
+  MemberDriver,
+  newMember,
+  PENDING_LIMIT_MS,
+  applyOrThrow,
+} from "../services/member/member-driver.ts";
 import { ownAddress } from "../services/member/default-check-address.ts";
 import { type RemoteChecksOptions, SidecarChecks } from "../services/member/sidecar-checks.ts";
 
@@ -198,11 +203,14 @@ export class ServiceChecks {
    * Replaces the services. A check that has not changed keeps its state. Calls must not overlap.
    */
   async apply(services: readonly DeclaredService[], advertised: string): Promise<void> {
-    await this.#driver.declare({
-      kind: "reload",
-      services: entriesOf(services),
-      host: ownAddress(advertised),
-    });
+    await this.#driver.declare(
+      {
+        kind: "reload",
+        services: entriesOf(services),
+        host: ownAddress(advertised),
+      },
+      { waitMs: PENDING_LIMIT_MS },
+    );
     this.#services = services;
   }
 

@@ -27,14 +27,14 @@ export {
 } from "../log/log-level.ts";
 export {
   /** @deprecated Use `validateConfig` of `@x/agent-app`. */
-  checkServices,
-  /** @deprecated Use `validateConfig` of `@x/agent-app`. */
   serviceWarnings,
 } from "../services/member/validate-services.ts";
 export {
   /** @deprecated Use `validateConfig` of `@x/agent-app`. */
   checkSetup,
-} from "../start/validate-setup.ts";
+  /** @deprecated Use `validateConfig` of `@x/agent-app`. */
+  checkServices,
+} from "./validation.ts";
 export {
   /** @deprecated Use `agent.reload`. */
   configChanges,

@@ -89,8 +89,9 @@ async function resolve(field: "bind" | "advertise", text: string): Promise<Resol
 
 async function resolveAdvertised(text: string): Promise<ResolvedAddress> {
   const found = await resolve("advertise", text);
-  if (!isWildcard(found.address)) return found;
-  const advice = "specify the address at which other members can reach this machine";
+  if (!isWildcard(found.address) && found.port !== 0) return found;
+  const part = isWildcard(found.address) ? "address" : "port";
+  const advice = `specify the ${part} at which other members can reach this machine`;
   throw new NetworkError(`Invalid advertise address "${text}": ${advice}`, { field: "advertise" });
 }
 

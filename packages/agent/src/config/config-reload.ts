@@ -2,7 +2,7 @@
 import { isDeepStrictEqual } from "node:util";
 import type { AgentConfig, CompleteAgentConfig } from "./agent-config.ts";
 import { completeConfig } from "./complete-config.ts";
-import { fieldKeys } from "./config-keys.ts";
+import { type ConfigKey, fieldKeys } from "./config-keys.ts";
 
 /** The settings that differ between two configurations. */
 export interface ConfigChanges {
@@ -30,7 +30,7 @@ export function reloadedConfig(
 ): CompleteAgentConfig {
   const complete = completeConfig(next);
   const taken = fieldKeys
-    .filter(({ isReloaded }) => isReloaded)
+    .filter((key) => isApplied(key, running, complete))
     .map(({ field }) => [field, complete[field]] as const);
   return { ...running, ...Object.fromEntries(taken) };
 }
@@ -47,7 +47,18 @@ export function configChanges(
 ): ConfigChanges {
   const changed = fieldKeys.filter(({ field }) => !isDeepStrictEqual(running[field], next[field]));
   return {
-    reloadedKeys: changed.filter(({ isReloaded }) => isReloaded).map(({ key }) => key),
-    restartKeys: changed.filter(({ isReloaded }) => !isReloaded).map(({ key }) => key),
+    reloadedKeys: changed.filter((key) => isApplied(key, running, next)).map(({ key }) => key),
+    restartKeys: changed.filter((key) => !isApplied(key, running, next)).map(({ key }) => key),
   };
+}
+
+/** Whether a reload applies the setting. It can replace a certificate, but not add or remove one. */
+function isApplied(
+  { field, isReloaded }: ConfigKey,
+  running: CompleteAgentConfig,
+  next: CompleteAgentConfig,
+): boolean {
+  if (field !== "httpCertFile" && field !== "httpKeyFile") return isReloaded === true;
+  const hasServer = running.httpAddress !== "" || running.consulAddress !== "";
+  return !hasServer || (running[field] === "") === (next[field] === "");
 }

@@ -24,6 +24,7 @@ const DURATIONS = [
   "reconnectTimeoutMs",
   "tombstoneTimeoutMs",
   "handlerTimeoutMs",
+  "readyTimeoutMs",
 ] as const;
 const SIZE_LIMITS = ["querySizeLimit", "queryResponseSizeLimit"] as const;
 const MAX_SIZE_LIMIT = 1_048_576;

@@ -15,6 +15,7 @@ import { matchesFilter } from "../formats/event-filter.ts";
 import { nameForLog } from "../log/log-line.ts";
 import type { LogLevel } from "../log/log-level.ts";
 import type { ShellOutcome } from "../shell/shell.ts";
+import { settlesWithin } from "../tasks/task-scope.ts";
 import { ResponseOrder, type ResponseTurn } from "./query-response-order.ts";
 import type { HandlerSpec } from "./handler-spec.ts";
 import type { Environment } from "./rpc-environment.ts";
@@ -37,7 +38,7 @@ export interface HandlerRunnerOptions {
   readonly timeoutMs: number;
   /** Receives the duration of each run in milliseconds, for the metrics. */
   readonly onRun?: (script: string, durationMs: number) => void;
-  /** Called for each event that is dropped because a script's queue is full. */
+  /** Called for each event that a script misses, because its queue is full or it cannot start. */
   readonly onDrop?: () => void;
   readonly nowMs: () => number;
 }
@@ -60,15 +61,19 @@ interface QueuedEvent {
   readonly turn: ResponseTurn | undefined;
 }
 
+interface RunningScript {
+  readonly queue: BoundedQueue<QueuedEvent>;
+  /** Resolves when the script has handled all of its events. */
+  readonly idle: Promise<void>;
+}
+
 /** Runs the matching scripts for each event. */
 export class HandlerRunner {
   readonly #options: HandlerRunnerOptions;
-  /** The queued events, keyed by script. A script has an entry only while it is running. */
-  readonly #queues = new Map<string, BoundedQueue<QueuedEvent>>();
+  /** The scripts that are running. */
+  readonly #running = new Map<string, RunningScript>();
+  readonly #closed = new AbortController();
   #handlers: readonly HandlerSpec[];
-  #closed = false;
-  /** Called when a script's queue has drained, and when the runner closes. */
-  #onIdle: (() => void) | undefined;
 
   constructor(handlers: readonly HandlerSpec[], options: HandlerRunnerOptions) {
     this.#handlers = handlers;
@@ -85,7 +90,7 @@ export class HandlerRunner {
 
   /** Queues the event for every matching handler. A script with two matching filters runs twice. */
   handle(event: EventOrLoss): void {
-    if (this.#closed) return;
+    if (this.#closed.signal.aborted) return;
     const name = event.kind === "user" || event.kind === "query" ? event.name : "";
     const order = event.kind === "query" ? new ResponseOrder() : undefined;
     for (const { filter, script } of this.#handlers) {
@@ -97,48 +102,51 @@ export class HandlerRunner {
 
   /** Whether any script has queued events. */
   get hasWaitingEvents(): boolean {
-    return [...this.#queues.values()].some(({ length }) => length > 0);
+    return [...this.#running.values()].some(({ queue }) => queue.length > 0);
   }
 
   /**
-   * Waits until the currently non-empty queues have drained, the deadline passes, or the runner
-   * closes.
+   * Waits until scripts have handled their events, the deadline passes, or the runner closes.
+   *
+   * @param which - whether to wait for all running scripts, or only for those with queued events.
    */
-  async finish(deadlineMs: number): Promise<void> {
-    const busy = [...this.#queues].filter(([, { length }]) => length > 0);
-    if (busy.length === 0) return;
-    const count = busy.reduce((sum, [, { length }]) => sum + length, 0);
+  async finish(deadlineMs: number, which: "running" | "queued"): Promise<void> {
+    const countOf = ({ queue }: RunningScript): number =>
+      queue.length + (which === "running" ? 1 : 0);
+    const busy = [...this.#running.values()].filter((each) => countOf(each) > 0);
     const leftMs = deadlineMs - this.#options.nowMs();
-    if (leftMs <= 0) return;
+    if (busy.length === 0 || leftMs <= 0) return;
+    const count = busy.reduce((sum, each) => sum + countOf(each), 0);
     this.#options.log(
       "INFO",
       `Waiting up to ${Math.ceil(leftMs / 1_000)}s for scripts to handle ${count} events`,
     );
-    let timer: NodeJS.Timeout | undefined;
-    await new Promise<void>((resolve) => {
-      timer = setTimeout(resolve, leftMs);
-      this.#onIdle = () => {
-        if (!busy.some(([script]) => this.#queues.has(script))) resolve();
-      };
-    });
-    clearTimeout(timer);
+    await settlesWithin(Promise.all(busy.map(({ idle }) => idle)), leftMs, this.#closed.signal);
   }
 
-  /** Discards the queued events. Scripts that are already running are not killed. */
+  /** Discards the queued events. Scripts that are already running are logged, but not killed. */
   close(): void {
-    this.#closed = true;
-    for (const [script, waiting] of this.#queues) {
-      if (waiting.length === 0) continue;
-      const text = `Script '${script}' will miss ${waiting.length} queued events: the agent is shutting down`;
-      this.#options.log("WARN", text);
+    const { log } = this.#options;
+    this.#closed.abort();
+    for (const [script, { queue }] of this.#running) {
+      log("WARN", `Script '${script}' is still running: the agent is shutting down without it`);
+      if (queue.length === 0) continue;
+      log(
+        "WARN",
+        `Script '${script}' will miss ${queue.length} queued events: the agent is shutting down`,
+      );
     }
-    this.#queues.clear();
-    this.#onIdle?.();
+    this.#running.clear();
   }
 
   #enqueue(script: string, waiting: QueuedEvent): void {
-    const queue = this.#queues.get(script);
-    if (queue === undefined) return void this.#drain(script, waiting);
+    const queue = this.#running.get(script)?.queue;
+    if (queue === undefined) {
+      const limits = { count: HANDLER_QUEUE_LIMIT, bytes: HANDLER_QUEUE_BYTES_LIMIT };
+      const empty = new BoundedQueue<QueuedEvent>(limits);
+      this.#running.set(script, { queue: empty, idle: this.#drain(script, waiting, empty) });
+      return;
+    }
     if (queue.offer(waiting, eventBytes(waiting.event)) === "queued") return;
     this.#options.onDrop?.();
     waiting.turn?.end();
@@ -148,17 +156,14 @@ export class HandlerRunner {
   }
 
   /** Runs the script for `first`, and then for each queued event until the queue is empty. */
-  async #drain(script: string, first: QueuedEvent): Promise<void> {
-    const limits = { count: HANDLER_QUEUE_LIMIT, bytes: HANDLER_QUEUE_BYTES_LIMIT };
-    const queue = new BoundedQueue<QueuedEvent>(limits);
-    this.#queues.set(script, queue);
+  async #drain(script: string, first: QueuedEvent, queue: RunningScript["queue"]): Promise<void> {
     let next: QueuedEvent | undefined = first;
-    for (; next !== undefined && !this.#closed; next = queue.take()) await this.#run(script, next);
+    for (; next !== undefined && !this.#closed.signal.aborted; next = queue.take())
+      await this.#run(script, next);
     if (queue.droppedCount > 0) {
       this.#options.log("WARN", `Script '${script}' missed ${queue.droppedCount} events`);
     }
-    this.#queues.delete(script);
-    this.#onIdle?.();
+    this.#running.delete(script);
   }
 
   async #run(script: string, { event, turn }: QueuedEvent): Promise<void> {
@@ -176,6 +181,7 @@ export class HandlerRunner {
       leftovers: "leave",
     });
     clearTimeout(slow);
+    if (!outcome.hasStarted) this.#options.onDrop?.();
     this.#options.onRun?.(script, nowMs() - startedMs);
     const text = new TextDecoder().decode(outcome.output);
     if (outcome.outputBytes > SCRIPT_OUTPUT_LIMIT) {

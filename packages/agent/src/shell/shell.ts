@@ -85,6 +85,8 @@ export interface ShellRun extends Pick<ShellOptions, "env" | "mergesOutput"> {
 export interface ShellOutcome {
   /** Why the command failed, or `undefined` if it succeeded. */
   readonly failure: string | undefined;
+  /** False if the shell could not be spawned. */
+  readonly hasStarted: boolean;
   readonly exitCode: number | null;
   /** Set if the command did not read all of its input, which is not a failure in itself. */
   readonly inputError: string | undefined;
@@ -137,6 +139,7 @@ export async function runShell(command: string, run: ShellRun): Promise<ShellOut
   for (const held of heldOutputs) held.unref();
   return {
     failure,
+    hasStarted: child?.pid !== undefined,
     exitCode,
     inputError,
     output: output.bytes(),

@@ -8,6 +8,7 @@ import { completeConfig } from "../config/complete-config.ts";
 import type { AgentLog } from "../log/agent-log.ts";
 import { type Logger, logKind, toAgentLog } from "./logger-adapter.ts";
 import { Metrics } from "../telemetry/metrics.ts";
+import type { PreparedAgent } from "./prepare-agent.ts";
 import { checkMisplacedSettings } from "./misplaced-settings.ts";
 
 /**
@@ -21,22 +22,34 @@ export interface AgentStartOptions extends Partial<Omit<AgentParts, "config" | "
   /** The agent's configuration. Omitted fields get their defaults. */
   readonly config?: Partial<AgentConfig>;
   /**
-   * Suppresses the warnings about settings that `Agent.start` ignores. `startNode` sets this,
-   * because it applies those settings itself.
+   * Set by `startNode` and `serf agent`, which apply the settings that `Agent.start` ignores.
    *
    * @internal
    */
-  readonly isFullNode?: boolean;
+  readonly fullNode?: OwningNode;
 }
 
-const { callback, flag, record } = argumentKinds;
+/** The full node that an agent is a part of. @internal */
+export interface OwningNode {
+  readonly prepared: PreparedAgent;
+  /** Cancels the startup. */
+  readonly signal: AbortSignal | undefined;
+  /**
+   * Reads and checks what the node's servers need for a reload, without changing anything.
+   *
+   * @returns the function that applies the result, and that cannot fail.
+   */
+  readonly prepareReload: (next: CompleteAgentConfig) => Promise<(() => void) | undefined>;
+}
+
+const { callback, record } = argumentKinds;
 const KINDS = {
   config: record,
   network: record,
   log: logKind,
   metrics: record,
   onShutdownRequest: callback,
-  isFullNode: flag,
+  fullNode: record,
 };
 
 /**

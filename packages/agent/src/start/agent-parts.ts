@@ -22,13 +22,6 @@ export interface AgentParts {
    * Called when an RPC client requests a reload. If omitted, reload requests fail with an error.
    */
   readonly onReloadRequest?: () => Promise<ReloadOutcome>;
-  /**
-   * Called at the end of `reload`, so that the gateway's servers can apply the new configuration
-   * too.
-   *
-   * @internal
-   */
-  readonly onReloaded?: (config: CompleteAgentConfig) => Promise<void>;
 }
 
 /** `AgentParts` with defaults applied to the configuration. */

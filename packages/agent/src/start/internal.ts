@@ -6,3 +6,5 @@
 export { logKind, toAgentLog } from "./logger-adapter.ts";
 export { startConfig } from "./agent-defaults.ts";
 export { checkMisplacedSettings } from "./misplaced-settings.ts";
+export { type Finding, Findings, type Problem, type Purpose } from "./findings.ts";
+export { prepareAgent, type PreparedAgent } from "./prepare-agent.ts";

@@ -15,9 +15,8 @@ import type { LogLevel } from "../log/log-level.ts";
 import { readTagsFile, type TagsFile } from "../state/tags-file.ts";
 import type { KeyKeeping } from "../telemetry/version-query.ts";
 
-/** The tags and encryption keys that an agent starts with. */
-export interface AgentSetup {
-  readonly tags: Tags;
+/** The encryption keys that an agent starts with. */
+export interface AgentKeys {
   /** Built from the keyring file or `encrypt_key`. Key commands modify this keyring in place. */
   readonly keyring: Keyring | undefined;
   readonly keyKeeping: () => KeyKeeping | undefined;
@@ -41,27 +40,21 @@ export interface AgentFiles {
 
 type Log = (level: LogLevel, text: string) => void;
 
-/**
- * Loads the tags and encryption keys that the agent starts with.
- *
- * @throws {AgentError} `setup-failed` with HashiCorp Serf's message.
- */
-export async function setUpAgent(config: AgentConfig, log: Log): Promise<AgentSetup> {
-  const tags = await readTags(config, log);
-  const saved = await readKeyring(config, log);
-  if (saved !== undefined) return { tags, keyring: saved, keyKeeping: () => "file" };
+/** Returns the keys from the keyring file (`saved`) if there is one, and otherwise `encrypt_key`. */
+export function agentKeys(config: AgentConfig, saved: Keyring | undefined): AgentKeys {
+  if (saved !== undefined) return { keyring: saved, keyKeeping: () => "file" };
   const keyring = singleKeyKeyring(config.encryptKey);
   const keysText = (): string | undefined => keyring?.keys.map(encodeBase64).join();
   const configured = keysText();
   const keyKeeping = (): KeyKeeping | undefined =>
     keyring && (keysText() === configured ? "configured" : "unsaved");
-  return { tags, keyring, keyKeeping };
+  return { keyring, keyKeeping };
 }
 
 /**
  * Creates the `AgentFiles` status for a newly started agent.
  *
- * @param keyring - the keyring returned by `setUpAgent`.
+ * @param keyring - the keyring returned by `agentKeys`.
  */
 export function agentFiles({ keyringFile }: AgentConfig, keyring: Keyring | undefined): AgentFiles {
   // Builds a string for comparing two keyrings. The strings are equal if the keyrings have the same

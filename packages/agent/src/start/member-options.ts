@@ -2,12 +2,12 @@
  * Converts an agent's configuration to the options of its member, and connects the member's reports
  * to the log and the metrics.
  */
-import type { SerfReport } from "@x/serf";
+import type { SerfReport, Tags } from "@x/serf";
 import type { StartSerfOptions } from "@x/serf/node";
-import type { SwimReport } from "@x/swim";
+import type { Keyring, SwimReport } from "@x/swim";
 import { joinHostPort } from "@x/swim/address/internal";
 import type { CompleteAgentParts } from "./agent-parts.ts";
-import type { AgentSetup } from "./load-tags-and-keys.ts";
+import type { CompleteAgentConfig } from "../config/agent-config.ts";
 import { detectionTiming } from "../config/detection-timing.ts";
 import { ReportLog } from "../log/report-log.ts";
 import { CoreMetrics } from "../telemetry/core-metrics.ts";
@@ -19,22 +19,41 @@ import { CoreMetrics } from "../telemetry/core-metrics.ts";
 const COALESCE = { coalescePeriodMs: 3_000, quiescentPeriodMs: 1_000 } as const;
 
 /** Builds all `startSerf` options except `onEvent`. */
-export function memberOptions(parts: CompleteAgentParts, setup: AgentSetup): StartSerfOptions {
+export function memberOptions(
+  parts: CompleteAgentParts,
+  tags: Tags,
+  keyring: Keyring | undefined,
+): StartSerfOptions {
   const { config, network, log, metrics } = parts;
   const reports = new ReportLog((level, component, text) => log.log(level, component, text));
   const counts = new CoreMetrics(metrics, () => performance.now());
   return {
-    name: config.nodeName,
+    ...memberSettings(config),
     bind: joinHostPort(network.bind.address, network.bind.port),
     ...(network.advertise === undefined
       ? {}
       : { advertise: joinHostPort(network.advertise.address, network.advertise.port) }),
-    profile: config.profile as "lan" | "wan" | "local",
-    tags: setup.tags,
-    protocolVersion: config.protocol,
-    ...(setup.keyring === undefined
+    tags,
+    ...(keyring === undefined
       ? config.encryptKey !== "" && { encryptKey: config.encryptKey }
-      : { keyring: setup.keyring }),
+      : { keyring }),
+    onReport: (report: SerfReport | SwimReport) => {
+      reports.handle(report, performance.now());
+      counts.handle(report);
+    },
+    onMeasure: (quantity, value, subject) => counts.measure(quantity, value, subject),
+    onSnapshotReport: (report) => reports.handleSnapshot(report),
+    onTransportReport: (report) => reports.handleTransport(report, performance.now()),
+  };
+}
+
+/** Builds the `startSerf` options that depend on nothing but the configuration. */
+export function memberSettings(config: CompleteAgentConfig): StartSerfOptions {
+  return {
+    name: config.nodeName,
+    profile: config.profile as "lan" | "wan" | "local",
+    tags: config.tags,
+    protocolVersion: config.protocol,
     ...(config.keyringFile === "" ? {} : { keyringPath: config.keyringFile }),
     ...(config.snapshotPath === "" ? {} : { snapshotPath: config.snapshotPath }),
     rejoinAfterLeave: config.rejoinAfterLeave,
@@ -63,12 +82,5 @@ export function memberOptions(parts: CompleteAgentParts, setup: AgentSetup): Sta
       verifyIncoming: config.encryptVerifyIncoming,
       verifyOutgoing: config.encryptVerifyOutgoing,
     },
-    onReport: (report: SerfReport | SwimReport) => {
-      reports.handle(report, performance.now());
-      counts.handle(report);
-    },
-    onMeasure: (quantity, value, subject) => counts.measure(quantity, value, subject),
-    onSnapshotReport: (report) => reports.handleSnapshot(report),
-    onTransportReport: (report) => reports.handleTransport(report, performance.now()),
   };
 }

@@ -1,5 +1,7 @@
 /** Keeps a small state file up to date, coalescing writes and retrying failures. */
+import { existsSync } from "node:fs";
 import { errnoText, removeFile, replaceFile } from "@x/serf/node/internal";
+import { Mutex } from "../tasks/mutex.ts";
 
 /** The mode of a new state file. Only the owner can read it, because it may contain secrets. */
 const NEW_FILE_MODE = 0o600;
@@ -21,13 +23,21 @@ export interface StateFileWriterOptions {
   readonly onFault: (fault: string | undefined) => void;
 }
 
+/** A change that somebody else has made to a state file. */
+export interface FileEdit {
+  readonly before: string;
+  readonly after: string;
+  /** Records that the edit has been applied in memory. */
+  readonly accept: () => void;
+}
+
 /** Rewrites a state file when its contents change, and retries a failed write until it succeeds. */
 export class StateFileWriter {
   readonly path: string;
   readonly #options: StateFileWriterOptions;
+  readonly #access = new Mutex();
   #written: string | undefined;
   #errorMessage: string | undefined;
-  #lastWrite: Promise<unknown> = Promise.resolve();
   #queuedSave: Promise<void> | undefined;
   #retryTimer: NodeJS.Timeout | undefined;
   #isClosed = false;
@@ -48,25 +58,40 @@ export class StateFileWriter {
    * are reported through `fault` instead of being thrown.
    */
   save(): Promise<void> {
-    return (this.#queuedSave ??= this.#enqueue(async () => {
+    return (this.#queuedSave ??= this.#access.run(async () => {
       this.#queuedSave = undefined;
-      clearTimeout(this.#retryTimer);
-      const fault = await this.#write(this.#options.content()).then(() => undefined, errnoText);
-      if (fault !== this.#errorMessage) this.#options.onFault(fault);
-      this.#errorMessage = fault;
-      if (fault === undefined || this.#isClosed) return;
-      this.#retryTimer = setTimeout(() => void this.save(), RETRY_MS).unref();
+      this.#noteOutcome(await this.#write(this.#options.content()).catch(errnoText));
     }));
   }
 
   /**
-   * Writes `text` to the file ahead of the corresponding change in memory. Call `save` afterwards,
-   * so that the file matches the state in memory whether or not the change was applied.
+   * Writes a change ahead of applying it in memory, with no other write in between. Call `save`
+   * afterwards, so that the file matches the state in memory even if `apply` has thrown.
    *
-   * @throws the system error if the write fails.
+   * @param content - returns the contents with the change.
+   * @throws the system error if the write fails. The file then keeps its contents.
    */
-  writeAhead(text: string | undefined): Promise<void> {
-    return this.#enqueue(() => this.#write(text));
+  writeAhead<Result>(content: () => string, apply: () => Result): Promise<Result> {
+    return this.#access.run(async () => {
+      this.#noteOutcome(await this.#write(content()));
+      return apply();
+    });
+  }
+
+  /**
+   * Finds out whether somebody else has edited the file, without changing anything.
+   *
+   * @param read - returns the file's contents in the writer's format, if the file is usable.
+   */
+  findEdit(read: () => Promise<string | undefined>): Promise<FileEdit | undefined> {
+    return this.#access.run(async () => {
+      const [before, after] = [this.#written ?? this.#options.empty, await read()];
+      if (after === undefined || after === before) return undefined;
+      const accept = (): void => {
+        if (this.#written === before) this.#written = after;
+      };
+      return { before, after, accept };
+    });
   }
 
   /** Makes a final attempt to save, and stops retrying. */
@@ -75,17 +100,27 @@ export class StateFileWriter {
     await this.save();
   }
 
-  async #write(text: string | undefined): Promise<void> {
-    // Skip unchanged contents, unless a failed write has left the file in an unknown state.
-    if (text === this.#written && this.#errorMessage === undefined) return;
+  /** @returns the error message if the file has the new contents, but is not synced to the disk. */
+  async #write(text: string | undefined): Promise<string | undefined> {
+    if (this.#isOnDisk(text)) return undefined;
+    let fault: string | undefined;
     if (text === undefined) await removeFile(this.path, this.#options.empty);
-    else await replaceFile(this.path, text, NEW_FILE_MODE);
+    else await replaceFile(this.path, text, NEW_FILE_MODE, (error) => (fault = errnoText(error)));
     this.#written = text;
+    return fault;
   }
 
-  #enqueue<Result>(write: () => Promise<Result>): Promise<Result> {
-    const written = this.#lastWrite.then(write);
-    this.#lastWrite = written.catch(() => undefined);
-    return written;
+  #isOnDisk(text: string | undefined): boolean {
+    // A failed write leaves the file in an unknown state.
+    if (text !== this.#written || this.#errorMessage !== undefined) return false;
+    return text === undefined || text === this.#options.empty || existsSync(this.path);
+  }
+
+  #noteOutcome(fault: string | undefined): void {
+    clearTimeout(this.#retryTimer);
+    if (fault !== this.#errorMessage) this.#options.onFault(fault);
+    this.#errorMessage = fault;
+    if (fault === undefined || this.#isClosed) return;
+    this.#retryTimer = setTimeout(() => void this.save(), RETRY_MS).unref();
   }
 }

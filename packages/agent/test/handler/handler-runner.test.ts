@@ -268,6 +268,23 @@ describe("HandlerRunner (agent specification §6)", () => {
     expect(warnings).toHaveLength(1);
   });
 
+  it("counts an event as lost if its script cannot be spawned, but not if the script fails", async () => {
+    const counts = { runs: 0, drops: 0 };
+    const runner = new HandlerRunner(["false", "true\0"].flatMap(parseHandlerSpec), {
+      self: () => member({ name: "foo" }),
+      log: () => {},
+      timeoutMs: 0,
+      nowMs: () => 0,
+      onRun: () => (counts.runs += 1),
+      onDrop: () => (counts.drops += 1),
+    });
+
+    runner.handle(joinOf(member({ name: "bar" })));
+    await runner.finish(Infinity, "running");
+
+    expect(counts).toEqual({ runs: 2, drops: 1 });
+  });
+
   it("logs how many queued events are discarded at shutdown", () => {
     const { runner, lines } = handlers(["user=true"], member({ name: "s" }));
     for (let index = 0; index < 4; index += 1) runner.handle(userEvent("n"));
@@ -275,6 +292,7 @@ describe("HandlerRunner (agent specification §6)", () => {
     runner.close();
 
     expect(lines).toEqual([
+      "[WARN] Script 'true' is still running: the agent is shutting down without it",
       "[WARN] Script 'true' will miss 3 queued events: the agent is shutting down",
     ]);
   });

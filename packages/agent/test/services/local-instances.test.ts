@@ -28,7 +28,9 @@ import { afterEach, beforeEach, describe, expect, it, onTestFinished } from "vit
 import type { AgentConfig } from "../../src/config/agent-config.ts";
 import { rpcEnvironment } from "../../src/handler/rpc-environment.ts";
 import { askMember } from "../../src/rpc/client/check-output-query.ts";
-import { checkServices, savedFileWarnings } from "../../src/services/member/validate-services.ts";
+import { checkServices } from "../../src/compat/validation.ts";
+import { readStateFiles } from "../../src/services/member/state-files.ts";
+import { dryRunServices } from "../../src/services/member/validate-services.ts";
 import { type RunningAgent, RunningAgents } from "../support/running-agents.ts";
 
 const NODE = "ip-10-0-1-185.eu-west-1.compute.internal";
@@ -277,7 +279,9 @@ describe("a restart", () => {
       const aside = join(directory, "s.instances.damaged");
       writeFileSync(join(directory, "s.instances"), text);
       await checkServices(config);
-      expect(await savedFileWarnings(config)).toEqual([expect.stringContaining(message)]);
+      expect(dryRunServices(config, await readStateFiles(config, {}))).toEqual([
+        expect.stringContaining(message),
+      ]);
 
       const { agent, letters, log } = await start(config);
 

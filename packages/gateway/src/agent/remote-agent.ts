@@ -90,7 +90,8 @@ export class RemoteAgent implements ClusterAgent {
     ...forwardedCalls((call) => this.#command(({ services }) => call(services))),
     // Use the shared connection, because heartbeats are frequent and quick, and the agent logs
     // every new connection.
-    heartbeat: (report) => this.#read(({ services }) => services.heartbeat(report)),
+    heartbeat: (report, options) =>
+      this.#read(({ services }) => services.heartbeat(report, options)),
     list: () => this.#read(({ services }) => services.list()),
   };
   readonly listKeys: ClusterAgent["listKeys"] = () => this.#command((client) => client.listKeys());

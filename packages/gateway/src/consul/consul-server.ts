@@ -23,7 +23,7 @@ import {
 } from "../http/request-response.ts";
 import { HttpGate } from "../http/admission-control.ts";
 import {
-  type ReloadableHttpServer,
+  type ServedHttp,
   type ServedApp,
   type ServerOptions,
   serveHttp,
@@ -77,7 +77,7 @@ const SEND_TOKEN_HINT =
 export async function serveConsulApi(
   options: ServerOptions,
   datacenter: string,
-): Promise<ReloadableHttpServer> {
+): Promise<ServedHttp> {
   const app = new ConsulApp(options, datacenter);
   const server = await serveHttp(app, options);
   return { ...server, close: () => server.close().finally(() => app.close()) };

@@ -18,15 +18,20 @@ import { MAINTENANCE_IDS, type LocalNode, type LocalService, summary } from "./h
 type Listing = Awaited<ReturnType<ServiceCalls["list"]>>;
 
 export class LocalState {
+  readonly calls: Required<ServiceCalls>;
   readonly #agent: ClusterAgent;
-  readonly #lastListing = new StaleIfErrorCache<Listing>(() => 1);
+  #lastListing = new StaleIfErrorCache<Listing>(() => 1);
 
-  constructor(agent: ClusterAgent) {
+  constructor(agent: ClusterAgent, calls: Required<ServiceCalls> = agent.services) {
     this.#agent = agent;
+    this.calls = calls;
   }
 
-  get calls(): Required<ServiceCalls> {
-    return this.#agent.services;
+  /** Returns a view that makes its changes through `calls`. */
+  withCalls(calls: Required<ServiceCalls>): LocalState {
+    const view = new LocalState(this.#agent, calls);
+    view.#lastListing = this.#lastListing;
+    return view;
   }
 
   async member(): Promise<ClusterMember> {

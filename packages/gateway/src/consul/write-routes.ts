@@ -6,6 +6,7 @@ import { rawValue } from "@x/services/internal";
 import { type HttpResponse, isLimited } from "../http/request-response.ts";
 import { HttpProblem } from "../http/problem-details.ts";
 import type { RequiredPermission } from "../http/token-auth.ts";
+import { respondToChange } from "../http/unsaved-header.ts";
 import type { ConsulCall, ConsulRoute } from "./consul-route.ts";
 import { readBoolean, readSwitch } from "./parameters.ts";
 
@@ -18,7 +19,9 @@ function put(
   change: (call: ConsulCall) => Promise<unknown>,
 ): ConsulRoute {
   const answer = (call: ConsulCall): Promise<HttpResponse> =>
-    change(call).then(() => ({ status: 200 }));
+    respondToChange(200, call.localState.calls, (services) =>
+      change({ ...call, localState: call.localState.withCalls(services) }),
+    );
   return { method: "put", path, needs, answer };
 }
 

@@ -8,6 +8,7 @@
  */
 import {
   Agent,
+  AgentError,
   type AgentLog,
   type CompleteAgentConfig,
   type Metrics,
@@ -17,8 +18,9 @@ import { errnoText } from "@x/serf/node/internal";
 import type { LocalSerf } from "@x/serf/node";
 import type { RunningGateway } from "./gateway.ts";
 import type { NodeEnd, RunningNode } from "./running-node.ts";
-import { addSyslog, openGateway, openMetrics, openNetwork } from "./start-parts.ts";
-import { readAuthKey, readServicesToken } from "./tokens.ts";
+import { prepareNode } from "./prepare-node.ts";
+import { addSyslog, gatewayError, openMetrics, SettingError } from "./start-parts.ts";
+import type { NodeTokens } from "./tokens.ts";
 
 /** The application that embeds a node. */
 export interface NodeHost {
@@ -28,6 +30,8 @@ export interface NodeHost {
   readonly say?: (text: string) => void;
   /** Called after the settings have been read, just before the agent starts and binds its ports. */
   readonly onAgentStart?: () => void;
+  /** Cuts the startup short. `open` may still resolve, and the node must then be closed. */
+  readonly signal?: AbortSignal;
   /**
    * Called when the node has a reason to stop, such as a client's `leave` request. The application
    * must then close the node. Default: the node closes itself.
@@ -43,9 +47,8 @@ export interface NodeParts {
   readonly log: AgentLog;
   readonly metrics: Metrics;
   readonly gateway: RunningGateway | undefined;
-  /** The RPC token that the RPC server was started with. */
-  readonly authKey: string;
-  readonly servicesToken: string;
+  /** The tokens that the servers were started with. */
+  readonly tokens: NodeTokens;
 }
 
 /** An agent with its servers. Its public methods are documented on `RunningNode`. */
@@ -80,31 +83,45 @@ export class FullNode implements RunningNode {
     const metrics = openMetrics(config, log);
     let agent: Agent | undefined;
     try {
-      const network = await openNetwork(config);
-      if (network.notice !== undefined) say?.(network.notice);
-      const authKey = readAuthKey(config);
-      const servicesToken = readServicesToken(config);
+      const { findings, network, tokens, ...prepared } = await prepareNode(
+        config,
+        "start",
+        (level, text) => log.log(level, "agent", text),
+      );
+      if (network?.notice !== undefined) say?.(network.notice);
+      for (const { message } of findings.warnings) log.log("WARN", "agent", message);
+      const failure = findings.errors[0]?.cause;
+      // As in HashiCorp Serf, only errors in the settings themselves come before this line.
+      if (!(failure instanceof SettingError)) say?.("Starting Serf agent...");
+      if (failure !== undefined || network === undefined || prepared.agent === undefined)
+        throw failure instanceof AgentError ? failure : gatewayError(failure);
       host.onAgentStart?.();
-      say?.("Starting Serf agent...");
       // A client can request a shutdown before the node object exists. The promise keeps that
       // request until the node can act on it.
       let onShutdownRequest = (): void => undefined;
       const isShutdownRequested = new Promise<void>((resolve) => (onShutdownRequest = resolve));
       const requests = { onShutdownRequest, ...(onReloadRequest && { onReloadRequest }) };
       let gateway: RunningGateway | undefined;
-      const onReloaded = async (next: CompleteAgentConfig): Promise<void> => gateway?.reload(next);
-      const given = { config, network, log, metrics, onReloaded, ...requests };
-      agent = await Agent.start({ ...given, isFullNode: true });
+      const prepareReload = async (next: CompleteAgentConfig) => gateway?.prepareReload(next);
+      const fullNode = { prepared: prepared.agent, signal: host.signal, prepareReload };
+      agent = await Agent.start({ config, network, log, metrics, fullNode, ...requests });
       await agent.startDiscovery();
-      await agent.startRpc(authKey, { servicesToken });
+      await agent.startRpc(tokens.authKey, { servicesToken: tokens.servicesToken });
       say?.("Starting Serf agent RPC...");
-      const parts = { agent, log, metrics, authKey, servicesToken };
-      gateway = await openGateway({ ...parts, config });
+      const parts = { agent, log, metrics, tokens };
+      if (prepared.gateway !== undefined) {
+        const { startGateway } = await import("./gateway.ts");
+        gateway = await startGateway({ ...parts, config }, prepared.gateway).catch(
+          (error: unknown) => {
+            throw gatewayError(error);
+          },
+        );
+      }
       const node = new FullNode({ ...parts, gateway }, host);
       void isShutdownRequested.then(() => node.#end("shutdown-requested"));
       return node;
     } catch (error) {
-      await agent?.close();
+      await agent?.close().catch((closeError: unknown) => logCloseError(log, closeError));
       metrics.close();
       throw error;
     }
@@ -165,9 +182,7 @@ export class FullNode implements RunningNode {
     if (this.#closing !== undefined) return;
     if (this.#host.onEnd !== undefined) return this.#host.onEnd(end);
     this.#closing = this.#close(end);
-    this.#closing.catch((error: unknown) => {
-      this.parts.log.log("ERR", "agent", `Error shutting down: ${errnoText(error)}`);
-    });
+    this.#closing.catch((error: unknown) => logCloseError(this.parts.log, error));
   }
 
   async #close(reason: NodeEnd | "requested"): Promise<void> {
@@ -180,4 +195,8 @@ export class FullNode implements RunningNode {
       this.#markClosed(reason);
     }
   }
+}
+
+function logCloseError(log: AgentLog, error: unknown): void {
+  log.log("ERR", "agent", `Error shutting down: ${errnoText(error)}`);
 }

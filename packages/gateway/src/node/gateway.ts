@@ -4,22 +4,27 @@
  * To speed up startup, this module is loaded only if a gateway address is configured.
  */
 import type { Agent, AgentLog, CompleteAgentConfig, Metrics } from "@x/agent";
-import { checkHttpAccess } from "../http/server/http-server.ts";
+import type { Findings } from "@x/agent/start/internal";
+import { startConsulApi } from "../consul-api.ts";
+import {
+  checkHttpAccess,
+  type ServedHttp,
+  type ServerOptions,
+  startHttpServer,
+} from "../http/server/http-server.ts";
 import {
   checkCertificateDates,
   type DnsServer,
-  type HttpServerOptions,
+  type HttpSecrets,
   type ListenAddress,
   LocalAgent,
   parseDatacenter,
   parseDnsDomain,
   parseListenAddress,
   readHttpSecrets,
-  type ReloadableHttpServer,
-  startConsulApi,
   startDnsServer,
-  startHttpServer,
 } from "../index.ts";
+import type { NodeTokens } from "./tokens.ts";
 
 // In the standalone binary, this file is the entry point of the gateway's bundle. It therefore also
 // exports everything that the CLI's gateway commands need.
@@ -27,8 +32,17 @@ export * from "../index.ts";
 
 const DEFAULT_PORTS = { httpAddress: 8373, dnsAddress: 8653, consulAddress: 8500 } as const;
 
+const NO_TLS = { httpCertFile: "", httpKeyFile: "" } as const;
+
 /** The name of a setting that holds a gateway listen address. */
-export type GatewayField = keyof typeof DEFAULT_PORTS;
+type GatewayField = keyof typeof DEFAULT_PORTS;
+
+/** The gateway's parsed addresses, and the contents of its files. */
+export interface GatewaySettings {
+  /** The addresses of the servers that are enabled. */
+  readonly listen: Partial<Record<GatewayField, ListenAddress>>;
+  readonly secrets: HttpSecrets;
+}
 
 /** The parts of a running agent that the gateway uses. */
 export interface GatewayParts {
@@ -36,13 +50,7 @@ export interface GatewayParts {
   readonly config: CompleteAgentConfig;
   readonly log: AgentLog;
   readonly metrics: Metrics;
-  /** The RPC token, which HTTP clients must also send. Empty if no token is set. */
-  readonly authKey: string;
-  /**
-   * The token that allows reading, registering instances, sending heartbeats and draining. Empty if
-   * no such token is set.
-   */
-  readonly servicesToken: string;
+  readonly tokens: NodeTokens;
 }
 
 /** A running gateway. */
@@ -54,100 +62,91 @@ export interface RunningGateway {
   /** The address of the DNS server; absent if it is off. */
   readonly dnsAddress?: string;
   /**
-   * Reloads the allowed host names, the read token and the certificate of the HTTP servers.
+   * Reads and checks the allowed host names, the read token and the certificate of the HTTP
+   * servers, without changing anything.
    *
-   * @throws if a setting is invalid. The old settings then remain in effect.
+   * @returns the function that applies them.
+   * @throws if a setting is invalid.
    */
-  reload(config: CompleteAgentConfig): Promise<void>;
+  prepareReload(next: CompleteAgentConfig): Promise<() => void>;
   close(): Promise<void>;
 }
 
-/**
- * Parses the listen address in the setting `field`, using that server's default port if needed.
- *
- * @throws {RangeError} if the setting is not a valid address.
- */
-export function gatewayAddress(config: CompleteAgentConfig, field: GatewayField): ListenAddress {
-  return parseListenAddress(config[field], DEFAULT_PORTS[field]);
-}
-
-/**
- * Functions that validate the gateway settings without starting a server. Each throws a user-facing
- * error. They are separate functions so that a caller can run them all and report every error.
- */
-export const gatewayChecks: Readonly<
-  Record<
-    GatewayField | "httpFiles" | "dnsDomain" | "datacenter",
-    (config: CompleteAgentConfig) => unknown
-  >
-> = {
-  async httpFiles(config) {
-    const { tls } = await readHttpSecrets(config);
-    if (tls !== undefined) checkCertificateDates(tls);
-  },
-  httpAddress: (config) => checkAccess(config, "httpAddress"),
-  consulAddress: (config) => checkAccess(config, "consulAddress"),
-  dnsAddress: (config) => gatewayAddress(config, "dnsAddress"),
-  dnsDomain: ({ dnsDomain }) => parseDnsDomain(dnsDomain),
-  datacenter: ({ consulDatacenter }) => parseDatacenter(consulDatacenter),
-};
-
-async function checkAccess(config: CompleteAgentConfig, field: GatewayField): Promise<void> {
-  const listen = gatewayAddress(config, field);
-  // `checkHttpAccess` only needs to know which tokens are set and whether they differ, so the path
-  // of a token file can stand in for the token. The path is used for:
-  // - the RPC and services tokens, whose files are read at startup;
-  // - the read token, if its file is unreadable. `gatewayChecks.httpFiles` reports that error.
-  const { readToken } = await readHttpSecrets({
-    ...config,
-    httpCertFile: "",
-    httpKeyFile: "",
-  }).catch(() => ({ readToken: config.httpReadToken || config.httpReadTokenFile }));
-  const token = config.rpcAuth || config.rpcAuthFile;
-  const servicesToken = config.servicesToken || config.servicesTokenFile;
-  checkHttpAccess({ listen, token, readToken, servicesToken });
+/** The gateway's part of `prepareNode`. It starts no server. */
+export async function prepareGateway(
+  config: CompleteAgentConfig,
+  { authKey: token, servicesToken }: NodeTokens,
+  findings: Findings,
+): Promise<GatewaySettings> {
+  const hasHttp = config.httpAddress !== "" || config.consulAddress !== "";
+  const read = (without: Partial<CompleteAgentConfig>): Promise<HttpSecrets | undefined> =>
+    findings.check("invalid", undefined, () =>
+      hasHttp ? readHttpSecrets({ ...config, ...without }) : {},
+    );
+  // The placeholder keeps an unreadable token from also being reported as missing.
+  const { readToken } = (await read(NO_TLS)) ?? { readToken: "unreadable" };
+  const { tls } = (await read({ httpReadToken: "", httpReadTokenFile: "" })) ?? {};
+  await findings.check("strict", undefined, () => tls && checkCertificateDates(tls));
+  const addresses: GatewaySettings["listen"] = {};
+  for (const field of ["httpAddress", "consulAddress", "dnsAddress"] as const) {
+    if (config[field] === "") continue;
+    await findings.check("invalid", field, () => {
+      const listen = parseListenAddress(config[field], DEFAULT_PORTS[field]);
+      if (field !== "dnsAddress") checkHttpAccess({ listen, token, readToken, servicesToken });
+      addresses[field] = listen;
+    });
+  }
+  if (config.dnsAddress !== "")
+    await findings.check("invalid", "dnsDomain", () => parseDnsDomain(config.dnsDomain));
+  if (config.dnsAddress !== "" || config.consulAddress !== "")
+    await findings.check("invalid", "consulDatacenter", () =>
+      parseDatacenter(config.consulDatacenter),
+    );
+  return { listen: addresses, secrets: { readToken, tls } };
 }
 
 /**
  * Starts the configured gateway servers.
  *
- * @throws {RangeError} for an invalid address, or a non-loopback HTTP address without a token.
- * @throws if a file cannot be read or an address cannot be bound.
+ * @throws if an address cannot be bound.
  */
-export async function startGateway(parts: GatewayParts): Promise<RunningGateway> {
-  const { config, log, authKey, servicesToken } = parts;
-  const agent = new LocalAgent(parts);
+export async function startGateway(
+  parts: GatewayParts,
+  { listen, secrets }: GatewaySettings,
+): Promise<RunningGateway> {
+  const { config, log, tokens } = parts;
+  const agent = new LocalAgent({ ...parts, ...tokens });
   parts.agent.backend.noteCatalogueReader();
   const onFault = (text: string): void => log.log("ERR", "agent", text);
   const onWarning = (text: string): void => log.log("WARN", "agent", text);
-  const httpOptions = async (field: GatewayField): Promise<HttpServerOptions> => ({
+  const httpOptions: Omit<ServerOptions, "listen"> = {
     agent,
-    listen: gatewayAddress(config, field),
-    token: authKey,
-    servicesToken,
-    ...(await readHttpSecrets(config)),
+    token: tokens.authKey,
+    servicesToken: tokens.servicesToken,
+    ...secrets,
     isRpcPrivate: config.disableRpc || config.rpcAddress.startsWith("unix:"),
     names: config.httpNames,
     onFault,
     onWarning,
-  });
-  let http: ReloadableHttpServer | undefined;
-  let consul: ReloadableHttpServer | undefined;
+  };
+  let http: ServedHttp | undefined;
+  let consul: ServedHttp | undefined;
   let dns: DnsServer | undefined;
   const close = async (): Promise<void> => {
     await agent.close();
     await Promise.all([http?.close(), consul?.close(), dns?.close()]);
   };
   try {
-    if (config.httpAddress !== "") http = await startHttpServer(await httpOptions("httpAddress"));
-    if (config.consulAddress !== "") {
+    if (listen.httpAddress)
+      http = await startHttpServer({ ...httpOptions, listen: listen.httpAddress });
+    if (listen.consulAddress) {
       const datacenter = parseDatacenter(config.consulDatacenter);
-      consul = await startConsulApi({ ...(await httpOptions("consulAddress")), datacenter });
+      consul = await startConsulApi({ ...httpOptions, listen: listen.consulAddress, datacenter });
     }
-    if (config.dnsAddress !== "") {
+    if (listen.dnsAddress) {
       dns = await startDnsServer({
         agent,
-        listen: gatewayAddress(config, "dnsAddress"),
+        listen: listen.dnsAddress,
         domain: config.dnsDomain,
         datacenter: parseDatacenter(config.consulDatacenter),
         ttlSeconds: config.dnsTtlSeconds,
@@ -164,10 +163,13 @@ export async function startGateway(parts: GatewayParts): Promise<RunningGateway>
     ...(http !== undefined && { httpUrl: http.url }),
     ...(consul !== undefined && { consulUrl: consul.url }),
     ...(dns !== undefined && { dnsAddress: dns.address }),
-    async reload(next) {
-      if (http === undefined && consul === undefined) return;
-      const settings = { names: next.httpNames, ...(await readHttpSecrets(next)) };
-      for (const server of [http, consul]) server?.reload(settings);
+    async prepareReload(next) {
+      const servers = [http ?? [], consul ?? []].flat();
+      const read = servers.length === 0 ? {} : await readHttpSecrets(next);
+      const commits = servers.map((server) =>
+        server.prepareReload({ names: next.httpNames, ...read }),
+      );
+      return () => commits.forEach((commit) => commit());
     },
     close,
   };

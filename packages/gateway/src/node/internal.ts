@@ -4,6 +4,5 @@
  * @packageDocumentation
  */
 export { FullNode, type NodeParts } from "./full-node.ts";
-export type { gatewayChecks, GatewayField } from "./gateway.ts";
-export { loadGateway, openNetwork, SettingError } from "./start-parts.ts";
-export { changedTokenFiles, readAuthKey, readServicesToken } from "./tokens.ts";
+export { type PreparedNode, prepareNode } from "./prepare-node.ts";
+export { SettingError } from "./start-parts.ts";

@@ -18,8 +18,6 @@ import {
   resolveNetwork,
 } from "@x/agent";
 
-import type * as Gateway from "./gateway.ts";
-
 /** An unusable setting. The message is shown to the operator verbatim. */
 export class SettingError extends AgentError {
   constructor(message: string, field: keyof AgentConfig | undefined) {
@@ -76,31 +74,16 @@ export async function openNetwork(config: CompleteAgentConfig): Promise<AgentNet
   try {
     return await resolveNetwork(config);
   } catch (error) {
-    if (!(error instanceof NetworkError)) throw error;
-    throw new SettingError(error.message, error.field);
+    // Listing the network interfaces can fail too, for example without a free file descriptor.
+    throw new SettingError(
+      (error as Error).message,
+      error instanceof NetworkError ? error.field : undefined,
+    );
   }
 }
 
-/** Lazily loads the gateway, which is a separate bundle in the binary. */
-export function loadGateway(): Promise<typeof Gateway> {
-  return import("./gateway.ts");
-}
-
-/**
- * Starts the gateway if an address for it is configured. Otherwise its code is not loaded.
- *
- * @throws {AgentError} `listener-failed` if it cannot start.
- */
-export async function openGateway(
-  parts: Gateway.GatewayParts,
-): Promise<Gateway.RunningGateway | undefined> {
-  const { httpAddress, dnsAddress, consulAddress } = parts.config;
-  if (httpAddress === "" && dnsAddress === "" && consulAddress === "") return undefined;
-  try {
-    const { startGateway } = await loadGateway();
-    return await startGateway(parts);
-  } catch (error) {
-    const text = `Error starting the gateway: ${(error as Error).message}`;
-    throw new AgentError("listener-failed", text, { cause: error });
-  }
+/** Wraps an error that keeps the gateway from starting. */
+export function gatewayError(cause: unknown): AgentError {
+  const text = `Error starting the gateway: ${(cause as Error).message}`;
+  return new AgentError("listener-failed", text, { cause });
 }

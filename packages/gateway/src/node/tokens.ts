@@ -1,56 +1,49 @@
 /** Reads and validates the RPC and services tokens, which are fixed at startup. */
 import type { CompleteAgentConfig } from "@x/agent";
+import type { Findings } from "@x/agent/start/internal";
 import { errnoText, readTextFile } from "@x/serf/node/internal";
 import type { DecodedText } from "@x/swim/internal";
 import { SettingError } from "./start-parts.ts";
 
-/**
- * Returns the RPC token from `rpc_auth` or `rpc_auth_file`, or an empty string if neither is set.
- *
- * @throws {SettingError} if the file is empty or cannot be read.
- */
-export function readAuthKey(config: CompleteAgentConfig): string {
-  return config.rpcAuth || readTokenFile(config, "rpcAuthFile");
-}
-
-/**
- * Returns the token from `services_token` or `services_token_file`, or an empty string if neither
- * is set.
- *
- * @throws {SettingError} if the token is unreadable or malformed, if it equals the RPC token, or if
- *   there is no RPC token.
- */
-export function readServicesToken(config: CompleteAgentConfig): string {
-  const token = config.servicesToken || readTokenFile(config, "servicesTokenFile");
-  const problem = token === "" ? undefined : servicesTokenError(token, config);
-  if (problem === undefined) return token;
-  const field = config.servicesToken === "" ? "servicesTokenFile" : "servicesToken";
-  throw new SettingError(`The services token ${problem}`, field);
-}
-
-/**
- * Reads the token files again, and returns the names of the settings whose file no longer yields
- * the token that is in use.
- */
-export function changedTokenFiles(
-  config: CompleteAgentConfig,
-  used: { readonly authKey: string; readonly servicesToken: string },
-): string[] {
-  const isChanged = (field: TokenFile, token: string): boolean =>
-    tokenOrError(config, field) !== token;
-  return [
-    config.rpcAuth === "" && isChanged("rpcAuthFile", used.authKey) && "rpc_auth_file",
-    config.servicesToken === "" &&
-      isChanged("servicesTokenFile", used.servicesToken) &&
-      "services_token_file",
-  ].filter((key) => key !== false);
+/** The tokens of a node. An empty string means that the token is not set. */
+export interface NodeTokens {
+  /** The RPC token, which HTTP clients must also send. */
+  readonly authKey: string;
+  /** The token that allows reading, registering instances, sending heartbeats and draining. */
+  readonly servicesToken: string;
 }
 
 type TokenFile = "rpcAuthFile" | "servicesTokenFile";
 
-function servicesTokenError(token: string, config: CompleteAgentConfig): string | undefined {
-  // Do not throw here if the RPC token file is unreadable, because `readAuthKey` reports that.
-  const authKey = config.rpcAuth || tokenOrError(config, "rpcAuthFile");
+/**
+ * Reads the tokens from the configuration or their files. An unreadable token is reported in
+ * `findings` and replaced by a placeholder, so that later checks do not also report it as missing.
+ */
+export async function prepareTokens(
+  config: CompleteAgentConfig,
+  findings: Findings,
+): Promise<NodeTokens> {
+  const read = async (field: TokenFile): Promise<string> =>
+    (await findings.check("invalid", field, () => readTokenFile(config, field))) ??
+    `unreadable ${field}`;
+  const authKey = config.rpcAuth || (await read("rpcAuthFile"));
+  await findings.check("notice", config.rpcAuth === "" ? "rpcAuthFile" : "rpcAuth", () => {
+    if (!/[\r\n]/.test(authKey)) return;
+    throw new Error(
+      "The RPC token has several lines, and clients must send all of them. Remove any comments, and keep only the token",
+    );
+  });
+  const given = config.servicesToken || (await read("servicesTokenFile"));
+  const field = config.servicesToken === "" ? "servicesTokenFile" : "servicesToken";
+  const servicesToken = await findings.check("invalid", field, () => {
+    const problem = given === "" ? undefined : servicesTokenError(given, authKey);
+    if (problem === undefined) return given;
+    throw new SettingError(`The services token ${problem}`, field);
+  });
+  return { authKey, servicesToken: servicesToken ?? "" };
+}
+
+function servicesTokenError(token: string, authKey: string): string | undefined {
   if (authKey === "") {
     return "requires an RPC token, without which every client has full access: set rpc_auth_file";
   }
@@ -58,15 +51,6 @@ function servicesTokenError(token: string, config: CompleteAgentConfig): string 
   // The token must be valid in an HTTP header.
   const isOneLine = token === token.trim() && !/\p{Cc}/u.test(token);
   return isOneLine ? undefined : "must be one line, without leading or trailing whitespace";
-}
-
-function tokenOrError(config: CompleteAgentConfig, field: TokenFile): string | SettingError {
-  try {
-    return readTokenFile(config, field);
-  } catch (error) {
-    if (!(error instanceof SettingError)) throw error;
-    return error;
-  }
 }
 
 function readTokenFile(config: CompleteAgentConfig, field: TokenFile): string {

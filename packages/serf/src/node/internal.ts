@@ -13,3 +13,4 @@ export { RequestFilters } from "./request-filters.ts";
 export { searchingSerf } from "./retry-join.ts";
 export { refuseSpecialFile } from "./special-file.ts";
 export { snapshotReportLevel } from "./snapshot-report-level.ts";
+export { checkStartOptions, protocolOptions } from "./start-options.ts";

@@ -26,6 +26,7 @@ import {
 } from "node:fs/promises";
 import { basename, dirname, join, resolve } from "node:path";
 import { errorCode } from "@x/swim/internal";
+import { errnoText } from "./errno-text.ts";
 import { isNullDevice, refuseSpecialFile } from "./special-file.ts";
 
 /** Error codes after which a failed rename falls back to writing in place. */
@@ -93,10 +94,21 @@ const LAST_WRITES = new Map<string, Promise<void>>();
  *
  * @param newFileMode - the permissions to use if the file is created. An existing file keeps its
  *   permissions.
+ * @param onUnsynced - called if the file was replaced, but its directory could not be synced, so
+ *   that a power failure may restore the old content. Default: emits a process warning.
  * @throws the system's error if the write fails, in which case the file keeps its old content.
  */
-export function replaceFile(path: string, content: string, newFileMode: number): Promise<void> {
-  const write = (): Promise<void> => replaceNow(path, Buffer.from(content), newFileMode);
+export function replaceFile(
+  path: string,
+  content: string,
+  newFileMode: number,
+  onUnsynced = (error: unknown): void =>
+    process.emitWarning(
+      `${path} was written, but may not survive a power failure: ${errnoText(error)}`,
+    ),
+): Promise<void> {
+  const write = (): Promise<void> =>
+    replaceNow(path, Buffer.from(content), newFileMode, onUnsynced);
   const written = (LAST_WRITES.get(path) ?? Promise.resolve()).then(write, write);
   LAST_WRITES.set(path, written);
   const forget = (): void => {
@@ -106,7 +118,12 @@ export function replaceFile(path: string, content: string, newFileMode: number):
   return written;
 }
 
-async function replaceNow(path: string, content: Buffer, newFileMode: number): Promise<void> {
+async function replaceNow(
+  path: string,
+  content: Buffer,
+  newFileMode: number,
+  onUnsynced: (error: unknown) => void,
+): Promise<void> {
   if (await isNullDevice(path)) return;
   await refuseSpecialFile(path);
   const target = await followLinks(path);
@@ -121,7 +138,7 @@ async function replaceNow(path: string, content: Buffer, newFileMode: number): P
     await writeInPlace(target, content);
     return;
   }
-  await syncDirectory(dirname(target));
+  await syncDirectory(dirname(target)).catch(onUnsynced);
   // Cleanup is best effort, because the write itself has succeeded.
   await removeLeftovers(target, LEFTOVER_AGE_MS).catch(() => undefined);
 }

@@ -26,6 +26,8 @@ export interface RequestOptions {
   readonly lastRecordId?: number;
   /** Called when a stream opens and the gateway has no past records to replay. */
   readonly caughtUp?: () => void;
+  /** Called if the change was applied, but could not be saved. */
+  readonly onWarning?: (text: string) => void;
 }
 
 /** Statuses that a proxy returns when its upstream is unavailable. */
@@ -54,6 +56,8 @@ export class GatewayClient {
   async json(method: string, path: string, options: RequestOptions = {}): Promise<unknown> {
     const signal = options.signal ?? AbortSignal.timeout(REQUEST_MS);
     const response = await this.#request(method, path, "application/json", { ...options, signal });
+    const warning = response.headers.get("x-serf-warning");
+    if (warning !== null) options.onWarning?.(warning);
     const text = await this.#wrapNetworkError(response.text());
     return text === "" ? undefined : parsed(text);
   }

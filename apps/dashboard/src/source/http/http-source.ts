@@ -152,14 +152,17 @@ export class HttpSource implements ClusterSource {
     await this.#client.json("POST", path, { body: options });
   }
 
-  async drain(change: Parameters<NonNullable<ClusterSource["drain"]>>[0]): Promise<void> {
+  async drain(
+    change: Parameters<NonNullable<ClusterSource["drain"]>>[0],
+  ): Promise<string | undefined> {
     const { isDrained, reason, ...which } = change;
-    if (!isDrained) await this.#client.json("DELETE", "v1/drain", { body: which });
-    else
-      await this.#client.json("PUT", "v1/drain", {
-        body: { ...which, reason: reason || undefined },
-      });
+    let warning: string | undefined;
+    await this.#client.json(isDrained ? "PUT" : "DELETE", "v1/drain", {
+      body: isDrained ? { ...which, reason: reason || undefined } : which,
+      onWarning: (text) => (warning = text),
+    });
     this.#relist?.();
+    return warning;
   }
 
   async serviceDetails(service: string, signal: AbortSignal): Promise<ServiceJson> {

@@ -35,6 +35,8 @@ export class RunningCheck {
   /** Aborts the run in progress, if any. */
   #run: AbortController | undefined;
   #timer: NodeJS.Timeout | undefined;
+  /** Whether `startOver` was called during the run in progress. */
+  #isRunStale = false;
   #isClosed = false;
 
   constructor(definition: CheckSettings & Probe, ports: CheckPorts) {
@@ -49,11 +51,12 @@ export class RunningCheck {
   }
 
   /**
-   * Runs the check immediately and reports the result with `isFirst` set. Does nothing if a run is
-   * in progress.
+   * Runs the check immediately and reports the result with `isFirst` set. A run in progress is not
+   * awaited. If that run then fails before its timeout, its result is discarded and it is repeated.
    */
   async startOver(): Promise<void> {
-    if (this.#run !== undefined || this.#isClosed) return;
+    this.#isRunStale = this.#run !== undefined;
+    if (this.#isRunStale || this.#isClosed) return;
     clearTimeout(this.#timer);
     await this.#runAndReschedule({ isFirst: true });
   }
@@ -76,6 +79,9 @@ export class RunningCheck {
     const startMs = performance.now();
     const result = await this.#probe();
     if (this.#isClosed) return;
+    if (this.#isRunStale && result.state !== "passing" && this.#run === undefined)
+      return this.startOver();
+    this.#isRunStale = false;
     this.#lastResult = result;
     const isFirstFailure = this.#ports.onResult({ ...result, isFirst });
     if (this.#isClosed) return;
@@ -99,6 +105,7 @@ export class RunningCheck {
     this.#run = run;
     return new Promise((resolve) => {
       let timer = setTimeout(() => {
+        this.#isRunStale = false;
         run.abort();
         timer = setTimeout(resolve, KILL_WAIT_MS, late);
       }, timeoutMs);

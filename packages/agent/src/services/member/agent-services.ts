@@ -25,16 +25,21 @@ import { INSTANCE_QUERY, SERVICE_QUERIES } from "../../rpc/commands/service-quer
 import { encodeDetailsResponse } from "../instance-details-query.ts";
 import { SURVIVES_KEY } from "../../rpc/client/drain-via-tags.ts";
 import { instanceQueryResponse } from "./instance-query-responder.ts";
-import { MemberDriver, newMember, type RegisteringChange, applyOrThrow } from "./member-driver.ts";
+import {
+  MemberDriver,
+  newMember,
+  type RegisteringChange,
+  applyOrThrow,
+  START_WAIT_MS,
+} from "./member-driver.ts";
 import { ownAddress } from "./default-check-address.ts";
 import { RejectedChangeError } from "./rejected-change-error.ts";
-import { readStateFiles, type StateFiles, type ServicesConfig, startOf } from "./state-files.ts";
-import { ServiceStore, type Stored } from "./service-store.ts";
+import { type StateFiles, type ServicesConfig, startOf } from "./state-files.ts";
+import { ServiceStore, type WriteErrors } from "./service-store.ts";
 
-/** How long startup waits for script checks that are rerun once the RPC port is open. */
-const RETRY_WAIT_MS = 2_000;
 /** Heartbeats that do not change a check's state are batched and saved after this delay. */
 const HEARTBEAT_SAVE_DELAY_MS = 1_000;
+const TAGS_EDIT_NOTICE = "The tags file was edited, and its changes have been applied";
 
 type StartConfig = ServicesConfig & Pick<CompleteAgentConfig, "rpcAddress" | "disableRpc">;
 
@@ -43,6 +48,8 @@ export interface ServicesPorts {
   /** Returns the address that the member will advertise. */
   readonly advertised: () => string;
   readonly log: WriteLine;
+  /** Ends the wait for the first check results at startup. */
+  readonly signal?: AbortSignal | undefined;
 }
 
 /**
@@ -63,7 +70,7 @@ export class AgentServices {
    * already be running with the same files.
    */
   #running: { readonly serf: RunningSerf; readonly announcer: TagAnnouncer } | undefined;
-  #lastTagChange: Promise<unknown> = Promise.resolve();
+  #lastSave: Promise<unknown> = Promise.resolve();
   #saveTimer: NodeJS.Timeout | undefined;
   /** Whether the embedding application has drained the member for shutdown. */
   #isStopping = false;
@@ -88,23 +95,24 @@ export class AgentServices {
   }
 
   /**
-   * Restores the persisted state, and runs every check once.
+   * Restores the persisted state, and waits briefly for the first check results.
    *
-   * @param fileTags - the tags from the tags file, if there is one.
    * @throws {AgentError} `setup-failed`.
    */
   static async start(
     config: StartConfig,
-    fileTags: Tags,
+    found: StateFiles,
     ports: ServicesPorts,
   ): Promise<AgentServices> {
     try {
-      const found = await readStateFiles(config, fileTags);
       const services = new AgentServices(config, found, ports);
       const { registered, checks } = found.saved;
       const hasEntries = config.services.length + registered.length + checks.length > 0;
       const host = hasEntries ? ownAddress(ports.advertised()) : undefined;
-      const { state, notes } = await services.#driver.declare({ ...startOf(config, found), host });
+      const { state, notes } = await services.#driver.declare(
+        { ...startOf(config, found), host },
+        { waitMs: START_WAIT_MS, signal: ports.signal },
+      );
       services.#started = state;
       services.#hasSkipped = notes.some(({ level }) => level === "ERR");
       return services;
@@ -145,16 +153,16 @@ export class AgentServices {
     this.#running = { serf, announcer };
     agentLists.set(serf, this.#embeddedServiceList(announcer));
     announcer.announceSoon();
-    void this.#store.save();
+    void this.save();
   }
 
   /**
    * Reruns the failing script checks once the RPC server is listening. Checks first run before that
    * server starts, so any script that calls `serf` has failed its first run.
    */
-  async rpcStarted(environment: Environment): Promise<void> {
+  async rpcStarted(environment: Environment, signal: AbortSignal): Promise<void> {
     this.environment = environment;
-    await this.#driver.retryScripts(RETRY_WAIT_MS);
+    await this.#driver.retryScripts(START_WAIT_MS, signal);
   }
 
   /**
@@ -196,8 +204,14 @@ export class AgentServices {
   }
 
   /** Persists the current state. Never rejects. */
-  save(): Promise<Stored> {
-    return this.#store.save();
+  save(): Promise<WriteErrors> {
+    return (this.#lastSave = this.#store.save());
+  }
+
+  /** Waits for the saves that other calls have started, without starting another. Never rejects. */
+  async earlierSaves(): Promise<WriteErrors> {
+    await this.#lastSave;
+    return this.#store.writeErrors;
   }
 
   /**
@@ -208,39 +222,57 @@ export class AgentServices {
    * @returns an object whose `told` promise resolves when the tags have been broadcast.
    * @throws an error whose message is meant for the operator.
    */
-  changeTags(next: (previous: Tags) => Tags): Promise<{ readonly told: Promise<void> }> {
-    const changed = this.#lastTagChange.then(async () => {
-      const change = (): MemberChange => ({ kind: "tags", tags: next(this.state.otherTags) });
+  async changeTags(next: (previous: Tags) => Tags): Promise<{ readonly told: Promise<void> }> {
+    const change = (): MemberChange => {
       this.#adoptExternalTags();
-      await this.#store.writeTagsAhead(applyOrThrow(this.state, change()).state);
-      try {
-        // Call `change` again, because the tags may have changed while the file was being written.
-        this.apply(change());
-        const told = this.announce({ isRepeated: true });
-        // The caller receives `told` only after the `save` below. Attach a handler so that a
-        // broadcast failure during that save is not an unhandled rejection.
-        told.catch(() => undefined);
-        return { told };
-      } finally {
-        await this.#store.save();
-      }
-    });
-    this.#lastTagChange = changed.catch(() => undefined);
-    return changed;
+      return { kind: "tags", tags: next(this.state.otherTags) };
+    };
+    let isWritten = false;
+    try {
+      return await this.#store.writeTagsAhead(
+        () => applyOrThrow(this.state, change()).state,
+        () => {
+          isWritten = true;
+          // Call `change` again, because the tags may have changed while the file was being written.
+          this.apply(change());
+          const told = this.announce({ isRepeated: true });
+          // The caller receives `told` only after the `save` below. Attach a handler so that a
+          // broadcast failure during that save is not an unhandled rejection.
+          told.catch(() => undefined);
+          return { told };
+        },
+      );
+    } finally {
+      if (isWritten) await this.save();
+    }
   }
 
   /**
-   * Atomically applies the tags and services of a new configuration.
+   * Atomically applies the tags and services of a new configuration, and any edit of the tags file.
    *
-   * @returns the warnings that were logged.
-   * @throws {RejectedChangeError}
+   * @param commit - applies the rest of the configuration in the same step. It must not throw.
+   * @returns the warnings for the operator, which have been logged.
+   * @throws {RejectedChangeError} before anything has changed.
    */
-  async reload({ tags, services }: ServicesConfig): Promise<readonly string[]> {
+  async reload(
+    { tags, services }: ServicesConfig,
+    commit: () => void,
+    signal: AbortSignal,
+  ): Promise<readonly string[]> {
+    const tagsEdit = await this.#store.findTagsEdit();
     this.#adoptExternalTags();
-    const host = this.#host();
-    const { warnings } = await this.#driver.declare({ kind: "reload", tags, services, host });
-    await this.#store.save();
-    return warnings;
+    const onApplied = (): void => {
+      tagsEdit?.accept();
+      commit();
+    };
+    const { warnings } = await this.#driver.declare(
+      { kind: "reload", tags, services, tagsEdit, host: this.#host() },
+      { signal, onApplied },
+    );
+    await this.save();
+    if (tagsEdit === undefined) return warnings;
+    this.#ports.log("INFO", TAGS_EDIT_NOTICE);
+    return [...warnings, TAGS_EDIT_NOTICE];
   }
 
   /**
@@ -336,7 +368,7 @@ export class AgentServices {
       announcer.announceSoon();
     }
     if (saved === before.saved && otherTags === before.otherTags) return;
-    if (change.kind !== "heartbeat") return void this.#store.save();
+    if (change.kind !== "heartbeat") return void this.save();
     this.#saveTimer ??= setTimeout(() => {
       this.#saveTimer = undefined;
       void this.#store.save();

@@ -23,18 +23,36 @@ import {
 import { documentHash } from "@x/services/node";
 import { startLongTimer } from "@x/swim/internal";
 import { limitLines, type WriteLine } from "../../log/line-limit.ts";
+import { Mutex } from "../../tasks/mutex.ts";
+import { settlesWithin } from "../../tasks/task-scope.ts";
 import type { definitionWarnings } from "../checks/definition-warnings.ts";
 import type { CheckPorts, RunningCheck } from "../checks/running-check.ts";
 import { RejectedChangeError } from "./rejected-change-error.ts";
 
-/** The longest time that startup or a reload waits for the first check results. */
-const FIRST_RESULT_WAIT_MS = 10_000;
+/**
+ * The longest time that startup waits for the first check results. The member is offline in the
+ * meantime, and its peers tolerate an outage of this length.
+ */
+export const START_WAIT_MS = 2_000;
 
 /**
- * The longest time that a registration waits for the first check results. It is short because the
- * registering application may be unable to serve its check until the call returns.
+ * The longest time that a reload or registration waits for the first check results. It is short
+ * because a registering application may be unable to serve its check until the call returns.
  */
-const REGISTER_WAIT_MS = 1_000;
+const CHANGE_WAIT_MS = 1_000;
+
+/** How long a configured instance without a first result is withheld, before `status` applies. */
+export const PENDING_LIMIT_MS = 10_000;
+
+/** Options for `MemberDriver.declare`. */
+export interface DeclareOptions {
+  /** The longest wait for the first check results. Default: 1 s. */
+  readonly waitMs?: number;
+  /** Ends that wait early. */
+  readonly signal?: AbortSignal | undefined;
+  /** Called synchronously once the change is applied, so that the caller can commit with it. */
+  readonly onApplied?: () => void;
+}
 
 /** A change that replaces all configured services, at startup or on a reload. */
 export type DeclaringChange = Extract<MemberChange, { readonly kind: "start" | "reload" }>;
@@ -99,11 +117,11 @@ export class MemberDriver {
    * configuration that `declare` is about to apply.
    */
   readonly #running = new Map<string, RunningCheck>();
+  readonly #declarations = new Mutex();
   #state: MemberState;
   #pendingState: MemberState | undefined;
   #checksModule: ChecksModule | undefined;
   #loading: Promise<void> | undefined;
-  #lastDeclaration: Promise<unknown> = Promise.resolve();
   #timer: { readonly atMs: number; cancel(): void } | undefined;
   #isClosed = false;
 
@@ -139,32 +157,40 @@ export class MemberDriver {
   }
 
   /**
-   * Applies a complete configuration. Any checks that it adds are run once before it takes effect.
-   * Otherwise a healthy instance would lose traffic until their first results arrive. Concurrent
-   * calls are serialised.
+   * Applies a complete configuration. Any checks that it adds start first, so that the cluster
+   * usually sees the new instances and their states in one update. A slow check does not hold up
+   * the change: see `MemberConfig.pendingUntilMs`. Concurrent calls are serialised.
    *
    * @throws {RejectedChangeError}
    */
-  declare(change: DeclaringChange): Promise<AcceptedChange> {
-    const declared = this.#lastDeclaration.then(async () => {
+  declare(
+    change: DeclaringChange,
+    { waitMs = CHANGE_WAIT_MS, signal, onApplied }: DeclareOptions = {},
+  ): Promise<AcceptedChange> {
+    return this.#declarations.run(async () => {
+      const pendingUntilMs = performance.now() + PENDING_LIMIT_MS;
       const { state } = applyOrThrow(this.#state, change);
       if (state.instances.length + state.memberChecks.length > 0) await this.#loadChecks();
       try {
         this.#pendingState = state;
         this.#reconcileChecks();
-        await this.#awaitNewChecks(this.#state, state, FIRST_RESULT_WAIT_MS);
-        return this.apply({ ...change, firstResults: this.#lastResults() });
+        await settlesWithin(this.#firstRuns(this.#state, state), waitMs, signal);
+        const accepted = this.apply({
+          ...change,
+          pendingUntilMs,
+          firstResults: this.#lastResults(),
+        });
+        onApplied?.();
+        return accepted;
       } finally {
         this.#pendingState = undefined;
         this.#reconcileChecks();
       }
     });
-    this.#lastDeclaration = declared.catch(() => undefined);
-    return declared;
   }
 
   /**
-   * Applies a registration or deregistration, and then waits up to `REGISTER_WAIT_MS` for the first
+   * Applies a registration or deregistration, and then waits up to `CHANGE_WAIT_MS` for the first
    * results of any new checks. Concurrent calls are applied in call order.
    *
    * @throws {RejectedChangeError}
@@ -175,7 +201,7 @@ export class MemberDriver {
     // A reload in progress may already have run some of the checks that this change adds. Reuse
     // those results.
     const accepted = this.apply({ ...change, firstResults: this.#lastResults() });
-    await this.#awaitNewChecks(before, accepted.state, REGISTER_WAIT_MS);
+    await settlesWithin(this.#firstRuns(before, accepted.state), CHANGE_WAIT_MS);
     return accepted;
   }
 
@@ -184,14 +210,12 @@ export class MemberDriver {
    * result replaces the check's earlier results, so it takes effect at once and does not count as a
    * flap.
    */
-  async retryScripts(waitMs: number): Promise<void> {
+  async retryScripts(waitMs: number, signal: AbortSignal): Promise<void> {
     const failing = checksOf(this.#state).filter(
-      ({ definition, state }) => definition.kind === "script" && state !== "passing",
+      ({ definition, results }) => definition.kind === "script" && results.at(-1) !== "passing",
     );
-    await waitAllWithTimeout(
-      failing.flatMap(({ key }) => this.#running.get(key)?.startOver() ?? []),
-      waitMs,
-    );
+    const reruns = failing.flatMap(({ key }) => this.#running.get(key)?.startOver() ?? []);
+    await settlesWithin(Promise.all(reruns), waitMs, signal);
   }
 
   /** Stops all checks, and kills scripts that are running. */
@@ -215,13 +239,11 @@ export class MemberDriver {
     ));
   }
 
-  #awaitNewChecks(before: MemberState, after: MemberState, waitMs: number): Promise<void> {
+  /** Resolves when each check that `after` adds has run once. */
+  #firstRuns(before: MemberState, after: MemberState): Promise<unknown> {
     const known = new Set(checksOf(before).map(({ key }) => key));
     const added = checksOf(after).filter(({ key }) => !known.has(key));
-    return waitAllWithTimeout(
-      added.flatMap(({ key }) => this.#running.get(key)?.firstResult ?? []),
-      waitMs,
-    );
+    return Promise.all(added.flatMap(({ key }) => this.#running.get(key)?.firstResult ?? []));
   }
 
   #lastResults(): NewChecks["firstResults"] {
@@ -284,17 +306,4 @@ export class MemberDriver {
     }, Math.ceil(waitMs));
     this.#timer = { atMs, cancel: () => timer.cancel() };
   }
-}
-
-/** Resolves when all promises have resolved, or after `waitMs`. */
-async function waitAllWithTimeout(
-  promises: readonly Promise<void>[],
-  waitMs: number,
-): Promise<void> {
-  let timer: NodeJS.Timeout | undefined;
-  await Promise.race([
-    Promise.all(promises),
-    new Promise((resolve) => (timer = setTimeout(resolve, waitMs))),
-  ]);
-  clearTimeout(timer);
 }

@@ -20,7 +20,7 @@ import { instancesInTags, restartWarnings } from "../../rpc/client/drain-via-tag
 import type { AgentServices } from "./agent-services.ts";
 import { now } from "./member-driver.ts";
 import { RejectedChangeError } from "./rejected-change-error.ts";
-import type { Stored } from "./service-store.ts";
+import type { WriteErrors } from "./service-store.ts";
 
 const NOT_PERSISTED_WARNING =
   "this change will be lost if the agent restarts. To persist it, give the agent a " +
@@ -33,6 +33,7 @@ const NO_EXPIRY_WARNING = "the drain will not expire automatically if the agent 
 
 /** Creates the services API of one agent. */
 export function createServiceCalls(own: AgentServices, serf: RunningSerf): ServiceCalls {
+  const hasFiles = own.state.settings.keeps !== "nothing";
   /**
    * Finds instances that appear in the member's tags but are not managed by the agent, such as
    * those of `serf check`. Returns an empty array if the agent itself manages an instance of
@@ -47,26 +48,44 @@ export function createServiceCalls(own: AgentServices, serf: RunningSerf): Servi
       ask,
     );
   };
+  /**
+   * Persists an applied change, and returns a warning if it is applied but not saved. A call that
+   * changes nothing commits too, because it may be the retry of a call that could not be saved.
+   *
+   * @param file - the file that holds the change.
+   */
+  const commit = async (
+    file: keyof WriteErrors,
+    saving = own.save(),
+    result = UNDONE_BY_RESTART_WARNING,
+  ): Promise<readonly string[]> => {
+    const writeError = (await saving)[file];
+    return writeError === undefined
+      ? []
+      : [`${writeError}. The agent keeps retrying. Until the write succeeds, ${result}.`];
+  };
   const remove =
     (kind: "deregister" | "deregister-check"): ServiceCalls["deregister"] =>
-    (id, options) =>
-      withServiceErrors(async () => {
-        const { warnings } = await own.register({ kind, id });
-        const { instancesWriteError } = await own.save();
-        for (const text of [...warnings, ...writeErrorWarnings(instancesWriteError)])
-          options?.onWarning?.(text);
-      });
+    async (id, options) => {
+      const { warnings } = await withServiceErrors(() => own.register({ kind, id })).catch(
+        async (error: unknown) => {
+          if (!(error instanceof ServiceError) || error.code !== "not-found") throw error;
+          const lines = [error.message, ...(await commit("instances"))];
+          throw new ServiceError(error.code, lines.join("\n"), { cause: error.cause });
+        },
+      );
+      for (const text of [...warnings, ...(await commit("instances"))]) options?.onWarning?.(text);
+    };
   return {
     register: (entries, { replacesChecks, isLimited } = {}) =>
       withServiceErrors(async () => {
         const change = { services: copyOf(entries), replacesChecks, isLimited };
         const { added, warnings } = await own.register({ kind: "register", ...change });
         const { definitionWarnings } = await import("../../services/internal.ts");
-        const { hasFiles, instancesWriteError } = await own.save();
-        const lost = hasFiles ? writeErrorWarnings(instancesWriteError) : [NOT_PERSISTED_WARNING];
+        const unsaved = hasFiles ? await commit("instances") : [NOT_PERSISTED_WARNING];
         return {
           ids: added.map(({ fields }) => fields.id),
-          warnings: [...added.flatMap(definitionWarnings), ...warnings, ...lost],
+          warnings: [...added.flatMap(definitionWarnings), ...warnings, ...unsaved],
         };
       }),
     deregister: remove("deregister"),
@@ -75,29 +94,29 @@ export function createServiceCalls(own: AgentServices, serf: RunningSerf): Servi
       withServiceErrors(async () => {
         const before = own.state;
         const { state } = own.apply({ ...heartbeat, kind: "heartbeat" });
-        const hasChanged = state.saved.reports.some(
-          (each, at) => each.state !== before.saved.reports[at]?.state,
-        );
-        if (!hasChanged && state.tags === before.tags) return;
-        const [{ instancesWriteError }] = await Promise.all([own.save(), own.tagsApplied()]);
-        for (const text of writeErrorWarnings(instancesWriteError)) options?.onWarning?.(text);
+        // A heartbeat that repeats the check's state is saved later, in a batch.
+        const isRepeated =
+          state.tags === before.tags &&
+          state.saved.reports.every((each, at) => each.state === before.saved.reports[at]?.state);
+        const saving = isRepeated ? own.earlierSaves() : own.save();
+        const [unsaved] = await Promise.all([commit("instances", saving), own.tagsApplied()]);
+        for (const text of unsaved) options?.onWarning?.(text);
       }),
     drain: (request = {}) =>
       withServiceErrors(async () => {
         const change = { ...request, kind: "drain", elsewhere: await elsewhere(request) } as const;
         const before = own.state;
         const drain = own.apply(change).state.drains.find((each) => !before.drains.includes(each));
-        const [stored] = await Promise.all([own.save(), own.announce()]);
-        if (!stored.hasFiles) return { warnings: restartWarnings("false") };
+        const saving = own.save();
+        const [unsaved] = await Promise.all([
+          commit(fileOf(drain ?? request), saving),
+          own.announce(),
+        ]);
+        if (!hasFiles) return { warnings: restartWarnings("false") };
         if (own.state.announced.some(({ fields }) => fields.id === drain?.id))
           return { warnings: [EMBEDDED_INSTANCE_WARNING] };
-        const writeError = drainWriteError(drain, stored);
-        const isEndless = writeError === undefined && request.forMs !== undefined;
-        return {
-          warnings: isEndless
-            ? writeErrorWarnings(stored.instancesWriteError, NO_EXPIRY_WARNING)
-            : writeErrorWarnings(writeError),
-        };
+        if (unsaved.length > 0 || request.forMs === undefined) return { warnings: unsaved };
+        return { warnings: await commit("instances", saving, NO_EXPIRY_WARNING) };
       }),
     endDrain: (target = {}) =>
       withServiceErrors(async () => {
@@ -109,14 +128,10 @@ export function createServiceCalls(own: AgentServices, serf: RunningSerf): Servi
         const before = own.state;
         const { state, warnings } = own.apply(change);
         const ended = before.drains.find((each) => !state.drains.includes(each));
-        const [stored] = await Promise.all([own.save(), own.announce()]);
-        // Warn about a write error even if there was no drain to end. An earlier call may have
-        // ended the drain but failed to save the change. Without the warning, a retry that also
-        // fails to save would look like a success.
-        const lost = writeErrorWarnings(drainWriteError(ended ?? target, stored));
+        const [unsaved] = await Promise.all([commit(fileOf(ended ?? target)), own.announce()]);
         return {
           hasEnded: state.drains.length < before.drains.length,
-          warnings: [...warnings, ...lost],
+          warnings: [...warnings, ...unsaved],
         };
       }),
     async list() {
@@ -135,21 +150,9 @@ export function createServiceCalls(own: AgentServices, serf: RunningSerf): Servi
   };
 }
 
-/**
- * Returns the write error, if any, that keeps a drain from being persisted. Member and service
- * drains are stored as tags, whereas instance drains are stored in the instances file.
- */
-function drainWriteError(drain: DrainTarget | undefined, stored: Stored): string | undefined {
-  return drain?.id === undefined ? stored.tagsWriteError : stored.instancesWriteError;
-}
-
-function writeErrorWarnings(
-  writeError: string | undefined,
-  result = UNDONE_BY_RESTART_WARNING,
-): readonly string[] {
-  return writeError === undefined
-    ? []
-    : [`${writeError}. The agent keeps retrying. Until the write succeeds, ${result}.`];
+/** Member and service drains are stored as tags, and instance drains in the instances file. */
+function fileOf({ id }: DrainTarget): keyof WriteErrors {
+  return id === undefined ? "tags" : "instances";
 }
 
 /**

@@ -12,29 +12,30 @@ import {
   type MemberState,
   NOTHING_SAVED_TEXT,
   savedText,
+  type TagsEdit,
   tagsWhere,
+  UNSAVED_PREFIX,
 } from "@x/services/internal";
 import type { WriteLine } from "../../log/line-limit.ts";
 import { formatDrainFile } from "../../state/drain-file.ts";
-import { StateFileWriter } from "../../state/state-file-writer.ts";
-import { formatTagsFile } from "../../state/tags-file.ts";
+import { type FileEdit, StateFileWriter } from "../../state/state-file-writer.ts";
+import { formatTagsFile, parseTags, readTagsFile } from "../../state/tags-file.ts";
 import { QUARANTINE_SUFFIX, stateFileErrorStats } from "../state-file-errors.ts";
+import { RejectedChangeError } from "./rejected-change-error.ts";
 import type { StateFiles } from "./state-files.ts";
 
 /** The outcome of the latest attempt to persist the state. */
-export interface Stored {
-  /** False if the agent has no state files, so that nothing is persisted. */
-  readonly hasFiles: boolean;
+export interface WriteErrors {
   /**
    * The write error of the tags file or the drain file, if any. These files persist member and
    * service drains.
    */
-  readonly tagsWriteError: string | undefined;
+  readonly tags: string | undefined;
   /**
    * The write error of the instances file, if any. That file persists registrations, heartbeats,
    * instance drains and the expiry times of drains.
    */
-  readonly instancesWriteError: string | undefined;
+  readonly instances: string | undefined;
 }
 
 /** The state files of one agent. Nothing is written before the first `save`. */
@@ -85,8 +86,7 @@ export class ServiceStore {
 
   /** Whether member and service drains will survive a restart, judging by the last write. */
   get persistsTags(): boolean {
-    const { hasFiles, tagsWriteError } = this.#stored;
-    return hasFiles && tagsWriteError === undefined;
+    return this.#found.keeps !== "nothing" && this.writeErrors.tags === undefined;
   }
 
   /** The state file errors, as entries for the agent's statistics. `serf doctor` reads them. */
@@ -124,30 +124,45 @@ export class ServiceStore {
   }
 
   /**
-   * Writes the tags of `state` to the tags file before that state is applied, so that the change
+   * Writes the tags of the `next` state to the tags file before calling `apply`, so that the change
    * can be rejected if the write fails.
    *
    * @throws an error with HashiCorp Serf's message. The file then keeps the old tags.
    */
-  async writeTagsAhead(state: MemberState): Promise<void> {
-    await this.#tags?.writeAhead(formatTagsFile(keptTags(state))).catch((error: unknown) => {
-      const text = `Failed to write tags file: open ${this.#found.tagsPath}: ${errnoText(error)}`;
-      throw new Error(text, { cause: error });
+  async writeTagsAhead<Result>(next: () => MemberState, apply: () => Result): Promise<Result> {
+    if (this.#tags === undefined) return apply();
+    return this.#tags
+      .writeAhead(() => formatTagsFile(keptTags(next())), apply)
+      .catch((error: unknown) => {
+        if (error instanceof RejectedChangeError) throw error;
+        const text = `Failed to write tags file: open ${this.#found.tagsPath}: ${errnoText(error)}`;
+        throw new Error(text, { cause: error });
+      });
+  }
+
+  /** Returns the operator's edit of the tags file, if there is one. */
+  async findTagsEdit(): Promise<(TagsEdit & Pick<FileEdit, "accept">) | undefined> {
+    const writer = this.#tags;
+    const edit = await writer?.findEdit(async () => {
+      // An unusable file does not block a reload. `prepareAgent` reports it.
+      const file = await readTagsFile(writer.path).catch(() => undefined);
+      return file && formatTagsFile(file.tags);
     });
+    return edit && { ...edit, before: parseTags(edit.before), after: parseTags(edit.after) };
   }
 
   /**
    * Writes the current state to the files. Never rejects, because a machine with a full or broken
    * disk must still announce and drain its services. Write errors are returned instead.
    */
-  async save(): Promise<Stored> {
+  async save(): Promise<WriteErrors> {
     // Save the tags file first, because the drain file records whether that write succeeded.
     const saveTags = async (): Promise<void> => {
       await this.#tags?.save();
       await this.#drains?.save();
     };
     await Promise.all([saveTags(), this.#instances?.save()]);
-    return this.#stored;
+    return this.writeErrors;
   }
 
   async close(): Promise<void> {
@@ -155,13 +170,12 @@ export class ServiceStore {
     await Promise.all([this.#drains?.close(), this.#instances?.close()]);
   }
 
-  get #stored(): Stored {
+  get writeErrors(): WriteErrors {
     const faultOf = (file: StateFileWriter | undefined): string | undefined =>
-      file?.fault && `the agent cannot write ${file.path}: ${file.fault}`;
+      file?.fault && `${UNSAVED_PREFIX}${file.path}: ${file.fault}`;
     return {
-      hasFiles: this.#found.keeps !== "nothing",
-      tagsWriteError: faultOf(this.#tags) ?? faultOf(this.#drains),
-      instancesWriteError: faultOf(this.#instances),
+      tags: faultOf(this.#tags) ?? faultOf(this.#drains),
+      instances: faultOf(this.#instances),
     };
   }
 }

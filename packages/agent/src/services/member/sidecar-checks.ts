@@ -36,7 +36,13 @@ import { definitionWarnings } from "../checks/definition-warnings.ts";
 import { RunningCheck } from "../checks/running-check.ts";
 import { SERVICE_QUERIES } from "../../rpc/commands/service-queries.ts";
 import { instanceQueryResponse, type Question } from "./instance-query-responder.ts";
-import { type DeclaringChange, MemberDriver, newMember, applyOrThrow } from "./member-driver.ts";
+import {
+  type DeclaringChange,
+  MemberDriver,
+  newMember,
+  applyOrThrow,
+  START_WAIT_MS,
+} from "./member-driver.ts";
 import { ownAddress } from "./default-check-address.ts";
 import { RejectedChangeError } from "./rejected-change-error.ts";
 import { TagOwnership, type TagPlan } from "./tag-ownership.ts";
@@ -81,6 +87,8 @@ export class SidecarChecks {
   #tags: Tags = {};
   readonly #definitions: Definitions;
   #reloaded: Definitions | undefined;
+  /** Resolves when the reload in progress has been applied or has failed. */
+  #reloading: Promise<void> | undefined;
   #hasStarted = false;
   #lastError = "";
   #wake: () => void = () => {};
@@ -142,8 +150,12 @@ export class SidecarChecks {
       const self = await localMember(client, signal);
       // Apply the definitions again on each connection. Checks target the agent's address by
       // default, and a restarted agent may have a new address.
+      await this.#reloading;
       const present = unexpired(this.#driver.state);
-      await this.#driver.declare(reloadTo(this.#hasStarted ? present : this.#definitions, self));
+      await this.#driver.declare(reloadTo(this.#hasStarted ? present : this.#definitions, self), {
+        waitMs: START_WAIT_MS,
+        signal,
+      });
       this.#documents.add(this.#driver.state.document);
       // Serve queries on a second connection, because HashiCorp Serf blocks a connection while it
       // broadcasts a tag update.
@@ -154,7 +166,7 @@ export class SidecarChecks {
       this.#lastError = "";
       this.#options.log("INFO", `Running health checks for member ${JSON.stringify(self.name)}`);
       while (!signal.aborted) {
-        await this.#applyReload(client, self, signal);
+        await this.#startReload(client, self, signal);
         if (!(await this.#reconcileTags(client, signal))) await this.#pause(signal);
       }
     } finally {
@@ -187,14 +199,19 @@ export class SidecarChecks {
     requireDrainRoom(plan);
   }
 
-  async #applyReload(client: RpcClient, self: LocalMember, signal: AbortSignal): Promise<void> {
-    if (this.#reloaded === undefined) return;
+  /** Starts a scheduled reload in the background, so that check results are still published. */
+  async #startReload(client: RpcClient, self: LocalMember, signal: AbortSignal): Promise<void> {
+    if (this.#reloaded === undefined || this.#reloading !== undefined) return;
     await this.#readTags(client, signal);
-    const change = reloadTo(this.#reloaded, self);
+    const reloading = this.#applyReload(reloadTo(this.#reloaded, self), signal);
+    this.#reloading = reloading.finally(() => (this.#reloading = undefined));
     this.#reloaded = undefined;
+  }
+
+  async #applyReload(change: DeclaringChange, signal: AbortSignal): Promise<void> {
     try {
       this.#checkTagSpace(applyOrThrow(this.#driver.state, change).state);
-      await this.#driver.declare(change);
+      await this.#driver.declare(change, { signal });
     } catch (error) {
       this.#options.log("ERR", `Failed to reload: ${(error as Error).message}`);
     }

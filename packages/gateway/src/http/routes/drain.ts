@@ -6,6 +6,7 @@ import { isInstanceName } from "@x/services/internal";
 import * as z from "zod";
 import { HttpProblem } from "../problem-details.ts";
 import { type Route, route } from "../route.ts";
+import { respondToChange } from "../unsaved-header.ts";
 
 const targetSchema = z.strictObject({
   service: z
@@ -33,7 +34,10 @@ const drainSchema = targetSchema.extend({
 });
 
 const replies = {
-  204: { description: "The change was sent to the cluster" },
+  204: {
+    description:
+      "The change was sent to the cluster. The X-Serf-Warning header is set if it could not be saved",
+  },
   404: { description: "The member has no such service or instance" },
 };
 
@@ -48,8 +52,9 @@ const drainRoute = route({
   async answer({ agent, query, body }) {
     const { for: duration, ...drain } = mergeParameters(query, body);
     const forMs = duration === undefined ? undefined : drainDurationMs(duration);
-    await agent.services.drain({ ...drain, forMs, account: "HTTP API" }).catch(throwAsProblem);
-    return { status: 204 };
+    return respondToChange(204, agent.services, (services) =>
+      services.drain({ ...drain, forMs, account: "HTTP API" }).catch(throwAsProblem),
+    );
   },
 });
 
@@ -62,8 +67,9 @@ const endDrainRoute = route({
   body: targetSchema,
   replies,
   async answer({ agent, query, body }) {
-    await agent.services.endDrain(mergeParameters(query, body)).catch(throwAsProblem);
-    return { status: 204 };
+    return respondToChange(204, agent.services, (services) =>
+      services.endDrain(mergeParameters(query, body)).catch(throwAsProblem),
+    );
   },
 });
 

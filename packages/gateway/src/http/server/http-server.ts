@@ -52,6 +52,16 @@ export interface ReloadableHttpServer extends HttpServer {
   ): void;
 }
 
+/** A running server that can take part in a larger atomic reload. */
+export interface ServedHttp extends ReloadableHttpServer {
+  /**
+   * Checks the settings like `reload`, without changing anything. HTTPS stays on or off as it is.
+   *
+   * @returns the function that applies the settings, and that cannot fail.
+   */
+  prepareReload(settings: Parameters<ReloadableHttpServer["reload"]>[0]): () => void;
+}
+
 /**
  * Checks that the tokens are sufficient to protect the listen address.
  *
@@ -86,7 +96,7 @@ export function checkHttpAccess(
  * @throws {RangeError} if the tokens conflict, or if a non-loopback address has no token.
  * @throws the system's error if it cannot listen at the address.
  */
-export async function startHttpServer(options: ServerOptions): Promise<ReloadableHttpServer> {
+export async function startHttpServer(options: ServerOptions): Promise<ServedHttp> {
   return serveHttp(new HttpApp(options), options);
 }
 
@@ -94,7 +104,7 @@ export async function startHttpServer(options: ServerOptions): Promise<Reloadabl
 export async function serveHttp(
   app: ServedApp,
   options: Pick<ServerOptions, keyof Tokens | "listen" | "tls">,
-): Promise<ReloadableHttpServer> {
+): Promise<ServedHttp> {
   const { listen, tls, isRpcPrivate = false } = options;
   let { token, servicesToken = "", readToken = "" } = options;
   checkHttpAccess(options);
@@ -122,32 +132,38 @@ export async function serveHttp(
   }
   const { address, port } = listener.address() as AddressInfo;
   const shown = isIP(listen.host) === 0 && listen.isLoopback ? listen.host : address;
-  return {
-    url: `${tls === undefined ? "http" : "https"}://${joinHostPort(shown, port)}/`,
-    reload({ names, tls: nextTls, ...given }) {
-      const next = {
-        token: given.token ?? token,
-        servicesToken: given.servicesToken ?? servicesToken,
-        readToken: given.readToken ?? "",
-      };
-      checkHttpAccess({ listen, ...next });
-      if ((nextTls === undefined) !== (tls === undefined)) {
-        throw new RangeError("turning HTTPS on or off needs a restart");
-      }
-      if (nextTls !== undefined) {
-        checkCertificateDates(nextTls);
-        certificate?.replace(nextTls);
-      }
+  const prepareReload: ServedHttp["prepareReload"] = ({ names, tls: nextTls, ...given }) => {
+    const next = {
+      token: given.token ?? token,
+      servicesToken: given.servicesToken ?? servicesToken,
+      readToken: given.readToken ?? "",
+    };
+    checkHttpAccess({ listen, ...next });
+    if (nextTls !== undefined) checkCertificateDates(nextTls);
+    return () => {
+      if (nextTls !== undefined) certificate?.replace(nextTls);
+      const { anonymousRole } = gate.tokens;
       gate.changeRules({ names, ...next, isRpcPrivate });
       const revokedRoles = [
+        gate.tokens.anonymousRole === undefined && anonymousRole,
         next.token !== token && "operator",
         next.servicesToken !== servicesToken && "service",
         next.readToken !== readToken && "reader",
-      ];
+      ].filter(Boolean);
       for (const connection of connections) {
-        if (revokedRoles.some((role) => role === connection.role)) connection.destroy();
+        if (revokedRoles.includes(connection.role)) connection.destroy();
       }
       ({ token, servicesToken, readToken } = next);
+    };
+  };
+  return {
+    url: `${tls === undefined ? "http" : "https"}://${joinHostPort(shown, port)}/`,
+    prepareReload,
+    reload(settings) {
+      if ((settings.tls === undefined) !== (tls === undefined)) {
+        throw new RangeError("turning HTTPS on or off needs a restart");
+      }
+      prepareReload(settings)();
     },
     close() {
       certificate?.close();

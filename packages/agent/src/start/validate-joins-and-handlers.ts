@@ -3,9 +3,10 @@
  * prevent startup, and would otherwise be logged only when the entry is used.
  */
 import { existsSync } from "node:fs";
-import type { ExaminedConfig } from "@x/agent/internal";
 import { parseJoinAddress } from "@x/swim/core/internal";
 import { checkRetryJoin, isMalformedIpv4, malformedIpv4Advice } from "@x/swim/internal";
+import type { CompleteAgentConfig } from "../config/agent-config.ts";
+import type { Problem } from "./findings.ts";
 
 /**
  * Matches a join entry of the form `file:PATH` or `exec:COMMAND`. It does not match `file:7946`,
@@ -21,18 +22,16 @@ const SCRIPT_PATH = /^(?:[^=]*=|(?!.*=))\s*([\w.@+-]*\/[\w./@+-]+)(?:\s|$)/s;
 
 type JoinField = "startJoin" | "retryJoin";
 
-/** Returns an error message for each invalid join address in the given settings. */
+/** Returns an error for each invalid join address in the given setting. */
 export function joinAddressErrors(
-  { config, origin }: ExaminedConfig,
-  fields: readonly JoinField[],
-): readonly string[] {
-  return fields.flatMap((field) =>
-    config[field].flatMap((entry) => {
-      const advice = SEED_SOURCE.test(entry) ? sourceAdvice(field) : addressAdvice(entry);
-      if (advice === undefined) return [];
-      return [`Invalid join address ${JSON.stringify(entry)}: ${advice}${origin(field, entry)}`];
-    }),
-  );
+  config: CompleteAgentConfig,
+  field: JoinField,
+): readonly Problem[] {
+  return config[field].flatMap((entry) => {
+    const advice = SEED_SOURCE.test(entry) ? sourceAdvice(field) : addressAdvice(entry);
+    if (advice === undefined) return [];
+    return { message: `Invalid join address ${JSON.stringify(entry)}: ${advice}`, field, entry };
+  });
 }
 
 function sourceAdvice(field: JoinField): string | undefined {
@@ -54,11 +53,11 @@ function addressAdvice(entry: string): string | undefined {
 }
 
 /** Returns a warning for each event handler whose script does not exist on this machine. */
-export function handlerWarnings({ config, origin }: ExaminedConfig): readonly string[] {
+export function handlerWarnings(config: CompleteAgentConfig): readonly Problem[] {
   return config.eventHandlers.flatMap((spec) => {
     const path = SCRIPT_PATH.exec(spec)?.[1];
     if (path === undefined || existsSync(path)) return [];
-    const source = origin("eventHandlers", spec);
-    return [`Warning: the event handler script '${path}' does not exist on this machine${source}`];
+    const message = `the event handler script '${path}' does not exist on this machine`;
+    return { message, field: "eventHandlers", entry: spec };
   });
 }

@@ -1,0 +1,40 @@
+/** Runs the `prepare` step on a loaded configuration, and formats the result for the operator. */
+import type { ExaminedFiles } from "@x/agent/internal";
+import type { Problem, Purpose } from "@x/agent/start/internal";
+import { type PreparedNode, prepareNode } from "@x/gateway/node/internal";
+
+/** The problems of a configuration. Each message says where the value was set. */
+export interface Prepared extends Pick<PreparedNode, "tokens"> {
+  /** The errors in the flags and configuration files themselves. */
+  readonly loadErrors: readonly string[];
+  /** The other errors, which may also be caused by other files or by the machine. */
+  readonly errors: readonly string[];
+  readonly notices: readonly string[];
+}
+
+/** Reads and checks everything that the configuration refers to. Never rejects. */
+export async function prepare(read: ExaminedFiles, purpose: Purpose): Promise<Prepared> {
+  const { findings, tokens } = await prepareNode(read.config, purpose);
+  const originOf = ({ field, entry }: Problem): string =>
+    field === undefined ? "" : read.origin(field, entry);
+  const textOf = (problem: Problem): string => problem.message + originOf(problem);
+  // A value that loading has rejected usually fails later checks too.
+  const isNew = (problem: Problem): boolean =>
+    problem.entry !== undefined ||
+    originOf(problem) === "" ||
+    !read.faults.some((text) => text.endsWith(originOf(problem)));
+  return {
+    tokens,
+    loadErrors: [...read.faults, ...read.brokenFiles.map(({ fault }) => fault)],
+    errors: [...new Set(findings.errors.filter(isNew).map(textOf))],
+    notices: [...read.notices, ...findings.warnings.map((each) => `Warning: ${textOf(each)}`)],
+  };
+}
+
+/** Returns the messages of an error or `AggregateError`, citing the file of each invalid service. */
+export function errorsWithOrigin(error: unknown, origin: ExaminedFiles["origin"]): string[] {
+  const errors = (error instanceof AggregateError ? error.errors : [error]) as readonly Error[];
+  return errors.map(
+    (each) => each.message + ("entry" in each ? origin("services", each.entry) : ""),
+  );
+}

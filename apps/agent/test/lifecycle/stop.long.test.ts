@@ -1,0 +1,85 @@
+import { execFileSync } from "node:child_process";
+import { until } from "@x/test-support";
+import { describe, expect, it } from "vitest";
+import { Machine } from "../support/agent-process.ts";
+
+/** Runs until the test creates the file `go`, or removes the directory. */
+const WAIT =
+  "echo begin >>steps; while [ -e token -a ! -e go ]; do sleep 0.05; done; echo out; echo end >>steps";
+
+async function withRunningHandler() {
+  const machine = new Machine({ event_handlers: [`user=${WAIT}`, "member-leave=cut -f1 >left"] });
+  const agent = await machine.start();
+  await agent.client.userEvent("deploy", "", { coalesce: false });
+  await until("the handler runs", () => machine.read("steps") !== "");
+  return { machine, agent };
+}
+
+describe("stopping the agent", () => {
+  it("after a leave waits for running handlers with RPC open, despite a first signal", async () => {
+    const { machine, agent } = await withRunningHandler();
+
+    await agent.client.leave();
+    await agent.prints("Waiting up to");
+    agent.child.kill("SIGTERM");
+    agent.child.kill("SIGUSR1");
+    await agent.prints("serf-agent.serf.member.join");
+    expect(await (await agent.connect()).members()).toMatchObject([{ status: "left" }]);
+    machine.write("go", "");
+
+    expect(await agent.ended).toBe(0);
+    expect([machine.read("steps"), machine.read("left")]).toEqual(["begin\nend\n", "foo\n"]);
+  });
+
+  it("without a leave logs a running handler, and does not wait for it", async () => {
+    const { agent } = await withRunningHandler();
+
+    expect(await agent.stop("SIGTERM")).toBe(1);
+    expect(agent.output()).toContain("is still running");
+    expect(agent.output()).not.toContain("Waiting up to");
+  });
+
+  it("ends on a second signal while the disk hangs", async () => {
+    const machine = new Machine({ snapshot_path: "snapshot", services: ["web:1"] });
+    const agent = await machine.start();
+    execFileSync("mkfifo", ["pipe"], { cwd: machine.directory });
+    machine.write("fault", "hung");
+    const drained = agent.client.services.drain().catch(() => "unknown");
+    await agent.prints("Drain started");
+
+    agent.child.kill("SIGTERM");
+    await agent.prints("Caught signal");
+
+    expect(await agent.stop("SIGTERM")).toBe("SIGKILL");
+    expect(await drained).toBe("unknown");
+    expect(agent.output()).toContain("before the agent's files were saved");
+  });
+
+  it("during the first health check never starts the member", async () => {
+    const check = { script: `kill $PPID; ${WAIT}`, timeout: "1m" };
+    const agent = new Machine({ services: [{ name: "web", port: 80, check }] }).spawn();
+
+    expect(await agent.ended).toBe(1);
+    expect(agent.output()).toContain("Startup was interrupted");
+    expect(agent.output()).not.toContain("EventMemberJoin");
+  });
+});
+
+it("withholds only the instance whose check hangs, at startup and on a reload", async () => {
+  const service = (name: string, script: string) => ({
+    name,
+    port: 80,
+    check: { script, timeout: "1m" },
+  });
+  const machine = new Machine({ services: [service("api", WAIT), service("web", "true")] });
+  const { client } = await machine.start();
+  const tags = async () => (await client.stats())["tags"];
+  await expect.poll(tags).toEqual({ "service.web": "80:passing" });
+
+  machine.write("agent.json", { services: [service("api", WAIT), service("web", WAIT)] });
+  expect(await client.reload()).toMatchObject({ faults: [], reloadedKeys: ["services"] });
+  expect(await tags()).toEqual({ "service.web": "80:passing" });
+
+  machine.write("go", "");
+  await until("the first result", async () => (await tags())?.["service.api"] === "80:passing");
+});

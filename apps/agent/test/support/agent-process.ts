@@ -1,0 +1,78 @@
+/** Runs the built agent as a child process, in a directory of its own. */
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { existsSync, mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { fileURLToPath } from "node:url";
+import { connectRpc } from "@x/agent/rpc-client";
+import { until } from "@x/test-support";
+import { onTestFinished } from "vitest";
+
+const PROGRAM = fileURLToPath(new URL("../../bin/serf-agent.cjs", import.meta.url));
+const FAULTS = new URL("disk-faults.mjs", import.meta.url).href;
+const FLAGS = ["-node=foo", "-bind=127.0.0.1:0", "-rpc-addr=127.0.0.1:0", "-rpc-auth-file=token"];
+const TOKEN = "full";
+
+export type AgentProcess = Awaited<ReturnType<Machine["start"]>>;
+
+/** The files of one agent, which outlive its restarts. Everything is removed after the test. */
+export class Machine {
+  readonly directory: string = mkdtempSync(join(tmpdir(), "lifecycle-"));
+
+  constructor(config: object) {
+    onTestFinished(() => rmSync(this.directory, { recursive: true, maxRetries: 3 }));
+    this.write("fault", "");
+    this.write("token", TOKEN);
+    this.write("agent.json", config);
+  }
+
+  write(name: string, content: unknown): void {
+    const path = join(this.directory, name);
+    writeFileSync(`${path}.new`, typeof content === "string" ? content : JSON.stringify(content));
+    renameSync(`${path}.new`, path);
+  }
+
+  /** Returns an empty string if the file does not exist. */
+  read(name: string): string {
+    const path = join(this.directory, name);
+    return existsSync(path) ? readFileSync(path, "utf8") : "";
+  }
+
+  spawn() {
+    const args = ["--import", FAULTS, PROGRAM, ...FLAGS, "-config-file=agent.json"];
+    const child = spawn(process.execPath, args, { cwd: this.directory });
+    let output = "";
+    for (const stream of [child.stdout, child.stderr])
+      stream.on("data", (text) => (output += text));
+    const ended = once(child, "close").then(
+      ([code, signal]) => (code ?? signal) as number | string,
+    );
+    const stop = (signal: NodeJS.Signals): typeof ended => {
+      child.kill(signal);
+      return ended;
+    };
+    onTestFinished(async () => void (await stop("SIGKILL")));
+    const prints = async (text: string): Promise<void> => {
+      await until(text, () => output.includes(text) || child.stdout.readableEnded);
+      if (!output.includes(text)) throw new Error(`the agent has exited:\n${output}`);
+    };
+    return { child, ended, stop, prints, output: () => output };
+  }
+
+  async start() {
+    const agent = this.spawn();
+    await agent.prints("Log data will now stream");
+    const address = /RPC addr: '(.*?)'/.exec(agent.output())?.[1] ?? "";
+    const [http, consul] = agent.output().match(/http:\/\/[\d.:]+\//g) ?? [];
+    const connect = () => connectRpc({ address, authKey: TOKEN });
+    /** Paths below `agent/` go to the Consul API. */
+    const request = (method: string, path: string, body?: object, token = TOKEN) =>
+      fetch(`${path.startsWith("agent/") ? consul : http}v1/${path}`, {
+        method,
+        headers: { authorization: `Bearer ${token}`, "content-type": "application/json" },
+        body: body === undefined ? null : JSON.stringify(body),
+      });
+    return { ...agent, connect, request, client: await connect() };
+  }
+}

@@ -1,0 +1,98 @@
+/**
+ * The agent's part of the `prepare` step: reads the agent's files and checks its settings, without
+ * changing anything. `prepareNode` in `@x/gateway` adds the tokens, addresses and servers.
+ */
+import { lstatSync } from "node:fs";
+import type { Tags } from "@x/serf";
+import { isDrainTag, tagsWhere } from "@x/services/internal";
+import type { Keyring } from "@x/swim";
+import { AgentError } from "../agent-error.ts";
+import type { CompleteAgentConfig } from "../config/agent-config.ts";
+import { writeAccessError } from "../config/write-access.ts";
+import { parsePort, splitHostPort } from "../formats/host-port.ts";
+import type { WriteLine } from "../log/line-limit.ts";
+import { parseUnixAddress } from "../rpc/unix-address.ts";
+import { readStateFiles, type StateFiles } from "../services/member/state-files.ts";
+import { dryRunServices, serviceWarnings } from "../services/member/validate-services.ts";
+import { daemonAddress } from "../telemetry/statsd.ts";
+import type { Findings } from "./findings.ts";
+import { readKeyring, readTags } from "./load-tags-and-keys.ts";
+import { handlerWarnings, joinAddressErrors } from "./validate-joins-and-handlers.ts";
+import { memberErrors } from "./validate-member.ts";
+
+/** The contents of the files that an agent starts from. */
+export interface PreparedAgent {
+  /** The keys from the keyring file, if there is one. */
+  readonly savedKeys: Keyring | undefined;
+  readonly stateFiles: StateFiles;
+}
+
+/**
+ * Reads the files and adds all problems to `findings`. Never rejects.
+ *
+ * @param log - receives the lines about restored files.
+ * @returns `undefined` if `findings` has errors.
+ */
+export async function prepareAgent(
+  config: CompleteAgentConfig,
+  findings: Findings,
+  log: WriteLine = () => {},
+): Promise<PreparedAgent | undefined> {
+  const tags: Tags =
+    (await findings.check("invalid", "tagsFile", () => readTags(config, log))) ?? {};
+  const savedKeys = await findings.check("invalid", "keyringFile", () => readKeyring(config, log));
+  const stateFiles = await findings.check("invalid", undefined, () =>
+    readStateFiles(config, tags).catch((cause: Error) => {
+      throw new AgentError("setup-failed", cause.message, { cause });
+    }),
+  );
+  await findings.collect("strict", () => {
+    // A saved drain cannot make startup fail here, because the agent shortens it if necessary.
+    const isCounted = (tag: string): boolean => config.tagsFile === "" || !isDrainTag(tag);
+    return memberErrors({ ...config, tags: tagsWhere(tags, isCounted) });
+  });
+  for (const [field, check] of VALUE_CHECKS) {
+    if (field === "rpcAddress" ? config.disableRpc : config[field] === "") continue;
+    await findings.check("strict", field, (): unknown => check(config[field]));
+  }
+  const discarded = await findings.check(
+    "strict",
+    undefined,
+    () => stateFiles && dryRunServices(config, stateFiles),
+  );
+  await findings.collect("strict", () => joinAddressErrors(config, "startJoin"));
+  await findings.collect("seed", () => joinAddressErrors(config, "retryJoin"));
+  await findings.collect("advice", async () => [
+    ...handlerWarnings(config),
+    ...(await serviceWarnings(config)).map(({ entry, text }) => ({
+      message: text,
+      field: "services" as const,
+      entry,
+    })),
+    ...(discarded ?? []).map((message) => ({ message })),
+  ]);
+  return stateFiles && findings.errors.length === 0 ? { savedKeys, stateFiles } : undefined;
+}
+
+const VALUE_CHECKS = [
+  ["tagsFile", checkWritable],
+  ["snapshotPath", checkWritable],
+  ["rpcAddress", checkRpcAddress],
+  ["statsdAddress", daemonAddress],
+  ["statsiteAddress", daemonAddress],
+] as const;
+
+async function checkWritable(path: string): Promise<void> {
+  const accessError = await writeAccessError(path);
+  if (accessError !== undefined) throw new Error(`Cannot write ${path}: ${accessError.text}`);
+}
+
+async function checkRpcAddress(address: string): Promise<void> {
+  const unix = parseUnixAddress(address);
+  if (unix === undefined) return void parsePort(splitHostPort(address).port);
+  // Windows uses a named pipe, which needs no writable directory.
+  if (process.platform === "win32") return;
+  await checkWritable(unix.path);
+  if (lstatSync(unix.path, { throwIfNoEntry: false })?.isSocket() === false)
+    throw new Error(`${unix.path} exists and is not a socket`);
+}

@@ -1,0 +1,83 @@
+/**
+ * The `prepare` step that startup, `serf validate` and reloads share. It reads every file that the
+ * configuration names and checks every setting, changes nothing, and returns findings.
+ */
+import {
+  type AgentNetwork,
+  type CompleteAgentConfig,
+  defaultAgentConfig,
+  type LogLevel,
+} from "@x/agent";
+import { Findings, prepareAgent, type PreparedAgent, type Purpose } from "@x/agent/start/internal";
+import { advertisedAddress } from "@x/swim/internal";
+import type { GatewaySettings } from "./gateway.ts";
+import { openNetwork } from "./start-parts.ts";
+import { type NodeTokens, prepareTokens } from "./tokens.ts";
+import { validateListeners } from "./validate-listeners.ts";
+
+/** The result of `prepareNode`. The other fields are complete only if `findings` has no errors. */
+export interface PreparedNode {
+  readonly findings: Findings;
+  readonly network: AgentNetwork | undefined;
+  readonly tokens: NodeTokens;
+  readonly agent: PreparedAgent | undefined;
+  /** `undefined` if no gateway address is configured. The gateway's code is then not loaded. */
+  readonly gateway: GatewaySettings | undefined;
+}
+
+/**
+ * Prepares a configuration, in the order in which HashiCorp Serf reports errors. Never rejects.
+ *
+ * @param log - receives the lines about restored files.
+ */
+export async function prepareNode(
+  config: CompleteAgentConfig,
+  purpose: Purpose,
+  log?: (level: LogLevel, text: string) => void,
+): Promise<PreparedNode> {
+  const findings = new Findings(purpose);
+  const network = await prepareNetwork(config, findings);
+  const tokens = await prepareTokens(config, findings);
+  const agent = await prepareAgent(config, findings, log);
+  const hasGateway = [config.httpAddress, config.consulAddress, config.dnsAddress].some(Boolean);
+  const gateway = await findings.check("invalid", undefined, async () =>
+    hasGateway
+      ? (await import("./gateway.ts")).prepareGateway(config, tokens, findings)
+      : undefined,
+  );
+  await validateListeners(
+    config,
+    { bind: network?.bind, servers: gateway?.listen ?? {} },
+    findings,
+  );
+  return { findings, network, tokens, agent, gateway };
+}
+
+/** Resolves each address separately, because `openNetwork` stops at its first error. */
+async function prepareNetwork(
+  config: CompleteAgentConfig,
+  findings: Findings,
+): Promise<AgentNetwork | undefined> {
+  const { bind, interfaceName, advertise, mdnsInterface } = config;
+  const resolve = (part: Partial<CompleteAgentConfig>): Promise<AgentNetwork | undefined> =>
+    findings.check("invalid", undefined, () => openNetwork({ ...defaultAgentConfig, ...part }));
+  const bound = await resolve({ bind, interfaceName });
+  if (mdnsInterface !== "") await resolve({ mdnsInterface });
+  if (advertise !== "") {
+    const advertised = await resolve({ advertise });
+    return bound && { ...advertised, ...bound };
+  }
+  const isEncrypted = config.encryptKey + config.keyringFile !== "" && config.encryptVerifyIncoming;
+  await findings.check(
+    "unadvertised",
+    "bind",
+    () =>
+      bound &&
+      advertisedAddress({
+        bindAddress: bound.bind.address,
+        boundPort: bound.bind.port,
+        isEncrypted,
+      }),
+  );
+  return bound;
+}
