@@ -71,6 +71,11 @@ export class TemplateJob {
   /** The last output, retained only for targets that cannot be read back, such as `/dev/null`. */
   #written: Buffer | undefined;
   #isCommandDue = false;
+  /**
+   * Whether the previous process may have died before the command. The command becomes due only
+   * when the file is found to be up to date, because the file could also be a placeholder.
+   */
+  #isCommandInDoubt = false;
   #writeError = "";
   #commandError = "";
   /**
@@ -102,7 +107,8 @@ export class TemplateJob {
     const job = new this(spec, await readTemplate(spec), options);
     if (spec.command !== "" && (await statsOf(spec.target))?.isFile() === true) {
       const intent = await job.#intent.read();
-      job.#isCommandDue = intent === "due" || (intent === "unknown" && options.isDaemon === true);
+      job.#isCommandDue = intent === "due";
+      job.#isCommandInDoubt = intent === "unknown" && options.isDaemon === true;
     }
     return job;
   }
@@ -166,7 +172,10 @@ export class TemplateJob {
       const bytes = Buffer.from(text);
       const stats = await statsOf(target);
       const old = stats?.isFile() === false ? this.#written : stats && (await readFile(target));
-      if (old?.equals(bytes) === true) return "unchanged";
+      if (old?.equals(bytes) === true) {
+        this.#isCommandDue ||= this.#isCommandInDoubt;
+        return "unchanged";
+      }
       const obstacle = (stats && doubt) ?? (await this.#runCheck(text, signal));
       if (obstacle !== undefined) throw new Error(obstacle);
       // A target such as `/dev/null` needs no record, because it is written after every restart.
@@ -211,6 +220,7 @@ export class TemplateJob {
   async #noteCommand(fault: string | undefined): Promise<void> {
     const { target } = this.spec;
     this.#isCommandDue = fault !== undefined;
+    this.#isCommandInDoubt = false;
     if (fault === undefined) await this.#clearIntent();
     this.#commandError =
       fault === undefined ? "" : `${target} was written, but its command failed: ${fault}`;

@@ -23,12 +23,16 @@ describe.skipIf(process.platform === "win32")("a template's commands", () => {
 
   async function update(
     name: string,
-    { command = "", check = "", members = [member("a")], source = "in" },
+    { command = "", check = "", members = [member("a")], source = "in", isDaemon = false },
   ): Promise<{ outcome: string; reports: readonly string[] }> {
     const reports: string[] = [];
     const job = await TemplateJob.open(
       { source: join(directory, source), target: join(directory, name), command },
-      { check, report: (text) => void reports.push(text.replaceAll(`${directory}/`, "")) },
+      {
+        check,
+        isDaemon,
+        report: (text) => void reports.push(text.replaceAll(`${directory}/`, "")),
+      },
     );
     return { outcome: await job.update(members), reports };
   }
@@ -89,14 +93,6 @@ describe.skipIf(process.platform === "win32")("a template's commands", () => {
     expect(readdirSync(directory).filter((name) => name.includes("again"))).toEqual(["again"]);
   });
 
-  function openJob(name: string, isDaemon: boolean): Promise<TemplateJob> {
-    const [source, target] = [join(directory, "in"), join(directory, name)];
-    return TemplateJob.open(
-      { source, target, command: "exit 3" },
-      { check: "", report: () => {}, isDaemon },
-    );
-  }
-
   it("run after a restart if the process died while they were pending", async () => {
     // The first command takes a copy of what a crash at that moment would leave on the disk.
     mkdirSync(join(directory, "live"));
@@ -112,10 +108,13 @@ describe.skipIf(process.platform === "win32")("a template's commands", () => {
     // This name leaves no room for the marker's suffix.
     const name = "x".repeat(250);
     writeFileSync(join(directory, name), "");
-    expect((await update(name, { command: "true" })).outcome).toBe("changed");
+    const hasRun = async (options: { isDaemon: boolean; check?: string }): Promise<boolean> =>
+      (await update(name, { command: "echo ran", ...options })).reports.includes("ran");
 
-    expect(await (await openJob(name, false)).update([member("a")])).toBe("unchanged");
-    expect(await (await openJob(name, true)).update([member("a")])).toBe("failed");
+    expect(await hasRun({ isDaemon: true, check: "false" }), "placeholder").toBe(false);
+    expect(await hasRun({ isDaemon: false }), "first write").toBe(true);
+    expect(await hasRun({ isDaemon: false }), "one-shot run").toBe(false);
+    expect(await hasRun({ isDaemon: true }), "restart").toBe(true);
   });
 
   it("are not left pending by a write that failed", async () => {
