@@ -11,6 +11,7 @@ import type { Coordinate } from "@x/vivaldi";
 import { AgentError } from "../agent-error.ts";
 import { AgentStats } from "./agent-stats.ts";
 import type { BackendParts } from "./backend-parts.ts";
+import { interruptibleQuery } from "./interruptible-query.ts";
 import type { OperatorCommands } from "./operator-commands.ts";
 import { goQuote } from "../formats/go-literals.ts";
 import { LineLimit } from "../log/line-limit.ts";
@@ -190,7 +191,7 @@ export class AgentBackend {
       throw new AgentError("refused", `Queries cannot contain the '${INTERNAL_PREFIX}' prefix`);
     }
     try {
-      return this.#parts.serf.query(name, payload, {
+      const running = this.#parts.serf.query(name, payload, {
         filterNodes: query.filterNodes,
         filterTags: query.filterTags,
         ack: query.ack,
@@ -198,6 +199,7 @@ export class AgentBackend {
         timeoutMs: query.timeoutMs,
         endEarly,
       });
+      return interruptibleQuery(running, this.#parts.serf);
     } catch (error) {
       const text =
         error instanceof SerfError && error.code === "query-unsupported"

@@ -124,7 +124,13 @@ export class LocalAgent implements ClusterAgent {
       asked,
       // No responses are dropped, because the in-process agent buffers them until they are read.
       droppedCount: 0,
-      [Symbol.asyncIterator]: () => answers[Symbol.asyncIterator](),
+      async *[Symbol.asyncIterator]() {
+        try {
+          yield* answers;
+        } catch (cause) {
+          throw new RpcError("client-closed", (cause as Error).message, { cause });
+        }
+      },
       close: () => answers.close(),
     };
   }

@@ -12,13 +12,17 @@ let parts: LocalAgentParts;
 let stops = 0;
 const adapters = new Map<string, ClusterAgent>();
 
-beforeAll(async () => {
-  const log = new AgentLog({
+function agentLog(): AgentLog {
+  return new AgentLog({
     level: "TRACE",
     format: "text",
     writeTerminal: () => {},
     now: () => new Date(0),
   });
+}
+
+beforeAll(async () => {
+  const log = agentLog();
   const metrics = new Metrics(() => Date.now(), "host");
   agent = await Agent.start({
     config: {
@@ -209,4 +213,34 @@ it("serves stale data and reports the error after a disconnect", async () => {
   expect(await remote?.coordinate("own")).toEqual(coordinate);
   await expect(remote?.coordinate("nobody")).rejects.toMatchObject({ code: "dial-failed" });
   expect(stops).toBe(1);
+});
+
+it("fails the running queries of both adapters when the member shuts down", async ({
+  onTestFinished,
+}) => {
+  const stopping = await Agent.start({
+    config: { ...defaultAgentConfig, nodeName: "stopping", rpcAddress: "127.0.0.1:0" },
+    network: { bind: { address: "127.0.0.1", port: 0 } },
+    log: agentLog(),
+    metrics: new Metrics(() => Date.now(), "host"),
+    onShutdownRequest: () => {},
+  });
+  onTestFinished(() => stopping.close());
+  await stopping.startRpc("");
+  const both = [
+    new LocalAgent({ ...parts, agent: stopping }),
+    await RemoteAgent.open({ address: `127.0.0.1:${stopping.rpcPort}`, authKey: "" }),
+  ];
+  for (const each of both) onTestFinished(() => each.close());
+  const query = { nodes: [], tags: {}, ack: false, relayFactor: 0, timeoutMs: 30_000 };
+  const running = await Promise.all(
+    both.map((each) => each.query({ ...query, name: "load", payload: undefined })),
+  );
+
+  await stopping.serf.close();
+
+  for (const answers of running)
+    await expect(answers[Symbol.asyncIterator]().next()).rejects.toMatchObject({
+      code: "client-closed",
+    });
 });

@@ -344,9 +344,14 @@ export class ConnectionDriver {
       }
     } catch (error) {
       this.#ports.backend.log("ERR", `agent.ipc: query failed: ${toErrorText(error)}`);
+      // The protocol has no error record, and `done` would present the result as complete.
+      this.#pump();
+      this.close();
+      return;
+    } finally {
+      running.close();
+      this.#runningQueries.delete(running);
     }
-    running.close();
-    this.#runningQueries.delete(running);
     const gapMs = lastResponseMs + DONE_GAP_MS - this.#now();
     if (gapMs > 0) await delay(gapMs);
     stream.end();
