@@ -16,6 +16,7 @@ export * from "./announcement/document-query.ts";
 export * from "./announcement/service-document.ts";
 export * from "./announcement/instances-from-tags.ts";
 export * from "./announcement/state-tags.ts";
+export * from "./balancer/backend.ts";
 export * from "./balancer/load-balancer.ts";
 export * from "./definitions/check-definition.ts";
 export { rawValue } from "./definitions/field-reader.ts";

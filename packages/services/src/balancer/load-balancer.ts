@@ -4,43 +4,36 @@
  */
 import { type Instance, instanceAddress, type TaggedMember } from "../instance/instance.ts";
 import type { CatalogueView } from "../reader/catalogue-view.ts";
+import { Backend } from "./backend.ts";
 import { RetryBudget } from "./retry-budget.ts";
 import { TwoChoices } from "./two-choices.ts";
-
-/**
- * How long a failing backend is ejected (taken out of rotation). This is long enough for health
- * checks or failure detection to remove most broken instances.
- */
-const EJECTION_MS = 5_000;
-const CONSECUTIVE_ERRORS_TO_EJECT = 3;
 
 /** How an attempt ended. */
 export type AttemptOutcome =
   | "success"
   /** The caller aborted, or made an invalid request. This says nothing about the instance. */
   | "cancelled"
-  /** A 5xx response, or an error that the request itself may have caused. */
+  /** The instance redirected the request to another server, and that server failed. */
+  | "failed-elsewhere"
+  /** A 5xx or 429 response, or any error that is not listed below. */
   | "error"
   /** Nothing listens on the instance's port. */
   | "refused"
-  /** A timeout, or any other connection error. */
-  | "unreachable";
-
-/** The load and health of one address. Instances with the same address share a backend. */
-export interface Backend<Member extends TaggedMember> {
-  readonly address: string;
-  instance: Instance<Member>;
-  weight: number;
-  inFlight: number;
-  consecutiveFailures: number;
-  ejectedUntilMs: number;
-}
+  /** The connection closed without a response, as a stale keep-alive connection does. */
+  | "reset"
+  /** No response arrived in time. The instance may still be working on the request. */
+  | "timeout";
 
 /** One attempt of a call. Pass every attempt to `finish` exactly once. */
 export interface Attempt<Member extends TaggedMember> {
   readonly backend: Backend<Member>;
   readonly previous: Attempt<Member> | undefined;
   readonly retriesLeft: number;
+  readonly startMs: number;
+  /** Whether the backend was healthy when the attempt started. */
+  readonly wasHealthy: boolean;
+  /** Set by `finish`. */
+  outcome: AttemptOutcome | undefined;
 }
 
 /** The settings of a load balancer. `ServiceClientOptions` documents `preferTag` and `retries`. */
@@ -82,8 +75,11 @@ export class LoadBalancer<Member extends TaggedMember> {
     const backend = this.#pool.choose(this.#options.random);
     if (backend === undefined) return undefined;
     this.#budget.deposit(nowMs);
-    backend.inFlight += 1;
-    return { backend, previous: undefined, retriesLeft: this.#options.retries };
+    return startAttempt(
+      backend,
+      { previous: undefined, retriesLeft: this.#options.retries },
+      nowMs,
+    );
   }
 
   /**
@@ -91,51 +87,80 @@ export class LoadBalancer<Member extends TaggedMember> {
    *
    * @returns whether this outcome ejected a backend that was in rotation.
    */
-  finish({ backend }: Attempt<Member>, outcome: AttemptOutcome, nowMs: number): boolean {
+  finish(attempt: Attempt<Member>, outcome: AttemptOutcome, nowMs: number): boolean {
+    const { backend } = attempt;
+    attempt.outcome = outcome;
     backend.inFlight -= 1;
-    if (outcome === "success") backend.consecutiveFailures = 0;
+    if (outcome === "success") backend.recordSuccess(attempt.startMs);
     if (outcome === "success" || outcome === "cancelled") return false;
-    backend.consecutiveFailures += 1;
-    if (outcome === "error" && backend.consecutiveFailures < CONSECUTIVE_ERRORS_TO_EJECT)
-      return false;
-    const isNewEjection = !isEjected(backend, nowMs);
+    if (attempt.previous !== undefined && outcome !== "refused") this.#budget.penalise(nowMs);
+    if (outcome === "failed-elsewhere") return false;
+    const wasEjected = backend.isEjected(nowMs);
+    backend.recordFailure(outcome === "refused", nowMs);
+    const isNewEjection = !wasEjected && backend.isEjected(nowMs);
     if (isNewEjection) this.#poolExpiresMs = -Infinity;
-    backend.ejectedUntilMs = nowMs + EJECTION_MS;
     return isNewEjection;
   }
 
   /**
-   * Starts a retry of a finished attempt, on an instance that the call has not tried yet.
+   * Starts a retry of a finished attempt.
    *
    * @returns `undefined` if the call should not be retried.
    */
-  retry(
-    previous: Attempt<Member>,
-    outcome: AttemptOutcome,
-    nowMs: number,
-  ): Attempt<Member> | undefined {
-    if (outcome === "success" || outcome === "cancelled" || previous.retriesLeft < 1)
-      return undefined;
-    this.#syncBackends();
-    const untried = new Map(this.#backends);
-    for (let each: Attempt<Member> | undefined = previous; each; each = each.previous) {
-      untried.delete(each.backend.address);
-    }
-    const candidates = preferring([...untried.values()], (each) => each.consecutiveFailures === 0);
-    const backend = this.#poolOf(candidates, nowMs).choose(this.#options.random);
+  retry(previous: Attempt<Member>, nowMs: number): Attempt<Member> | undefined {
+    const { outcome } = previous;
+    if (outcome === "success" || outcome === "cancelled") return undefined;
+    const backend = this.#chooseNext(previous, nowMs);
     if (backend === undefined) return undefined;
     // Failover from an ejected backend to a healthy backend bypasses the retry budget. It cannot
     // cause a retry storm, for two reasons:
     // - Only the requests that were in flight at the time of the ejection fail over.
     // - During a full outage, there is no healthy backend to fail over to.
-    const isFailover = isEjected(previous.backend, nowMs) && isHealthy(backend, nowMs);
-    if (!isFailover && !this.#budget.withdraw(nowMs)) return undefined;
-    backend.inFlight += 1;
+    const isFailover = previous.backend.isEjected(nowMs) && backend.isHealthy(nowMs);
+    // A whole pool of keep-alive connections can go stale at once, so this retry bypasses the
+    // budget too. A backend that keeps resetting connections is not healthy, and does not qualify.
+    const mayBeStale =
+      outcome === "reset" && previous.wasHealthy && previous.previous === undefined;
+    if (!isFailover && !mayBeStale && !this.#budget.withdraw(nowMs)) return undefined;
     // The call's retry limit stops a request that crashes servers from reaching every instance. If
     // the connection was refused, the request never reached a server, so a failover does not count
     // towards the limit.
     const cost = isFailover && outcome === "refused" ? 0 : 1;
-    return { backend, previous, retriesLeft: previous.retriesLeft - cost };
+    return startAttempt(backend, { previous, retriesLeft: previous.retriesLeft - cost }, nowMs);
+  }
+
+  /**
+   * Whether an attempt is waiting for an address that no longer gets traffic, on a member that has
+   * failed or been removed. If the machine is down, nothing will close the connection.
+   */
+  isStranded({ backend, outcome }: Attempt<Member>): boolean {
+    const status = this.#catalogue.member(backend.instance.member.name)?.status ?? "failed";
+    if (outcome !== undefined || status !== "failed") return false;
+    this.#syncBackends();
+    return !this.#backends.has(backend.address);
+  }
+
+  /**
+   * Starts a hedged attempt, which runs beside a stranded attempt. It uses up one of the call's
+   * retries. Like a failover, it bypasses the retry budget.
+   *
+   * @returns `undefined` if the attempt is not stranded, or if no retry or instance is left.
+   */
+  hedge(previous: Attempt<Member>, nowMs: number): Attempt<Member> | undefined {
+    const backend = this.isStranded(previous) ? this.#chooseNext(previous, nowMs) : undefined;
+    if (backend === undefined) return undefined;
+    return startAttempt(backend, { previous, retriesLeft: previous.retriesLeft - 1 }, nowMs);
+  }
+
+  #chooseNext(previous: Attempt<Member>, nowMs: number): Backend<Member> | undefined {
+    if (previous.retriesLeft < 1) return undefined;
+    this.#syncBackends();
+    // If overload caused a timeout, a retry behind an equally long queue would only add to it.
+    const eligible = remainingBackends([...this.#backends.values()], previous).filter(
+      (each) => previous.outcome !== "timeout" || each.isKeepingUp(previous.startMs),
+    );
+    const candidates = preferring(eligible, (each) => !each.isFailing);
+    return this.#poolOf(candidates, nowMs).choose(this.#options.random);
   }
 
   #syncBackends(): void {
@@ -146,7 +171,7 @@ export class LoadBalancer<Member extends TaggedMember> {
     const backends = new Map<string, Backend<Member>>();
     for (const instance of serving ?? []) {
       const address = instanceAddress(instance);
-      const backend = this.#backends.get(address) ?? newBackend(address, instance);
+      const backend = this.#backends.get(address) ?? new Backend(address, instance);
       backend.instance = instance;
       backend.weight = instance.weight + (backends.get(address)?.weight ?? 0);
       backends.set(address, backend);
@@ -161,7 +186,7 @@ export class LoadBalancer<Member extends TaggedMember> {
     const backends = [...this.#backends.values()];
     this.#pool = this.#poolOf(backends, nowMs);
     this.#poolExpiresMs = backends
-      .filter((each) => isEjected(each, nowMs))
+      .filter((each) => each.isEjected(nowMs))
       .reduce((earliest, each) => Math.min(earliest, each.ejectedUntilMs), Infinity);
   }
 
@@ -170,7 +195,7 @@ export class LoadBalancer<Member extends TaggedMember> {
    * any do. If every backend is ejected, the pool contains all of them.
    */
   #poolOf(backends: readonly Backend<Member>[], nowMs: number): TwoChoices<Backend<Member>> {
-    const available = backends.filter((each) => !isEjected(each, nowMs));
+    const available = backends.filter((each) => !each.isEjected(nowMs));
     if (available.length === 0) return new TwoChoices(backends);
     const wanted = this.#localTagValue;
     if (wanted === undefined) return new TwoChoices(available);
@@ -186,26 +211,33 @@ export class LoadBalancer<Member extends TaggedMember> {
   }
 }
 
-function newBackend<Member extends TaggedMember>(
-  address: string,
-  instance: Instance<Member>,
-): Backend<Member> {
-  return {
-    address,
-    instance,
-    weight: 0,
-    inFlight: 0,
-    consecutiveFailures: 0,
-    ejectedUntilMs: -Infinity,
-  };
+function startAttempt<Member extends TaggedMember>(
+  backend: Backend<Member>,
+  { previous, retriesLeft }: Pick<Attempt<Member>, "previous" | "retriesLeft">,
+  nowMs: number,
+): Attempt<Member> {
+  backend.inFlight += 1;
+  const wasHealthy = backend.isHealthy(nowMs);
+  return { backend, previous, retriesLeft, startMs: nowMs, wasHealthy, outcome: undefined };
 }
 
-function isEjected(backend: Backend<TaggedMember>, nowMs: number): boolean {
-  return nowMs < backend.ejectedUntilMs;
-}
-
-function isHealthy(backend: Backend<TaggedMember>, nowMs: number): boolean {
-  return backend.consecutiveFailures === 0 && !isEjected(backend, nowMs);
+/**
+ * Returns the backends that a call has not tried. If it has tried them all, the call may return
+ * once to a backend that reset its connection, because only that connection may have been stale.
+ */
+function remainingBackends<Member extends TaggedMember>(
+  backends: readonly Backend<Member>[],
+  latest: Attempt<Member>,
+): Backend<Member>[] {
+  const outcomes = new Map<string, AttemptOutcome | undefined>();
+  let hasReturned = false;
+  for (let each: Attempt<Member> | undefined = latest; each; each = each.previous) {
+    hasReturned ||= outcomes.has(each.backend.address);
+    outcomes.set(each.backend.address, each.outcome);
+  }
+  const untried = backends.filter(({ address }) => !outcomes.has(address));
+  if (untried.length > 0 || hasReturned) return untried;
+  return backends.filter(({ address }) => outcomes.get(address) === "reset");
 }
 
 /** The items that match, or all items if none matches. */

@@ -13,6 +13,8 @@ const OVERDRAFT = 20;
  * towards zero, so only recent calls count.
  */
 const DECAY_MS = 10_000;
+/** A failed retry is evidence that retries only add load, so it costs this many more. */
+const FAILED_RETRY_COST = 8;
 
 /**
  * Limits the rate of retries. In the long run, it allows one retry per five calls, plus two retries
@@ -38,6 +40,12 @@ export class RetryBudget {
     if (this.#balance + OVERDRAFT < 1) return false;
     this.#balance -= 1;
     return true;
+  }
+
+  /** Charges for a retry that reached an instance and failed. */
+  penalise(nowMs: number): void {
+    this.#decay(nowMs);
+    this.#balance -= FAILED_RETRY_COST;
   }
 
   #decay(nowMs: number): void {

@@ -32,7 +32,7 @@ function setUp(instances: Listed[], { seed = 1, retries = 3, localTags = {} } = 
         const outcome = outcomes[port] ?? "success";
         call.ports.push(port);
         balancer.finish(call.attempt, outcome, nowMs);
-        call.attempt = balancer.retry(call.attempt, outcome, nowMs);
+        call.attempt = balancer.retry(call.attempt, nowMs);
       }
     }
     return calls.map(({ ports }) => ports);
@@ -81,7 +81,7 @@ describe("preferTag", () => {
   it("leaves the local zone only while its instances are ejected", () => {
     const { series } = setUp(zones, { localTags: { zone: "a" } });
     expect(new Set(series(50))).toEqual(new Set([1]));
-    series(1, { 1: "unreachable" });
+    series(1, { 1: "refused" });
     expect(new Set(series(50))).toEqual(new Set([2, 3]));
     expect(new Set(series(50, {}, LATER_MS))).toEqual(new Set([1]));
   });
@@ -97,13 +97,28 @@ describe("preferTag", () => {
 describe("outlier ejection", () => {
   it.each([
     ["refused", 1],
-    ["unreachable", 1],
+    ["reset", 3],
+    ["timeout", 3],
     ["error", 3],
   ] as const)("ejects after '%s' %i time(s), and readmits later", (outcome, count) => {
     const { series } = setUp(alike(2));
     expect(countOf(1, series(100, { 1: outcome }))).toBe(count);
     expect(countOf(1, series(100, { 1: outcome }, LATER_MS))).toBe(1);
     expect(countOf(1, series(100, {}, 2 * LATER_MS))).toBeGreaterThan(30);
+  });
+
+  it("backs off while an instance keeps failing, but readmits it within five seconds", () => {
+    const { series } = setUp(alike(2));
+    const failures = (fromMs: number, toMs: number) => {
+      let count = 0;
+      for (let nowMs = fromMs; nowMs < toMs; nowMs += 100)
+        count += countOf(1, series(10, { 1: "refused" }, nowMs));
+      return count;
+    };
+    expect(failures(0, 1_000)).toBeGreaterThan(3);
+    failures(1_000, 50_000);
+    expect(failures(50_000, 60_000)).toBeLessThanOrEqual(2);
+    expect(series(50, {}, 65_000)).toContain(1);
   });
 
   it("uses all instances if all are ejected", () => {
@@ -120,7 +135,7 @@ describe("outlier ejection", () => {
 });
 
 describe("retries", () => {
-  it.each(["error", "refused", "unreachable"] as const)(
+  it.each(["error", "refused", "reset", "timeout", "failed-elsewhere"] as const)(
     "do not multiply the load when every attempt ends in '%s'",
     (outcome) => {
       const { burst, series } = setUp(alike(3));
@@ -135,7 +150,7 @@ describe("retries", () => {
   );
 
   it.each([0, 3])("stop at a limit of %i", (retries) => {
-    const outcomes = Array.from({ length: 11 }, () => "unreachable" as const);
+    const outcomes = Array.from({ length: 11 }, () => "reset" as const);
     expect(setUp(alike(10), { retries }).series(1, outcomes)).toHaveLength(retries + 1);
   });
 
@@ -144,7 +159,7 @@ describe("retries", () => {
       seed: fc.nat(),
       healthy: fc.integer({ min: 1, max: 3 }),
       dead: fc.nat(12),
-      broken: fc.array(fc.constantFrom<AttemptOutcome>("error", "unreachable"), { maxLength: 2 }),
+      broken: fc.array(fc.constantFrom<AttemptOutcome>("error", "reset"), { maxLength: 2 }),
       bursts: fc.array(fc.record({ count: fc.nat(200), afterMs: fc.nat(8_000) })),
     });
     const property = fc.property(history, ({ seed, healthy, dead, broken, bursts }) => {

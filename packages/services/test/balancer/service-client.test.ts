@@ -1,66 +1,26 @@
 import { getEventListeners, once } from "node:events";
-import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
-import type { AddressInfo } from "node:net";
-import { Readable } from "node:stream";
-import { text } from "node:stream/consumers";
+import type { IncomingMessage } from "node:http";
+import { PassThrough, Readable } from "node:stream";
+import { setImmediate as nextTurn } from "node:timers/promises";
 import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
 import { serviceClient, type ServiceClientOptions } from "@x/services/node";
 import { followedServices } from "@x/services/node/internal";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
+import {
+  clientOf,
+  DEAD,
+  frozen,
+  POST,
+  resetting,
+  serve,
+  SOURCE,
+  unavailable,
+} from "../support/client-fixtures.ts";
 import { webCatalogue } from "../support/listed-services.ts";
 
 setFlagsFromString("--expose-gc");
 const collectGarbage = runInNewContext("gc") as () => void;
-
-/**
- * A server that refuses connections. Port 4 is unassigned and below the ephemeral range, so no
- * other test can be listening on it.
- */
-const DEAD = { port: 4 };
-const SOURCE = { rtts: async () => [], close: async () => {} };
-const POST = { method: "POST", body: "order" };
-
-async function serve(
-  respond: (response: ServerResponse, request: IncomingMessage) => unknown = (response) =>
-    response.end("ok"),
-) {
-  const requests: string[] = [];
-  const server = createServer((request, response) => {
-    void text(request).then((body) => {
-      requests.push(`${request.method} ${request.url} ${body}`.trim());
-      respond(response, request);
-    });
-  }).listen(0, "127.0.0.1");
-  await once(server, "listening");
-  onTestFinished(() => server.close().closeAllConnections());
-  return { server, requests, port: (server.address() as AddressInfo).port };
-}
-
-const unavailable = () => serve((response) => response.writeHead(503).end("busy"));
-const resetting = () => serve((response) => response.destroy());
-const frozen = () => serve(() => {});
-
-/**
- * Creates a client that prefers the first of `servers`, unless that server has been ejected. The
- * client's timers fire only when the test calls `timeOut()`.
- */
-function clientOf(servers: { port: number }[], options: ServiceClientOptions = {}) {
-  const instances = servers.map(({ port }, index) => ({ port, tags: { rank: String(index) } }));
-  const services = followedServices(webCatalogue(instances, { rank: "0" }), SOURCE);
-  const timers = new Set<() => void>();
-  const startTimer = (callback: () => void) => {
-    timers.add(callback);
-    return { cancel: () => void timers.delete(callback) };
-  };
-  const clock = { nowMs: () => 0, startTimer };
-  const client = serviceClient(services, "web", { preferTag: "rank", clock, ...options });
-  return {
-    ...client,
-    timeOut: () => timers.forEach((callback) => callback()),
-    nextPort: () => client.call(({ port }) => port),
-  };
-}
 
 describe("retries of fetch", () => {
   it.each([{}, { method: "head" }, { method: "OPTIONS" }, { ...POST, idempotent: true }])(
@@ -85,6 +45,65 @@ describe("retries of fetch", () => {
       expect((await clientOf([DEAD, good]).fetch("/", init)).status).toBe(200);
     },
   );
+
+  it("counts a 429 as a failure, but does not retry it", async () => {
+    const client = clientOf([
+      await serve((response) => response.writeHead(429).end()),
+      await serve(),
+    ]);
+    const statuses = [];
+    for (let count = 0; count < 4; count += 1) statuses.push((await client.fetch("/")).status);
+    expect(statuses).toEqual([429, 429, 429, 200]);
+  });
+
+  it.each([
+    [{}, 3, 2],
+    [{}, 0, 1],
+    [POST, 3, 1],
+  ])(
+    "sends %j with %i retries %i time(s) to a lone instance that resets",
+    async (init, retries, count) => {
+      const server = await resetting();
+      await expect(clientOf([server], { retries }).fetch("/", init)).rejects.toThrow(
+        "fetch failed",
+      );
+      expect(server.requests).toHaveLength(count);
+    },
+  );
+
+  it("survives a whole pool of stale keep-alive connections to a lone instance", async () => {
+    const lone = await serve();
+    const client = clientOf([lone]);
+    const burst = () =>
+      Promise.all(Array.from({ length: 60 }, async () => (await client.fetch("/")).text()));
+    await burst();
+    await nextTurn();
+    lone.server.closeAllConnections();
+    expect(new Set(await burst())).toEqual(new Set(["ok"]));
+  });
+
+  it.each([
+    [
+      "for url (http://127.0.0.1:1/): client error (Connect): tcp connect error: Connection refused (os error 111)",
+      true,
+    ],
+    [
+      "from 127.0.0.1:39658 for http://127.0.0.1:1/ (127.0.0.1:1): client error (SendRequest): connection closed before message completed",
+      false,
+    ],
+  ])("understands Deno's error sending a request %s", async (detail, wasRefused) => {
+    const cause = new Error(`error sending request ${detail}`);
+    const fetch = vi
+      .fn<() => Promise<Response>>()
+      .mockRejectedValue(new TypeError("fetch failed", { cause }));
+    await expect(clientOf([{ port: 1 }, { port: 2 }], { fetch }).fetch("/", POST)).rejects.toThrow(
+      "fetch failed",
+    );
+    expect(fetch).toHaveBeenCalledTimes(wasRefused ? 2 : 1);
+    fetch.mockClear();
+    await expect(clientOf([{ port: 1 }], { fetch }).fetch("/")).rejects.toThrow("fetch failed");
+    expect(fetch).toHaveBeenCalledTimes(wasRefused ? 1 : 2);
+  });
 
   it("returns the last 5xx response with its body, and closes the earlier ones", async () => {
     let closed: Promise<unknown> | undefined;
@@ -129,56 +148,61 @@ describe("retries of fetch", () => {
   );
 });
 
-describe("redirects", () => {
-  it.each([`http://127.0.0.1:${DEAD.port}/`, "/same-instance"])(
-    "runs a POST once if it is redirected to %s, where nothing listens",
-    async (location) => {
-      const good = await serve();
-      const dying = await serve((response) => {
-        dying.server.close();
-        response.writeHead(303, { location, connection: "close" }).end();
-      });
-      await expect(clientOf([dying, good]).fetch("/", POST)).rejects.toThrow("fetch failed");
-      expect([dying.requests, good.requests]).toEqual([["POST / order"], []]);
-    },
-  );
+describe("reused arguments", () => {
+  it("retries with the headers and body that the call was given", async () => {
+    const good = await serve((response, { headers }) => response.end(headers["user"]));
+    const [record, headers] = [{ user: "alice" }, new Headers({ user: "alice" })];
+    const pair: [string, string] = ["user", "alice"];
+    const bytes = new TextEncoder().encode("-alice");
+    const [query, form] = [new URLSearchParams(record), new FormData()];
+    form.set("user", "alice");
+    const calls = [
+      { headers, body: query },
+      { headers: record, body: form },
+      { headers: [pair], body: bytes.subarray(1) },
+      { headers, body: bytes.buffer },
+    ].map(async (init) => (await clientOf([DEAD, good]).fetch("/", { ...POST, ...init })).text());
 
-  it("rejects a redirect to a non-HTTP URL", async () => {
-    const server = await serve((response) =>
-      response.writeHead(303, { location: "data:,x" }).end(),
-    );
-    await expect(clientOf([server]).fetch("/", POST)).rejects.toThrow("redirect to a data: URL");
+    for (const each of [headers, query, form]) each.set("user", "bob");
+    record.user = pair[1] = "bob";
+    bytes.fill(0);
+
+    expect(await Promise.all(calls)).toEqual(calls.map(() => "alice"));
+    expect(good.requests).toEqual(calls.map(() => expect.stringContaining("alice")));
+    expect(good.requests).toContain("POST / alice");
   });
 
-  it.each([301, 302, 303, 307, 308])("follows a %i as fetch does", async (status) => {
-    const echo = (response: ServerResponse, { method, headers }: IncomingMessage) =>
-      response.end(
-        JSON.stringify([
-          method,
-          headers.authorization,
-          headers["content-type"],
-          headers["content-length"],
-        ]),
-      );
-    const other = await serve(echo);
-    const origin = await serve((response, request) => {
-      const location = { "/near": "/end", "/far": `http://127.0.0.1:${other.port}/` }[
-        String(request.url)
-      ];
-      return location ? response.writeHead(status, { location }).end() : echo(response, request);
+  it("gives a custom fetch plain headers that it can spread", async () => {
+    const client = clientOf([DEAD], {
+      fetch: async (_, init) => Response.json({ ...init.headers }),
     });
-    const summary = async (response: Response) => [
-      response.url,
-      response.redirected,
-      await response.text(),
-    ];
-    for (const method of ["POST", "PUT"]) {
-      const init = { method, body: "{}", headers: { authorization: "x", "content-type": "a/b" } };
-      for (const path of ["/near", "/far"]) {
-        const expected = await summary(await fetch(`http://127.0.0.1:${origin.port}${path}`, init));
-        expect(await summary(await clientOf([origin]).fetch(path, init))).toEqual(expected);
-      }
+    const headers = { User: "alice" };
+    expect(await (await client.fetch("/", { headers })).json()).toEqual(headers);
+  });
+});
+
+describe.each([
+  ["a Node stream", (source: Readable) => source],
+  ["a web stream", (source: Readable) => Readable.toWeb(source)],
+  ["a generator", (source: Readable) => source.iterator()],
+])("an upload from %s", (_, bodyOf) => {
+  const disconnect = Object.assign(new Error("aborted"), { code: "ECONNRESET" });
+
+  it.each<[string, boolean, (source: Readable, request: IncomingMessage) => void]>([
+    ["its source fails", false, (source) => source.destroy(disconnect)],
+    ["its source is closed", false, (source) => source.destroy()],
+    ["the instance resets", true, (_source, request) => request.destroy()],
+  ])("counts against the instance when %s: %s", async (_title, isEjected, interrupt) => {
+    const first = await serve();
+    const client = clientOf([first, DEAD]);
+    for (let count = 0; count < 3; count += 1) {
+      const source = new PassThrough();
+      source.write("start");
+      first.server.once("request", (request) => interrupt(source, request));
+      const call = client.fetch("/", { ...POST, duplex: "half", body: bodyOf(source) });
+      await expect(call).rejects.toBeInstanceOf(Error);
     }
+    expect(await client.nextPort()).toBe(isEjected ? DEAD.port : first.port);
   });
 });
 
@@ -194,7 +218,17 @@ describe("timeouts and aborts", () => {
       { reason: { code: "attempt-timeout", service: "web" } },
     ]);
     expect(good.requests).toEqual(["GET /"]);
-    expect(await client.nextPort()).toBe(good.port);
+  });
+
+  it("ejects an instance after three timeouts, and not before", async () => {
+    const client = clientOf([{ port: 1 }, { port: 2 }], { attemptTimeoutMs: 100 });
+    const nextPortAfter = async (length: number) => {
+      const calls = Array.from({ length }, () => client.call(() => new Promise(() => {})));
+      client.timeOut();
+      await Promise.allSettled(calls);
+      return client.nextPort();
+    };
+    expect([await nextPortAfter(2), await nextPortAfter(3)]).toEqual([1, 2]);
   });
 
   it("stops the timeout when the headers arrive, while the caller can still abort the body", async () => {
@@ -306,19 +340,34 @@ describe("arguments", () => {
 });
 
 describe("diagnostics", () => {
-  it("logs an ejection once, however many calls fail", async () => {
+  it("logs an instance once a minute, however often it is ejected", async () => {
     const warn = vi.fn<(line: string) => void>();
-    const client = clientOf([DEAD], { log: { ...console, warn } });
+    let nowMs = 0;
+    const clock = { nowMs: () => nowMs, startTimer: () => ({ cancel() {} }) };
+    const client = clientOf([DEAD], { clock, log: { ...console, warn } });
 
-    await Promise.allSettled([client.fetch("/"), client.fetch("/")]);
+    for (; nowMs < 60_000; nowMs += 6_000)
+      await Promise.allSettled([client.fetch("/"), client.fetch("/")]);
 
     expect(warn).toHaveBeenCalledExactlyOnceWith(
       expect.stringMatching(/Ejected "web" on .*:4\) after a refused connection$/),
     );
+    await Promise.allSettled([client.fetch("/")]);
+    expect(warn).toHaveBeenCalledTimes(2);
+  });
+
+  it("warns that the timeout option of a single request has no effect", async () => {
+    const emitWarning = vi.spyOn(process, "emitWarning").mockReturnValue();
+    onTestFinished(() => emitWarning.mockRestore());
+
+    await clientOf([await serve()]).fetch("/", { timeout: 5 } as RequestInit);
+
+    expect(emitWarning.mock.calls.join()).toContain("did you mean attemptTimeoutMs");
   });
 
   it.each([
     [{ timeout: 5 }, "attemptTimeoutMs"],
+    [{ tags: ["v2"] }, "ignores tags"],
     [{ preferTag: "rank=0" }, 'a tag named "rank=0"'],
   ])("warns that %j has no effect", (options, advice) => {
     const emitWarning = vi.spyOn(process, "emitWarning").mockReturnValue();

@@ -1,21 +1,20 @@
 /** An HTTP request as an operation of the retry loop: how to send it, and when a retry is safe. */
-import type { AttemptOutcome, Backend, TaggedMember } from "../../internal.ts";
-import { errorOutcome, neverConnected } from "./connection-errors.ts";
+import type { AttemptOutcome, TaggedMember } from "../../internal.ts";
+import { concernsOtherServer, errorOutcome, neverConnected } from "./connection-errors.ts";
+import { methodOf, redirectInit, redirectLocation } from "./redirect.ts";
+import { copyRequest } from "./request-copy.ts";
 import type { Operation } from "./retry-loop.ts";
+import type { Exchange } from "./running-attempt.ts";
+import { isStream, type Upload, watchUpload } from "./upload.ts";
 
 const SAFE_METHODS = new Set(["GET", "HEAD", "OPTIONS"]);
-const REDIRECT_STATUSES = new Set([301, 302, 303, 307, 308]);
-const BODY_HEADERS = [
-  "content-encoding",
-  "content-language",
-  "content-length",
-  "content-location",
-  "content-type",
-];
-const ORIGIN_HEADERS = ["authorization", "cookie", "host", "proxy-authorization"];
+const TOO_MANY_REQUESTS = 429;
+
+type Fetch = (url: string, init: RequestInit) => Promise<Response>;
 
 interface HttpRequest {
-  readonly fetch: (url: string, init: RequestInit) => Promise<Response>;
+  /** The custom `fetch`, if there is one. */
+  readonly fetch: Fetch | undefined;
   readonly scheme: string;
   /**
    * The path and query. It must start with a slash, so that it cannot alter the host part of the
@@ -26,38 +25,73 @@ interface HttpRequest {
   readonly idempotent: boolean | undefined;
 }
 
-/** One call of `ServiceClient.fetch`, across all of its attempts. */
-export class HttpOperation implements Operation<TaggedMember, Response> {
-  readonly #request: HttpRequest;
-  readonly #isIdempotent: boolean;
-  #wasRedirected = false;
+/** What all attempts of a call share. */
+interface PreparedRequest {
+  readonly fetch: Fetch;
+  readonly init: RequestInit;
+  readonly upload: Upload | undefined;
+  readonly isIdempotent: boolean;
+  readonly redirectsManually: boolean;
+}
 
-  constructor(request: HttpRequest) {
+/** Prepares one call of `ServiceClient.fetch`. */
+export function httpOperation(request: HttpRequest): Operation<TaggedMember, Response> {
+  const { fetch = globalThis.fetch, scheme, path } = request;
+  const init = copyRequest(request.init);
+  const upload = watchUpload(init.body);
+  if (upload !== undefined) init.body = upload.body;
+  const isIdempotent = request.idempotent ?? SAFE_METHODS.has(methodOf(init));
+  const isReplayable = !isStream(init.body);
+  // A custom `fetch` may add credentials to whichever URL it is given, and `integrity` would be
+  // checked against the redirect's own body. An idempotent request then leaves redirects to `fetch`.
+  const isLeftToFetch = isIdempotent && (fetch !== globalThis.fetch || Boolean(init.integrity));
+  const redirectsManually =
+    (init.redirect ?? "follow") === "follow" && isReplayable && !isLeftToFetch;
+  const prepared = { fetch, init, upload, isIdempotent, redirectsManually };
+  return {
+    mayHedge: isIdempotent && isReplayable,
+    exchangeWith: ({ address }) => new HttpExchange(`${scheme}://${address}${path}`, prepared),
+  };
+}
+
+class HttpExchange implements Exchange<Response> {
+  readonly needsSignal = false;
+  readonly #url: string;
+  readonly #request: PreparedRequest;
+  /** The redirect that was followed manually, if any. */
+  #redirect: "same-origin" | "cross-origin" | undefined;
+
+  constructor(url: string, request: PreparedRequest) {
+    this.#url = url;
     this.#request = request;
-    this.#isIdempotent = request.idempotent ?? SAFE_METHODS.has(methodOf(request.init));
   }
 
-  send({ address }: Backend<TaggedMember>, signal: AbortSignal | undefined): Promise<Response> {
-    const { fetch, scheme, path } = this.#request;
-    const url = `${scheme}://${address}${path}`;
+  send(signal: AbortSignal | undefined): Promise<Response> {
+    const { fetch, redirectsManually } = this.#request;
     const init = signal === undefined ? this.#request.init : { ...this.#request.init, signal };
-    const followsRedirects = (init.redirect ?? "follow") === "follow";
-    return followsRedirects && !this.#isIdempotent && !isStream(init.body)
-      ? this.#sendDetectingRedirect(url, init)
-      : fetch(url, init);
+    return redirectsManually ? this.#sendDetectingRedirect(init) : fetch(this.#url, init);
   }
 
-  outcomeOf(settled: PromiseSettledResult<Response>): AttemptOutcome {
-    if (settled.status === "fulfilled") return settled.value.status >= 500 ? "error" : "success";
-    if (this.#wasRedirected) return "error";
-    const outcome = errorOutcome(settled.reason);
-    return outcome === "error" && !isValid(this.#request.init) ? "cancelled" : outcome;
+  outcomeOf(settled: PromiseSettledResult<Response>, hasTimedOut: boolean): AttemptOutcome {
+    if (settled.status === "fulfilled" && !hasTimedOut) return this.#responseOutcome(settled.value);
+    const error: unknown = settled.status === "rejected" ? settled.reason : undefined;
+    const { init, upload, redirectsManually } = this.#request;
+    if (this.#redirect === "cross-origin") return "failed-elsewhere";
+    if (hasTimedOut) return "timeout";
+    if (upload?.caused(error)) return "cancelled";
+    const mayHaveMoved = this.#redirect !== undefined || !redirectsManually;
+    if (mayHaveMoved && concernsOtherServer(error, this.#url)) return "failed-elsewhere";
+    if (this.#redirect !== undefined) return "error";
+    const outcome = errorOutcome(error);
+    return outcome === "error" && !isValid(init) ? "cancelled" : outcome;
   }
 
-  isSafeToRetry(settled: PromiseSettledResult<Response>): boolean {
-    if (isStream(this.#request.init.body)) return false;
-    if (this.#isIdempotent) return true;
-    return settled.status === "rejected" && !this.#wasRedirected && neverConnected(settled.reason);
+  mayRetry(settled: PromiseSettledResult<Response>): boolean {
+    const { init, isIdempotent } = this.#request;
+    if (isStream(init.body)) return false;
+    if (settled.status === "fulfilled")
+      return isIdempotent && settled.value.status !== TOO_MANY_REQUESTS;
+    return isIdempotent || (this.#redirect === undefined && neverConnected(settled.reason));
   }
 
   /** Cancels the response body, because an unread body would keep its connection busy. */
@@ -70,59 +104,39 @@ export class HttpOperation implements Operation<TaggedMember, Response> {
     return response.body;
   }
 
+  #responseOutcome(response: Response): AttemptOutcome {
+    const isFailure = response.status >= 500 || response.status === TOO_MANY_REQUESTS;
+    if (!isFailure) return "success";
+    return response.redirected && !this.#isOwnOrigin(response.url) ? "failed-elsewhere" : "error";
+  }
+
+  #isOwnOrigin(url: string): boolean {
+    return new URL(url, this.#url).origin === new URL(this.#url).origin;
+  }
+
   /**
-   * Sends a non-idempotent request, and records whether the instance responded with a redirect.
+   * Sends the request, and records whether the instance responded with a redirect.
    *
    * A redirect proves that the instance received the request. If `fetch` followed the redirect by
    * itself and the new target refused the connection, the request would appear never to have been
-   * sent. A retry would then run it twice. This method therefore follows the first redirect
-   * manually.
+   * sent. The instance would be ejected, and a retry would run the request twice. This method
+   * therefore follows the first redirect manually.
    */
-  async #sendDetectingRedirect(url: string, init: RequestInit): Promise<Response> {
+  async #sendDetectingRedirect(init: RequestInit): Promise<Response> {
     const { fetch } = this.#request;
-    const response = await fetch(url, { ...init, redirect: "manual" });
-    const location = REDIRECT_STATUSES.has(response.status)
-      ? response.headers.get("location")
-      : null;
-    if (location === null) return response;
-    this.#wasRedirected = true;
+    const response = await fetch(this.#url, { ...init, redirect: "manual" });
+    const location = redirectLocation(response);
+    if (location === undefined) return response;
     this.discard(response);
-    // `fetch` decodes header values as Latin-1, but the `Location` header is encoded in UTF-8.
-    const target = new URL(Buffer.from(location, "latin1").toString(), url);
+    const target = new URL(location, this.#url);
     if (target.protocol !== "http:" && target.protocol !== "https:") {
       throw new TypeError(`cannot follow a redirect to a ${target.protocol} URL`);
     }
-    const isSameOrigin = target.origin === new URL(url).origin;
+    const isSameOrigin = this.#isOwnOrigin(target.href);
+    this.#redirect = isSameOrigin ? "same-origin" : "cross-origin";
     const final = await fetch(target.href, redirectInit(init, response.status, isSameOrigin));
     return Object.defineProperty(final, "redirected", { value: true });
   }
-}
-
-/**
- * Builds the options for the request that follows a redirect. Source: Fetch Standard,
- * "HTTP-redirect fetch".
- */
-function redirectInit(init: RequestInit, status: number, isSameOrigin: boolean): RequestInit {
-  const method = methodOf(init);
-  const becomesGet = status === 303 ? method !== "HEAD" : status <= 302 && method === "POST";
-  const headers = new Headers(init.headers);
-  if (!isSameOrigin) for (const name of ORIGIN_HEADERS) headers.delete(name);
-  if (!becomesGet) return { ...init, headers };
-  for (const name of BODY_HEADERS) headers.delete(name);
-  return { ...init, headers, method: "GET", body: null };
-}
-
-function methodOf({ method = "GET" }: RequestInit): string {
-  return method.toUpperCase();
-}
-
-/**
- * Whether a request body is a stream or a generator. Such a body can be read only once, so a retry
- * would send it truncated or empty.
- */
-function isStream(body: unknown): boolean {
-  if (typeof body !== "object" || body === null) return false;
-  return Symbol.asyncIterator in body || "next" in body || "pipe" in body;
 }
 
 /**

@@ -1,7 +1,8 @@
-/** Runs the attempts of a call on the instances that the load balancer chooses, with timeouts. */
+/** Runs the attempts of a call on the instances that the load balancer chooses. */
 import type { LogWriter } from "@x/swim/internal";
 import type { Clock } from "@x/swim/node";
 import {
+  type Attempt,
   type AttemptOutcome,
   type Backend,
   type BalancerOptions,
@@ -11,31 +12,13 @@ import {
 } from "../../internal.ts";
 import type { FollowedServices } from "../followed-services.ts";
 import { ServiceClientError } from "./client-error.ts";
-import { forwardAbort } from "./forward-abort.ts";
+import { type AttemptEnd, type Exchange, type Limits, RunningAttempt } from "./running-attempt.ts";
 
 /** The protocol-specific part of a call. */
 export interface Operation<Member extends TaggedMember, Result> {
-  /**
-   * Runs one attempt against a backend.
-   *
-   * @param signal - `undefined` if nothing can abort the attempt. No signal is created in that
-   *   case, because passing a signal slows `fetch` down.
-   */
-  send(backend: Backend<Member>, signal: AbortSignal | undefined): Result | PromiseLike<Result>;
-  outcomeOf(settled: PromiseSettledResult<Result>): AttemptOutcome;
-  isSafeToRetry(settled: PromiseSettledResult<Result>): boolean;
-  /** Releases a result that the caller will not get, because the call is retried. */
-  discard?(result: Result): void;
-  /**
-   * Returns the part of a result that is still streaming in, such as a response body. The caller's
-   * signal must still be able to abort it after the call has returned.
-   */
-  streamOf?(result: Result): object | null;
-}
-
-interface Limits {
-  readonly signal: AbortSignal | undefined;
-  readonly attemptTimeoutMs: number;
+  /** Whether two attempts may run at the same time. */
+  readonly mayHedge: boolean;
+  exchangeWith(backend: Backend<Member>): Exchange<Result>;
 }
 
 interface RetryLoopOptions extends BalancerOptions {
@@ -44,24 +27,23 @@ interface RetryLoopOptions extends BalancerOptions {
 }
 
 const EJECTION_REASONS: Partial<Record<AttemptOutcome, string>> = {
-  error: "repeated errors or 5xx responses",
+  error: "repeated errors, or 5xx or 429 responses",
   refused: "a refused connection",
-  unreachable: "a timeout or connection error",
+  reset: "repeated connection resets",
+  timeout: "repeated timeouts",
 };
 
-/**
- * Stops forwarding a caller's abort to a response body once the body is garbage-collected. This
- * cannot be done sooner, because a body has no event that signals its end.
- */
-const streamCleanups = /* @__PURE__ */ new FinalizationRegistry<() => void>((cleanUp) => cleanUp());
+/** A failing backend is ejected many times in a row, so it is logged at most this often. */
+const LOG_INTERVAL_MS = 60_000;
 
-/** Runs calls to one service, with retries and per-attempt timeouts. */
+/** Runs calls to one service, with retries and hedging. */
 export class RetryLoop<Member extends TaggedMember> {
   readonly #services: FollowedServices<Member>;
   readonly #service: string;
   readonly #clock: Clock;
   readonly #log: LogWriter | undefined;
   readonly #balancer: LoadBalancer<Member>;
+  readonly #lastLoggedMs = new WeakMap<Backend<Member>, number>();
 
   constructor(services: FollowedServices<Member>, options: RetryLoopOptions) {
     this.#services = services;
@@ -71,64 +53,78 @@ export class RetryLoop<Member extends TaggedMember> {
     this.#balancer = new LoadBalancer(services, options);
   }
 
-  /** Settles with the result or error of the last attempt. */
+  /**
+   * Settles with the first result that needs no retry, or else with that of the last attempt.
+   *
+   * Only the latest attempt is retried or hedged. A hedge does not abort the stranded attempt,
+   * because the instance may have outlived its agent.
+   */
   async run<Result>(operation: Operation<Member, Result>, limits: Limits): Promise<Result> {
     limits.signal?.throwIfAborted();
-    let attempt = this.#balancer.start(this.#clock.nowMs());
-    if (attempt === undefined) throw this.#noInstanceError();
-    for (;;) {
-      const isAbortable = limits.signal !== undefined || limits.attemptTimeoutMs < Infinity;
-      const controller = isAbortable ? new AbortController() : undefined;
-      let settled: PromiseSettledResult<Result>;
-      try {
-        const value: Result = await (controller === undefined
-          ? operation.send(attempt.backend, undefined)
-          : this.#sendAbortable(operation, attempt.backend, { ...limits, controller }));
-        settled = { status: "fulfilled", value };
-      } catch (reason) {
-        settled = { status: "rejected", reason };
-      }
-      const outcome = abortOutcome(limits.signal, controller) ?? operation.outcomeOf(settled);
-      const nowMs = this.#clock.nowMs();
-      if (this.#balancer.finish(attempt, outcome, nowMs))
-        this.#logEjection(attempt.backend, outcome);
-      attempt = operation.isSafeToRetry(settled)
-        ? this.#balancer.retry(attempt, outcome, nowMs)
-        : undefined;
-      if (attempt === undefined) {
-        if (settled.status === "rejected") throw settled.reason;
-        return settled.value;
-      }
-      if (settled.status === "fulfilled") operation.discard?.(settled.value);
-    }
-  }
-
-  /** Rejects on a timeout or an abort, even if the operation ignores its signal. */
-  async #sendAbortable<Result>(
-    operation: Operation<Member, Result>,
-    backend: Backend<Member>,
-    { signal, attemptTimeoutMs, controller }: Limits & { readonly controller: AbortController },
-  ): Promise<Result> {
-    const timer = this.#clock.startTimer(() => {
-      const problem = `did not respond within ${attemptTimeoutMs} ms at ${backend.address}`;
-      controller.abort(this.#error("attempt-timeout", problem));
-    }, attemptTimeoutMs);
-    const stopForwarding = signal && forwardAbort(signal, controller);
-    let stream: object | null | undefined;
+    const balancer = this.#balancer;
+    let next = balancer.start(this.#clock.nowMs());
+    if (next === undefined) throw this.#noInstanceError();
+    let latest = next;
+    const running = new Map<RunningAttempt<Result>, Attempt<Member>>();
+    let wake: ((end: undefined) => void) | undefined;
+    const unsubscribe = operation.mayHedge
+      ? this.#services.subscribe(() => balancer.isStranded(latest) && wake?.(undefined))
+      : undefined;
     try {
-      const result = await untilAborted(controller.signal, () =>
-        operation.send(backend, controller.signal),
-      );
-      stream = signal && operation.streamOf?.(result);
-      return result;
+      for (;;) {
+        next ??= balancer.hedge(latest, this.#clock.nowMs());
+        if (next !== undefined) {
+          running.set(this.#launch(next, operation, limits), next);
+          latest = next;
+          next = undefined;
+        }
+        const end = await new Promise<AttemptEnd<Result> | undefined>((resolve, reject) => {
+          wake = resolve;
+          for (const { ended } of running.keys()) ended.then(resolve, reject);
+        });
+        if (end === undefined) continue;
+        const { source, settled, isRetryable } = end;
+        const isLatest = running.get(source) === latest;
+        running.delete(source);
+        if (isRetryable && isLatest) next = balancer.retry(latest, this.#clock.nowMs());
+        // A response to the last hedge ends the call, but after an error the stranded attempt is
+        // the only remaining chance of a response.
+        const awaitsOthers = running.size > 0 && (!isLatest || settled.status === "rejected");
+        if (isRetryable && (next !== undefined || awaitsOthers)) source.abandon();
+        else if (settled.status === "fulfilled") return settled.value;
+        else throw settled.reason;
+      }
     } finally {
-      timer.cancel();
-      if (stopForwarding && stream) streamCleanups.register(stream, stopForwarding);
-      else stopForwarding?.();
+      unsubscribe?.();
+      for (const loser of running.keys()) loser.abandon();
     }
   }
 
-  #logEjection({ address, instance }: Backend<Member>, outcome: AttemptOutcome): void {
+  #launch<Result>(
+    attempt: Attempt<Member>,
+    operation: Operation<Member, Result>,
+    limits: Limits,
+  ): RunningAttempt<Result> {
+    const { backend } = attempt;
+    return new RunningAttempt(operation.exchangeWith(backend), {
+      limits,
+      clock: this.#clock,
+      timeoutError: () => {
+        const problem = `did not respond within ${limits.attemptTimeoutMs} ms at ${backend.address}`;
+        return this.#error("attempt-timeout", problem);
+      },
+      onOutcome: (outcome) => {
+        const nowMs = this.#clock.nowMs();
+        if (this.#balancer.finish(attempt, outcome, nowMs))
+          this.#logEjection(backend, outcome, nowMs);
+      },
+    });
+  }
+
+  #logEjection(backend: Backend<Member>, outcome: AttemptOutcome, nowMs: number): void {
+    if (nowMs - (this.#lastLoggedMs.get(backend) ?? -Infinity) < LOG_INTERVAL_MS) return;
+    this.#lastLoggedMs.set(backend, nowMs);
+    const { address, instance } = backend;
     const target = `${JSON.stringify(this.#service)} on ${JSON.stringify(instance.member.name)}`;
     this.#log?.(
       "warn",
@@ -156,33 +152,5 @@ export class RetryLoop<Member extends TaggedMember> {
     const listState = this.#services.state ?? "complete";
     const message = `Service ${JSON.stringify(service)} ${problem}`;
     return new ServiceClientError(message, { code, service, listState });
-  }
-}
-
-/**
- * Returns the outcome of an aborted attempt, or `undefined` if it was not aborted. If the caller
- * did not abort it, the attempt timed out, which counts as `unreachable`.
- */
-function abortOutcome(
-  caller: AbortSignal | undefined,
-  attempt: AbortController | undefined,
-): AttemptOutcome | undefined {
-  if (caller?.aborted) return "cancelled";
-  return attempt?.signal.aborted ? "unreachable" : undefined;
-}
-
-async function untilAborted<Result>(
-  signal: AbortSignal,
-  run: () => Result | PromiseLike<Result>,
-): Promise<Result> {
-  let onAbort = (): void => {};
-  try {
-    return await new Promise<Result>((resolve, reject) => {
-      onAbort = () => reject(signal.reason);
-      signal.addEventListener("abort", onAbort);
-      Promise.resolve(run()).then(resolve, reject);
-    });
-  } finally {
-    signal.removeEventListener("abort", onAbort);
   }
 }

@@ -11,8 +11,18 @@ import { warnOfMisplacing } from "@x/swim/options/internal";
 import type { Instance, TaggedMember } from "../../internal.ts";
 import type { FollowedServices } from "../followed-services.ts";
 import { errorOutcome } from "./connection-errors.ts";
-import { HttpOperation } from "./http-operation.ts";
+import { httpOperation } from "./http-operation.ts";
 import { RetryLoop } from "./retry-loop.ts";
+
+/**
+ * The DOM library, Node and each version of undici declare these members of `RequestInit` and
+ * `Response` with mutually incompatible types, so they are left unchecked.
+ */
+type Portable<Type> = {
+  // oxlint-disable-next-line typescript/no-explicit-any -- It must be assignable in both directions.
+  [Key in keyof Type]: Key extends VaryingMember ? any : Type[Key];
+};
+type VaryingMember = "body" | "headers" | "dispatcher" | "blob" | "bytes" | "formData" | "clone";
 
 /** Options for `serviceClient`. */
 export interface ServiceClientOptions {
@@ -22,7 +32,7 @@ export interface ServiceClientOptions {
    */
   readonly attemptTimeoutMs?: number | undefined;
   /**
-   * The maximum number of retries per call, each on a different instance. Failing over to a healthy
+   * The maximum number of retries per call, including hedged attempts. Failing over to a healthy
    * instance after a refused connection does not use up a retry. Default 3.
    */
   readonly retries?: number | undefined;
@@ -33,11 +43,13 @@ export interface ServiceClientOptions {
   readonly preferTag?: string | undefined;
   /** The URL scheme of requests. Default `"http"`. */
   readonly scheme?: "http" | "https" | undefined;
-  /** The function that sends HTTP requests. Default `globalThis.fetch`. */
-  readonly fetch?: ((url: string, init: RequestInit) => Promise<Response>) | undefined;
+  /** The function that sends HTTP requests, such as undici's. Default `globalThis.fetch`. */
+  readonly fetch?:
+    | ((url: string, init: Portable<RequestInit>) => Promise<Portable<Response>>)
+    | undefined;
   /**
-   * A logger, such as `console` or pino. It gets a warning whenever the client ejects a failing
-   * instance from rotation. Default none.
+   * A logger, such as `console` or pino. It gets a warning when the client ejects a failing
+   * instance from rotation, at most once a minute per instance. Default none.
    */
   readonly log?: Logger | undefined;
   /**
@@ -49,8 +61,8 @@ export interface ServiceClientOptions {
 /** Options for a single call of a `ServiceClient`. */
 export interface ServiceCallOptions {
   /**
-   * Whether the call is safe to run more than once, and so may be retried after any failure. GET,
-   * HEAD and OPTIONS requests are idempotent by default, and all other calls are not.
+   * Whether the call is safe to run more than once, and so may be retried or hedged. GET, HEAD and
+   * OPTIONS requests are idempotent by default, and all other calls are not.
    */
   readonly idempotent?: boolean | undefined;
   /** Overrides the client's `attemptTimeoutMs` for this call, in milliseconds. */
@@ -81,6 +93,9 @@ export interface ServiceClient<Member extends TaggedMember = TaggedMember> {
    * Runs a function against an instance, for protocols other than HTTP. If the function throws or
    * times out, the call is retried only if it is marked `idempotent`.
    *
+   * Every error counts against the instance, so return application errors such as "not found" as
+   * values.
+   *
    * @throws {ServiceClientError} or the error that the function threw in the last attempt.
    */
   readonly call: <Result>(
@@ -91,12 +106,10 @@ export interface ServiceClient<Member extends TaggedMember = TaggedMember> {
 
 const DEFAULT_RETRIES = 3;
 
-/** Maps the option names of other HTTP clients to ours, for use in warnings. */
+/** Maps the per-call option names of other HTTP clients to ours, for use in warnings. */
 const FOREIGN_NAMES = /* @__PURE__ */ new Map([
   ["timeout", "attemptTimeoutMs"],
   ["timeoutMs", "attemptTimeoutMs"],
-  ["maxRetries", "retries"],
-  ["logger", "log"],
 ]);
 
 const KINDS = {
@@ -124,7 +137,7 @@ const KINDS = {
 
 /**
  * Creates a load-balancing client for a service. It uses power of two choices, ejects failing
- * instances for a few seconds, and retries on other instances within a retry budget.
+ * instances with exponential backoff, and retries on other instances within a retry budget.
  *
  * Create one client per service and reuse it, because the client tracks load and failures.
  *
@@ -139,16 +152,7 @@ export function serviceClient<Member extends TaggedMember>(
 ): ServiceClient<Member> {
   checkArgument("services", services, KINDS.services);
   checkArgument("service", service, argumentKinds.text);
-  checkOptions("serviceClient", options, {
-    attemptTimeoutMs: KINDS.timeout,
-    retries: KINDS.count,
-    preferTag: argumentKinds.text,
-    scheme: KINDS.scheme,
-    fetch: argumentKinds.callback,
-    log: argumentKinds.record,
-    clock: argumentKinds.record,
-  });
-  warnOfMisplacing("serviceClient", options, FOREIGN_NAMES);
+  checkClientOptions(options);
   const { retries = DEFAULT_RETRIES, preferTag, scheme = "http", clock = systemClock } = options;
   if (preferTag !== undefined) warnOfMissingTag(services, preferTag);
   const log = logOptionWriter(options.log);
@@ -180,24 +184,59 @@ export function serviceClient<Member extends TaggedMember>(
       }
       const { idempotent, attemptTimeoutMs, signal, ...init } = plainInit(given);
       const limits = limitsOf("fetch", { idempotent, attemptTimeoutMs, signal });
-      const fetch = options.fetch ?? globalThis.fetch;
-      return loop.run(new HttpOperation({ fetch, scheme, path, init, idempotent }), limits);
+      const { fetch } = options;
+      // Bun's `fetch` has a timeout option of its own, and so may a custom `fetch`.
+      if (fetch === undefined && !("Bun" in globalThis))
+        warnOfMisplacing("fetch", init, FOREIGN_NAMES);
+      return loop.run(httpOperation({ fetch, scheme, path, init, idempotent }), limits);
     },
     async call(run, given = {}) {
       checkArgument("run", run, argumentKinds.callback);
+      const limits = limitsOf("call", given);
+      warnOfMisplacing("call", given, FOREIGN_NAMES);
+      const isIdempotent = given.idempotent === true;
       return loop.run(
         {
-          send: ({ instance }, signal = new AbortController().signal) => run(instance, signal),
-          outcomeOf: (settled) =>
-            settled.status === "fulfilled" ? "success" : errorOutcome(settled.reason),
-          // Retry only idempotent calls, even after a refused connection. Unlike an HTTP request,
-          // the caller's function may have had side effects before it tried to connect.
-          isSafeToRetry: () => given.idempotent === true,
+          mayHedge: isIdempotent,
+          exchangeWith: ({ instance }) => ({
+            needsSignal: true,
+            send: (signal: AbortSignal) => run(instance, signal),
+            outcomeOf(settled, hasTimedOut) {
+              if (hasTimedOut) return "timeout";
+              return settled.status === "fulfilled" ? "success" : errorOutcome(settled.reason);
+            },
+            // Retry only idempotent calls, even after a refused connection. Unlike an HTTP request,
+            // the caller's function may have had side effects before it tried to connect.
+            mayRetry: () => isIdempotent,
+          }),
         },
-        limitsOf("call", given),
+        limits,
       );
     },
   };
+}
+
+function checkClientOptions(options: ServiceClientOptions): void {
+  const kinds = {
+    attemptTimeoutMs: KINDS.timeout,
+    retries: KINDS.count,
+    preferTag: argumentKinds.text,
+    scheme: KINDS.scheme,
+    fetch: argumentKinds.callback,
+    log: argumentKinds.record,
+    clock: argumentKinds.record,
+  };
+  checkArgument('argument "options" of serviceClient', options, argumentKinds.record);
+  const unknown: string[] = [];
+  for (const [name, value] of Object.entries(options)) {
+    if (Object.hasOwn(kinds, name)) checkOptions("serviceClient", { [name]: value }, kinds);
+    else if (value !== undefined) unknown.push(name);
+  }
+  if (unknown.length === 0) return;
+  process.emitWarning(
+    `serviceClient ignores ${unknown.join(", ")}. Supported options: ${Object.keys(kinds).join(", ")}`,
+    { code: "UNKNOWN_OPTION" },
+  );
 }
 
 function warnOfMissingTag(services: FollowedServices, tag: string): void {

@@ -1,0 +1,52 @@
+/**
+ * Detects that a streamed request body failed at its source. The error of `fetch` does not show
+ * this: a proxy gets `ECONNRESET` both if its own client disconnects and if the instance does.
+ */
+import { isErrored, Readable } from "node:stream";
+import { hasCause } from "./connection-errors.ts";
+
+/** A streamed request body. */
+export interface Upload {
+  /** The body to pass to `fetch`. */
+  readonly body: NonNullable<RequestInit["body"]>;
+  /** Whether reading the body is what made `fetch` throw this error. */
+  caused(error: unknown): boolean;
+}
+
+/**
+ * Whether a request body is a stream or a generator. Such a body can be read only once, so a retry
+ * would send it truncated or empty.
+ */
+export function isStream(body: unknown): boolean {
+  if (typeof body !== "object" || body === null) return false;
+  return Symbol.asyncIterator in body || "next" in body || "pipe" in body;
+}
+
+/** Watches a body for read errors. Returns `undefined` unless the body is read asynchronously. */
+export function watchUpload(body: RequestInit["body"]): Upload | undefined {
+  if (typeof body !== "object" || body === null || !(Symbol.asyncIterator in body))
+    return undefined;
+  const stream = body as Readable;
+  if (Readable.isDisturbed(stream) || ("locked" in body && body.locked === true))
+    return { body, caused: () => true };
+  if ("getReader" in body) return { body, caused: () => isErrored(stream) };
+  if ("pipe" in body) return { body, caused: (error) => isErrorOf(stream, error) };
+  let hasThrown = false;
+  const chunks = (async function* () {
+    try {
+      yield* body;
+    } catch (error) {
+      hasThrown = true;
+      throw error;
+    }
+  })();
+  return { body: chunks, caused: () => hasThrown };
+}
+
+/**
+ * The state of a Node stream is not enough, because `fetch` also destroys the stream when the
+ * connection breaks. Errors are compared by message, because Deno keeps nothing else of a cause.
+ */
+function isErrorOf({ errored }: Readable, error: unknown): boolean {
+  return hasCause(error, ({ message }) => message === (errored?.message ?? "Premature close"));
+}
