@@ -39,7 +39,7 @@ jobs:
         run: |
           found=$(find .changeset -name "*.md" ! -name README.md | head -n 1)
           echo "found=$([ -n "$found" ] && echo true || echo false)" >>"$GITHUB_OUTPUT"
-      - run: npm run pack:packages
+      - run: npm run pack:packages -- --for-registry
       - run: sudo apt-get update -qq && sudo apt-get install -y -qq --no-install-recommends debhelper
       - run: npm run build:debian
         env:

@@ -1,10 +1,12 @@
 /**
- * `npm run pack:packages [DIRECTORY]`: packs all published packages into tarballs, as a release
- * does. DIRECTORY defaults to `dist/packages`.
+ * `npm run pack:packages [DIRECTORY] [-- --for-registry]`: packs all published packages into
+ * tarballs. DIRECTORY defaults to `dist/packages`. The tarballs are for installing directly, unless
+ * `--for-registry` is given (see `packed-manifest.cjs`).
  */
 import { copyFileSync, mkdirSync, mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
+import { parseArgs } from "node:util";
 import { fail, prepare, runTool } from "./prepare.mjs";
 import { manifestIn } from "./publish.mjs";
 import { isMain, manifestOf, packageFolders, root } from "./workspace.mjs";
@@ -25,7 +27,7 @@ export function publishedPackages() {
  *
  * @returns a map from package name to tarball path.
  */
-export function packInto(target) {
+export function packInto(target, { isForRegistry = false } = {}) {
   mkdirSync(target, { recursive: true });
   const packed = mkdtempSync(join(tmpdir(), "serf-pack-"));
   // Clean up in an exit handler, because `fail` exits without running `finally` blocks.
@@ -33,7 +35,8 @@ export function packInto(target) {
   const filters = publishedPackages().map((name) => `--filter=${name}`);
   const hooks = `--config.pnpmfile=${join(root, "tools", "run", "packed-manifest.cjs")}`;
   const args = [hooks, ...filters, "--recursive", "pack", "--pack-destination", packed];
-  const status = runTool("pnpm", "pnpm", args, { stdio: ["ignore", "ignore", 2] });
+  const env = { ...process.env, SERF_PACK_FOR: isForRegistry ? "registry" : "vendoring" };
+  const status = runTool("pnpm", "pnpm", args, { env, stdio: ["ignore", "ignore", 2] });
   if (status !== 0) fail("Packing failed: see the lines above.");
   const files = readdirSync(packed).map((name) => {
     copyFileSync(join(packed, name), join(target, name));
@@ -48,19 +51,13 @@ export function packInto(target) {
  */
 export function withOurs(name, packages, found = new Set()) {
   found.add(packages.get(name));
-  for (const needed of Object.keys(manifestIn(packages.get(name)).dependencies ?? {})) {
+  for (const needed of Object.keys(manifestIn(packages.get(name)).peerDependencies ?? {})) {
     if (packages.has(needed)) withOurs(needed, packages, found);
   }
   return [...found];
 }
 
-if (isMain(import.meta.url)) {
-  await prepare();
-  const [, , given] = process.argv;
-  const defaultTarget = join(root, "dist", "packages");
-  // Remove old tarballs, because a release publishes everything in this directory.
-  if (given === undefined) rmSync(defaultTarget, { recursive: true, force: true });
-  const packages = packInto(given === undefined ? defaultTarget : resolve(given));
+function printInstallCommands(packages) {
   console.log("\nTo install a package together with its dependencies:");
   for (const name of packages.keys()) {
     const [file, ...needed] = withOurs(name, packages);
@@ -68,4 +65,19 @@ if (isMain(import.meta.url)) {
     const files = [file, ...needed].map((path) => `"${path}"`).join(" ");
     console.log(`\n  npm install ${isProgram ? "--global " : ""}${files}`);
   }
+}
+
+if (isMain(import.meta.url)) {
+  const options = { "for-registry": { type: "boolean" } };
+  const { values, positionals } = parseArgs({ options, allowPositionals: true });
+  const [given] = positionals;
+  const isForRegistry = values["for-registry"];
+  await prepare();
+  const defaultTarget = join(root, "dist", "packages");
+  // Remove old tarballs, because a release publishes everything in this directory.
+  if (given === undefined) rmSync(defaultTarget, { recursive: true, force: true });
+  const packages = packInto(given === undefined ? defaultTarget : resolve(given), {
+    isForRegistry,
+  });
+  if (!isForRegistry) printInstallCommands(packages);
 }

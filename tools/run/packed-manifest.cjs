@@ -3,7 +3,21 @@
  * the repository is not changed.
  */
 "use strict";
-const { GITHUB_REPOSITORY, GITHUB_SERVER_URL = "https://github.com" } = process.env;
+const { GITHUB_REPOSITORY, GITHUB_SERVER_URL = "https://github.com", SERF_PACK_FOR } = process.env;
+
+/**
+ * Turns workspace dependencies into optional peer dependencies, which resolve to the tarballs that
+ * the user's project has installed. pnpm, Yarn and Bun would look up an ordinary dependency in the
+ * registry instead.
+ */
+function useOptionalPeers(manifest) {
+  for (const [name, range] of Object.entries(manifest.dependencies ?? {})) {
+    if (!name.startsWith("@x/")) continue;
+    delete manifest.dependencies[name];
+    (manifest.peerDependencies ??= {})[name] = range;
+    (manifest.peerDependenciesMeta ??= {})[name] = { optional: true };
+  }
+}
 
 module.exports = {
   hooks: {
@@ -11,13 +25,7 @@ module.exports = {
       // These fields are only needed for development.
       delete manifest.devDependencies;
       delete manifest.scripts;
-      // Also declare workspace dependencies as peer dependencies, so that users can install our
-      // unpublished tarballs together. pnpm would try to fetch an ordinary dependency from the
-      // registry, but it resolves a peer dependency from the user's project.
-      const ours = Object.entries(manifest.dependencies ?? {}).filter(([name]) =>
-        name.startsWith("@x/"),
-      );
-      if (ours.length > 0) manifest.peerDependencies = Object.fromEntries(ours);
+      if (SERF_PACK_FOR !== "registry") useOptionalPeers(manifest);
       // Point the manifest at the repository in which the workflow runs, which may be a fork. npm
       // rejects a provenance statement that comes from a different repository than the manifest
       // names.

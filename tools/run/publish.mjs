@@ -35,12 +35,22 @@ function publishedVersions(name) {
   throw new Error(`the registry lookup of ${name} failed:\n${stderr}`);
 }
 
+/** Rejects a tarball that was packed for vendoring, which would install without its dependencies. */
+function checkPackedForRegistry(packed) {
+  if (!Object.keys(packed.peerDependenciesMeta ?? {}).some((name) => name.startsWith("@x/")))
+    return packed;
+  throw new Error(
+    `${packed.file} was packed for vendoring: run "npm run pack:packages -- --for-registry"`,
+  );
+}
+
 /** Publishes the tarballs whose versions are not yet in the registry, and returns the exit code. */
 function publish(directory, mayCreate) {
   const packages = readdirSync(directory)
     .filter((file) => file.endsWith(".tgz"))
     .map((name) => resolve(directory, name))
     .map((file) => ({ ...manifestIn(file), file }))
+    .map(checkPackedForRegistry)
     .map((each) => ({ ...each, published: publishedVersions(each.name) }));
   const unknown = packages.filter(({ published }) => published === undefined);
   if (packages.length === 0) throw new Error(`there is no packed package in ${directory}`);

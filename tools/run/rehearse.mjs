@@ -38,7 +38,7 @@ try {
   step("Install", clone, node("tools/run/prepare.mjs", "--no-build"));
   step("Set the next version", clone, npm("run", "release:version"));
   const { version } = manifestOf("apps/cli", clone);
-  step(`Pack ${version}`, clone, npm("run", "pack:packages"));
+  step(`Pack ${version}`, clone, npm("run", "pack:packages", "--", "--for-registry"));
   step("Test what depends on the version", clone, npm("run", "unit", "--", ...tests), {
     ...process.env,
     // Clear `CI`, because Vitest would otherwise run the long tests too.

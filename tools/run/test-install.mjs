@@ -1,8 +1,8 @@
 /**
  * `npm run test:install`: packs and lints the packages, then tests each installation method. It
  * installs every library into an empty project, installs the CLI globally, and installs from the
- * git URL with npx, npm and pnpm. It also runs the examples from docs/library.md on Node, Bun and
- * Deno.
+ * git URL with npx, npm and pnpm. It also installs the libraries with npm, pnpm, Yarn and Bun, and
+ * runs the examples from docs/library.md on Node, Bun and Deno.
  *
  * It uses the current Node version and takes several minutes, mostly spent in npm.
  */
@@ -17,6 +17,8 @@ import { prepare, root } from "./prepare.mjs";
 const publint = "publint@0.3.25";
 const areTheTypesWrong = "@arethetypeswrong/cli@0.18.5";
 const bun = "bun@1.5.0";
+const yarnClassic = "yarn@1.22.22";
+const yarnModern = "@yarnpkg/cli-dist@4.19.0";
 const deno = "deno@2.9.6";
 const stepTimeoutMs = 300_000;
 const readyTimeoutMs = 30_000;
@@ -24,11 +26,16 @@ const readyTimeoutMs = 30_000;
 await prepare();
 const { packageManager } = JSON.parse(readFileSync(join(root, "package.json"), "utf8"));
 const tempDirectory = mkdtempSync(join(tmpdir(), "serf-install-"));
+const registry = command(root, "npm", "config", "get", "registry").trim();
+// Both versions of Yarn have their own default registry, and Yarn 1 caches local tarballs.
+const yarnClassicEnv = [`YARN_REGISTRY=${registry}`, `YARN_CACHE_FOLDER=${tempDirectory}/yarn`];
+const yarnModernEnv = [`YARN_NPM_REGISTRY_SERVER=${registry}`, "YARN_ENABLE_TELEMETRY=0"];
 let passed = 0;
 let failed = 0;
 try {
   const packages = packInto(join(tempDirectory, "packages"));
-  for (const [name, file] of packages) {
+  const forRegistry = packInto(join(tempDirectory, "for-registry"), { isForRegistry: true });
+  for (const [name, file] of forRegistry) {
     const { bin, exports: entries } = manifestIn(file);
     await step(`${name}: publint reports no problems`, () =>
       npx(tempDirectory, publint, "run", file, "--strict"),
@@ -52,6 +59,12 @@ try {
   const libraries = withOurs("@x/shards", packages);
   const withNpm = await tryLibraries("npm", libraries, ["npm", "install", "--no-audit"]);
   const withPnpm = await tryLibraries("pnpm", libraries, ["npx", "--yes", packageManager, "add"]);
+  await tryLibraries("Bun", libraries, ["npx", "--yes", bun, "add"]);
+  const oldYarn = ["env", ...yarnClassicEnv, "npx", "--yes", yarnClassic];
+  await tryLibraries("Yarn 1", libraries, [...oldYarn, "add"]);
+  // Yarn 4 uses Plug'n'Play, so programs must be started through Yarn.
+  const yarn = ["env", ...yarnModernEnv, "npx", "--yes", `--package=${yarnModern}`, "yarn"];
+  await tryLibraries("Yarn 4", libraries, [...yarn, "add"], [...yarn, "node"]);
   await runPrograms("Node", programChecks(withPnpm));
   await step("Node: death.test.mjs passes", () => runUsersTest(withNpm));
   await tryRuntimes(withNpm);
@@ -104,12 +117,13 @@ function emptyProject() {
 }
 
 /** Installs the tarballs into a new project with a single command, and returns its directory. */
-async function tryLibraries(manager, files, args) {
+async function tryLibraries(manager, files, args, node = [process.execPath]) {
   const project = emptyProject();
   await step(`${manager} installs the libraries with one command`, () => {
     command(project, ...args, ...files);
     addPrograms(project);
-    command(project, process.execPath, "blocked.mjs", "busy", "127.0.0.1:0");
+    command(project, ...node, "blocked.mjs", "busy", "127.0.0.1:0");
+    command(project, ...node, "--input-type=module", "--eval", 'import "@x/shards";');
   });
   return project;
 }

@@ -33,3 +33,30 @@ it("packs tarballs with third-party notices, and preserves other files in the ta
   }
   expect(notices(/^x-serf-\d/, "dist")).toMatch(/^re2js \d/m);
 }, 300_000);
+
+it("keeps ordinary dependencies only for the registry, and publishes no other tarballs", () => {
+  const directory = mkdtempSync(join(tmpdir(), "serf-pack-test-"));
+  onTestFinished(() => rmSync(directory, { recursive: true }));
+  const swimManifest = (...flags: string[]): unknown => {
+    execFileSync(process.execPath, [script, directory, ...flags], { stdio: "pipe" });
+    const file = readdirSync(directory).find((name) => name.startsWith("x-swim-")) ?? "";
+    const words = ["-xzOf", file, "package/package.json"];
+    return JSON.parse(execFileSync("tar", words, { cwd: directory, encoding: "utf8" }));
+  };
+  const leaf = "@x/gossip-broadcast";
+
+  const published = swimManifest("--for-registry");
+  const vendored = swimManifest();
+
+  expect(published).toHaveProperty(["dependencies", leaf]);
+  expect(published).not.toHaveProperty("peerDependencies");
+  expect(vendored).not.toHaveProperty(["dependencies", leaf]);
+  expect(vendored).toHaveProperty(["peerDependencies", leaf]);
+  expect(vendored).toHaveProperty(["peerDependenciesMeta", leaf], { optional: true });
+  const publish = fileURLToPath(new URL("../publish.mjs", import.meta.url));
+  // Keep npm offline, so that nothing can be published even if the check is broken.
+  const env = { ...process.env, npm_config_offline: "true" };
+  expect(() =>
+    execFileSync(process.execPath, [publish, directory], { env, stdio: "pipe" }),
+  ).toThrow("packed for vendoring");
+}, 300_000);
