@@ -2,7 +2,7 @@
  * Detects that a streamed request body failed at its source. The error of `fetch` does not show
  * this: a proxy gets `ECONNRESET` both if its own client disconnects and if the instance does.
  */
-import { isErrored, Readable } from "node:stream";
+import { Readable } from "node:stream";
 import { hasCause } from "./connection-errors.ts";
 
 /** A streamed request body. */
@@ -29,8 +29,34 @@ export function watchUpload(body: RequestInit["body"]): Upload | undefined {
   const stream = body as Readable;
   if (Readable.isDisturbed(stream) || ("locked" in body && body.locked === true))
     return { body, caused: () => true };
-  if ("getReader" in body) return { body, caused: () => isErrored(stream) };
+  if ("getReader" in body) return watchWebStream(body as ReadableStream<Uint8Array>);
   if ("pipe" in body) return { body, caused: (error) => isErrorOf(stream, error) };
+  return watchIterable(body);
+}
+
+/** The stream is wrapped, because `stream.isErrored` does not support web streams on Deno. */
+function watchWebStream(source: ReadableStream<Uint8Array>): Upload {
+  let hasFailed = false;
+  let reader: ReadableStreamDefaultReader<Uint8Array> | undefined;
+  const body = new ReadableStream<Uint8Array>(
+    {
+      async pull(controller) {
+        reader ??= source.getReader();
+        const chunk = await reader.read().catch((error: unknown) => {
+          hasFailed = true;
+          throw error;
+        });
+        if (chunk.done) controller.close();
+        else controller.enqueue(chunk.value);
+      },
+      cancel: (reason) => (reader ?? source).cancel(reason),
+    },
+    { highWaterMark: 0 },
+  );
+  return { body, caused: () => hasFailed };
+}
+
+function watchIterable(body: AsyncIterable<Uint8Array>): Upload {
   let hasThrown = false;
   const chunks = (async function* () {
     try {
