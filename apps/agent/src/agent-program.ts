@@ -273,10 +273,11 @@ class AgentProgram {
    * would restart an agent that has left, and the agent would rejoin.
    */
   async #close(node: FullNode): Promise<void> {
+    const hasLeft = node.serf.state === "left";
     try {
       await node.close();
     } catch (error) {
-      if (error instanceof AgentError && error.code === "shutdown-timeout")
+      if (error instanceof AgentError && error.code === "shutdown-timeout" && !hasLeft)
         this.#giveUp(error.message);
       else this.#output.printStatus(`Error shutting down: ${errnoText(error)}`, "ERR");
     }
@@ -290,7 +291,7 @@ class AgentProgram {
 }
 
 /** How long a forced stop waits for the agent's files to be saved. */
-const FORCED_STOP_MS = 2_000;
+const FORCED_STOP_MS = 3_000;
 
 /**
  * How long the log stays buffered after startup. The delay lets the agent serve waiting RPC clients

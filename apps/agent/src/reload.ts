@@ -56,13 +56,10 @@ export class Reloader {
       agent.files.reloadFailedAt = outcome.faults.length > 0 ? new Date().toISOString() : undefined;
       for (const notice of outcome.notices) output.printStatus(notice, "WARN");
       for (const error of outcome.faults) output.printStatus(error, "ERR");
-      const unapplied = outcome.restartKeys.map(restartWarning);
-      for (const text of unapplied) output.printStatus(`Warning: ${text}`, "WARN");
+      for (const key of outcome.restartKeys)
+        output.printStatus(`Warning: ${restartWarning(key)}`, "WARN");
       void systemd.notify("ready");
-      return {
-        ...outcome,
-        notices: [...outcome.notices, ...logged.filter((text) => !unapplied.includes(text))],
-      };
+      return { ...outcome, notices: [...outcome.notices, ...logged] };
     });
   }
 

@@ -156,6 +156,11 @@ describe("a reload", () => {
     const tags = { a: "2", c: "2", "serf.drain": "disk" };
     expect((await client.members())[0]?.tags).toEqual(tags);
     expect(JSON.parse(readFileSync(path, "utf8"))).toEqual(tags);
+    file("tags", '{"a": 2}');
+    expect(await client.reload()).toMatchObject({
+      faults: [expect.stringContaining("tag 'a' must be a string"), "Failed to reload configs"],
+      notices: [],
+    });
   });
 
   it("that failed is reported by the doctor until a reload succeeds", async () => {

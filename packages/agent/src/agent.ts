@@ -445,8 +445,10 @@ export class Agent {
   /** Prepares everything that can fail, and then commits it in one synchronous step. */
   async #reload(next: CompleteAgentConfig, signal: AbortSignal): Promise<readonly string[]> {
     const { log } = this.#parts;
+    if (signal.aborted) throw new AgentError("refused", "the agent is shutting down");
     const config = reloadedConfig(this.#config, next);
-    const unapplied = configChanges(this.#config, next).restartKeys.map(restartWarning);
+    const { restartKeys } = configChanges(this.#config, next);
+    const unapplied = this.#fullNode?.reportsRestarts ? [] : restartKeys.map(restartWarning);
     const level = config.logLevel === this.#config.logLevel ? undefined : levelOf(config);
     const handlers = config.eventHandlers.flatMap(parseHandlerSpec);
     const commitServers = await this.#fullNode?.prepareReload(next);

@@ -1,10 +1,9 @@
 /** Lets a sidecar follow a rotation of the agent's RPC token without a restart. */
-import { statSync } from "node:fs";
 import type { RpcClient, RpcError } from "@x/agent/rpc-client";
 import type { TokenSource } from "@x/agent/rpc-client/internal";
 import { errorText, type GivenToken } from "./agent-connection.ts";
 import { type Terminal, writeLog } from "./terminal.ts";
-import { readTokenFile } from "./token-file.ts";
+import { isRereadable, readTokenFile } from "./token-file.ts";
 
 /** A token whose file is read again whenever the agent rejects a connection. */
 export class RotatingToken implements TokenSource {
@@ -57,8 +56,7 @@ export class RotatingToken implements TokenSource {
   async #reread(): Promise<string> {
     const path = this.#path;
     try {
-      // Skip standard input and pipes, which can be read only once.
-      if (path !== undefined && path !== "-" && statSync(path).isFile())
+      if (path !== undefined && isRereadable(path))
         return await readTokenFile(this.#terminal, path, (text) => this.#warn(text));
     } catch (error) {
       this.#warn(`Failed to reread the RPC token: ${errorText(error)}`);

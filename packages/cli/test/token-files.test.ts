@@ -111,6 +111,18 @@ describe("after a token rotation", () => {
     ]);
   });
 
+  it("serf ui disables a token whose file is gone, and still switches", async () => {
+    await startUi();
+
+    save("token", "new");
+    rmSync(join(directory, "services"));
+    await restartAgent("new");
+    await logged("Switched to the new RPC token");
+
+    expect((await request("old-services", "/v1/members")).status).toBe(401);
+    expect((await request("new", "/v1/keys")).status).toBe(200);
+  });
+
   it("serf ui does not use a new token that it cannot require from its clients", async () => {
     await startUi();
 

@@ -56,6 +56,16 @@ describe.concurrent("queued handler events", { timeout: 60_000 }, () => {
     test.expect([await exited, handled()]).toEqual([signal === "SIGINT" ? 0 : 1, NAMES.join("")]);
   });
 
+  it("have been handled when serf leave returns", async (test) => {
+    const { agent, handled, release } = await busyAgent(test);
+
+    const handledAtReturn = agent.command(ours, ["leave"]).then(handled);
+    await agent.sees("Waiting up to 10s");
+    release();
+
+    test.expect(await handledAtReturn).toBe(NAMES.join(""));
+  });
+
   it("are dropped after 10 s, and their count is logged", async (test) => {
     const { agent } = await busyAgent(test);
 

@@ -32,6 +32,8 @@ export interface AgentStartOptions extends Partial<Omit<AgentParts, "config" | "
 /** The full node that an agent is a part of. @internal */
 export interface OwningNode {
   readonly prepared: PreparedAgent;
+  /** Whether the caller of `reload` itself reports the settings that need a restart. */
+  readonly reportsRestarts: boolean;
   /** Cancels the startup. */
   readonly signal: AbortSignal | undefined;
   /**

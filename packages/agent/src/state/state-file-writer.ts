@@ -1,5 +1,5 @@
 /** Keeps a small state file up to date, coalescing writes and retrying failures. */
-import { existsSync } from "node:fs";
+import { readFile } from "node:fs/promises";
 import { errnoText, removeFile, replaceFile } from "@x/serf/node/internal";
 import { Mutex } from "../tasks/mutex.ts";
 
@@ -40,6 +40,7 @@ export class StateFileWriter {
   #errorMessage: string | undefined;
   #queuedSave: Promise<void> | undefined;
   #retryTimer: NodeJS.Timeout | undefined;
+  #isVerifyDue = false;
   #isClosed = false;
 
   constructor(options: StateFileWriterOptions) {
@@ -56,11 +57,17 @@ export class StateFileWriter {
   /**
    * Saves the current contents. Calls made during a write are coalesced into the next write. Errors
    * are reported through `fault` instead of being thrown.
+   *
+   * @param options - set `verifies` before acknowledging a change, so that unchanged contents are
+   *   written again if somebody has deleted or replaced the file.
    */
-  save(): Promise<void> {
+  save({ verifies = false }: { readonly verifies?: boolean } = {}): Promise<void> {
+    this.#isVerifyDue ||= verifies;
     return (this.#queuedSave ??= this.#access.run(async () => {
+      const isVerified = this.#isVerifyDue;
+      this.#isVerifyDue = false;
       this.#queuedSave = undefined;
-      this.#noteOutcome(await this.#write(this.#options.content()).catch(errnoText));
+      this.#noteOutcome(await this.#write(this.#options.content(), isVerified).catch(errnoText));
     }));
   }
 
@@ -73,7 +80,7 @@ export class StateFileWriter {
    */
   writeAhead<Result>(content: () => string, apply: () => Result): Promise<Result> {
     return this.#access.run(async () => {
-      this.#noteOutcome(await this.#write(content()));
+      this.#noteOutcome(await this.#write(content(), true));
       return apply();
     });
   }
@@ -101,8 +108,10 @@ export class StateFileWriter {
   }
 
   /** @returns the error message if the file has the new contents, but is not synced to the disk. */
-  async #write(text: string | undefined): Promise<string | undefined> {
-    if (this.#isOnDisk(text)) return undefined;
+  async #write(text: string | undefined, isVerified: boolean): Promise<string | undefined> {
+    // Skip unchanged contents, unless a failed write has left the file in an unknown state.
+    const isUnchanged = text === this.#written && this.#errorMessage === undefined;
+    if (isUnchanged && (!isVerified || (await this.#isOnDisk(text)))) return undefined;
     let fault: string | undefined;
     if (text === undefined) await removeFile(this.path, this.#options.empty);
     else await replaceFile(this.path, text, NEW_FILE_MODE, (error) => (fault = errnoText(error)));
@@ -110,10 +119,10 @@ export class StateFileWriter {
     return fault;
   }
 
-  #isOnDisk(text: string | undefined): boolean {
-    // A failed write leaves the file in an unknown state.
-    if (text !== this.#written || this.#errorMessage !== undefined) return false;
-    return text === undefined || text === this.#options.empty || existsSync(this.path);
+  async #isOnDisk(text: string | undefined): Promise<boolean> {
+    const { empty } = this.#options;
+    // A missing or unreadable file holds nothing.
+    return (await readFile(this.path, "utf8").catch(() => empty)) === (text ?? empty);
   }
 
   #noteOutcome(fault: string | undefined): void {

@@ -4,7 +4,7 @@
  */
 import { jsonText } from "@x/agent/formats";
 import type { Diagnosis, Finding } from "@x/agent/doctor";
-import { agentAddress, connectionFlags, withAgent } from "../agent-connection.ts";
+import { connectionFlags, rpcAddress, withAgent } from "../agent-connection.ts";
 import { type Command, exitFailure, formatFlag } from "../command.ts";
 import { formatColumns } from "../format/columns.ts";
 import { LiveDisplay, paint } from "../format/live-display.ts";
@@ -30,8 +30,10 @@ export const doctorCommand: Command = {
         let diagnosis: Diagnosis;
         try {
           const { diagnose } = await import("@x/agent/doctor");
-          const { address: rpcAddress } = await agentAddress(invocation);
-          diagnosis = await diagnose(client, { rpcAddress, signal: terminal.interrupt });
+          diagnosis = await diagnose(client, {
+            rpcAddress: rpcAddress(invocation),
+            signal: terminal.interrupt,
+          });
         } catch (error) {
           if (terminal.interrupt.aborted) return exitFailure;
           throw error;

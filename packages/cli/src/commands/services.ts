@@ -4,7 +4,7 @@ import { didYouMean } from "@x/agent/formats/internal";
 import type { RpcClient, RpcMember } from "@x/agent/rpc-client";
 import { fetchInstanceDetails } from "@x/agent/readers/internal";
 import { type InstanceJson, isSameService, serviceJson, shownState } from "@x/services/internal";
-import { type CatalogueView, followServices } from "@x/agent/services";
+import { type CatalogueView, followServices, ServiceError } from "@x/agent/services";
 import { connectionFlags, fail, withAgent } from "../agent-connection.ts";
 import {
   booleanFlag,
@@ -56,6 +56,11 @@ export const servicesCommand: Command = {
       return fail(terminal, "-strict requires a service name, as in: serf services web -strict");
     }
     return withAgent(invocation, "Error retrieving services", async (client) => {
+      if (name !== undefined && booleanFlag(flags, "strict") && (await isPending(client, name))) {
+        const text = `"${name}" has an instance on this member whose first health check has not finished.`;
+        writeLog(terminal, "ERR", `Error: ${lineText(text)}`);
+        return exitFailure;
+      }
       const catalogue = await readCatalogue(client, terminal);
       return name === undefined
         ? listServices(catalogue, invocation)
@@ -63,6 +68,17 @@ export const servicesCommand: Command = {
     });
   }),
 };
+
+/** Whether the agent withholds an instance of the service, which the catalogue then lacks. */
+async function isPending({ services }: RpcClient, name: string): Promise<boolean> {
+  try {
+    const { instances } = await services.list();
+    return instances.some((each) => each.isPending && isSameService(each.service, name));
+  } catch (error) {
+    if (error instanceof ServiceError && error.code === "unsupported") return false;
+    throw error;
+  }
+}
 
 /** Fetches a snapshot of the catalogue, and prints warnings if it may be incomplete. */
 async function readCatalogue(

@@ -1,11 +1,12 @@
 /** Implements `serf ui`, a sidecar that serves the HTTP API and the dashboard for an agent. */
 import { valueFlag } from "@x/agent/flags";
-import type { HttpSecretSources, ReloadableHttpServer } from "@x/gateway";
-import { connectionFlags } from "../agent-connection.ts";
+import { Mutex } from "@x/agent/internal";
+import type { HttpSecretSources } from "@x/gateway";
+import { connectionFlags, errorText } from "../agent-connection.ts";
 import { type Command, type Invocation, textFlag } from "../command.ts";
 import { datacenterFlag } from "../datacenter-flag.ts";
 import { Sidecar } from "../sidecar.ts";
-import { readTokenFile } from "../token-file.ts";
+import { isRereadable, readTokenFile } from "../token-file.ts";
 
 const DEFAULT_PORT = 8373;
 const CONSUL_PORT = 8500;
@@ -59,11 +60,11 @@ export const uiCommand: Command = {
   run(invocation) {
     const { terminal, flags } = invocation;
     if (flags.values.has("http-read-token")) terminal.hideWords();
-    // Handle SIGHUP only if there are files to reload. Otherwise, keep the default behaviour, so
-    // that closing the terminal stops the command.
-    const handlesHangUp = ["http-read-token-file", "http-cert-file"].some(
-      (name) => textFlag(flags, name) !== "",
-    );
+    // On a terminal, handle SIGHUP only if there are files to reload. Otherwise, keep the default
+    // behaviour, so that closing the terminal stops the command.
+    const handlesHangUp =
+      !terminal.isInteractive ||
+      ["http-read-token-file", "http-cert-file"].some((name) => textFlag(flags, name) !== "");
     return Sidecar.run(invocation, (sidecar) => serve(invocation, sidecar), { handlesHangUp });
   },
 };
@@ -84,15 +85,15 @@ async function serve({ terminal, flags }: Invocation, sidecar: Sidecar): Promise
   const consulAddress = textFlag(flags, "consul-addr");
   const datacenter = parseDatacenter(textFlag(flags, "consul-datacenter"));
   const tokenFile = textFlag(flags, "services-token-file");
-  const readServicesToken = async (): Promise<string> =>
-    tokenFile && readTokenFile(terminal, tokenFile);
-  const servers: ReloadableHttpServer[] = [];
+  const servers: Awaited<ReturnType<typeof startHttpServer>>[] = [];
+  let servicesToken = tokenFile && (await readTokenFile(terminal, tokenFile));
+  let secrets = await readHttpSecrets(sources);
   const start = async (): Promise<void> => {
     const options = {
       agent,
       token: token.current,
-      servicesToken: await readServicesToken(),
-      ...(await readHttpSecrets(sources)),
+      servicesToken,
+      ...secrets,
       isRpcPrivate: address.startsWith("unix:"),
       names,
       onFault,
@@ -105,23 +106,34 @@ async function serve({ terminal, flags }: Invocation, sidecar: Sidecar): Promise
     const listen = parseListenAddress(consulAddress, CONSUL_PORT);
     servers.push(await startConsulApi({ ...options, listen, datacenter }));
   };
-  const started = start();
-  // Each reload waits for the start and for earlier reloads, whose errors go to their own callers.
-  let lastChange = started;
-  const reload = (tokens?: { token: string; servicesToken: string }): Promise<void> => {
-    const apply = async (): Promise<void> => {
-      const settings = { names, ...tokens, ...(await readHttpSecrets(sources)) };
-      for (const server of servers) server.reload(settings);
-    };
-    return (lastChange = lastChange.then(apply, apply));
+  const reload = async (): Promise<void> => {
+    const next = await readHttpSecrets(sources);
+    for (const server of servers) server.reload({ names, ...next });
+    secrets = next;
+    report("Reloaded the files of the HTTP server");
   };
-  // Reread the other secrets too. If they were rotated as well, their old values must not regain
-  // access to the agent.
-  token.onRotate = async (next) =>
-    reload({ token: next, servicesToken: await readServicesToken() });
+  const reread = async (path: string, old: string): Promise<string> => {
+    try {
+      return isRereadable(path) ? await readTokenFile(terminal, path) : old;
+    } catch (error) {
+      onFault(`The token in ${path} is disabled: ${errorText(error)}`);
+      return "";
+    }
+  };
+  // Reread the other tokens too. If they were rotated as well, their old values must not regain
+  // access to the agent. No problem with their files may keep the revoked RPC token in use.
+  const rotate = async (next: string): Promise<void> => {
+    servicesToken = await reread(tokenFile, servicesToken);
+    const readToken =
+      sources.httpReadToken || (await reread(sources.httpReadTokenFile, secrets.readToken ?? ""));
+    for (const server of servers)
+      server.prepareReload({ names, token: next, servicesToken, readToken })();
+  };
+  const changes = new Mutex();
+  token.onRotate = (next) => changes.run(() => rotate(next));
   try {
-    await started;
-    sidecar.onReload(() => reload().then(() => report("Reloaded the files of the HTTP server")));
+    await changes.run(start);
+    sidecar.onReload(() => changes.run(reload));
     const [http, consul] = servers;
     terminal.writeOut(`${http?.url}ui/\n`);
     if (consul !== undefined) terminal.writeOut(`Consul's API at ${consul.url}\n`);

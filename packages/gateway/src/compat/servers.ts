@@ -6,7 +6,7 @@ import * as consul from "../consul-api.ts";
 import * as dns from "../dns/dns-server.ts";
 import type { DnsServer } from "../dns/dns-server.ts";
 import * as http from "../http/server/http-server.ts";
-import type { ReloadableHttpServer, ServerOptions } from "../http/server/http-server.ts";
+import type { ServedHttp, ServerOptions } from "../http/server/http-server.ts";
 import { completeAgent, type GatewayAgent } from "./gateway-agent.ts";
 
 /** The options of `startHttpServer`. */
@@ -36,7 +36,7 @@ export interface DnsServerOptions extends Omit<dns.DnsServerOptions, "agent"> {
  * @throws {RangeError} if the tokens conflict, or if a non-loopback address has no token.
  * @throws the system error if the address cannot be bound.
  */
-export async function startHttpServer(options: HttpServerOptions): Promise<ReloadableHttpServer> {
+export async function startHttpServer(options: HttpServerOptions): Promise<ServedHttp> {
   return http.startHttpServer({ ...options, agent: completeAgent(options.agent, "answers") });
 }
 
@@ -46,7 +46,7 @@ export async function startHttpServer(options: HttpServerOptions): Promise<Reloa
  * @throws {RangeError} if the tokens conflict, or if a non-loopback address has no token.
  * @throws the system error if the address cannot be bound.
  */
-export async function startConsulApi(options: ConsulApiOptions): Promise<ReloadableHttpServer> {
+export async function startConsulApi(options: ConsulApiOptions): Promise<ServedHttp> {
   return consul.startConsulApi({ ...options, agent: completeAgent(options.agent, "answers") });
 }
 

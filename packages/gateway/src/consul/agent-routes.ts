@@ -78,7 +78,11 @@ export const agentRoutes: readonly ConsulRoute[] = [
     serviceJson(await localState.find(name)),
   ),
   filtered("/v1/agent/checks", "read", checkShape, async ({ localState }, isWanted) => {
-    const checks = agentChecks(await localState.node()).filter(isWanted);
+    const node = await localState.node();
+    const instances = node.instances.map((each) =>
+      each.isPending ? { ...each, checks: [] } : each,
+    );
+    const checks = agentChecks({ ...node, instances }).filter(isWanted);
     return Object.fromEntries(checks.map((check) => [check.CheckID, check]));
   }),
   {
@@ -110,6 +114,11 @@ async function localHealth(
   const node = await localState.node();
   const isMatch = ({ id, service }: LocalService): boolean =>
     by === "id" ? id === name : isSameService(service, name);
+  if (node.instances.some((each) => each.isPending && isMatch(each)))
+    throw new HttpProblem(
+      503,
+      `The first health check of ${JSON.stringify(name)} has not finished`,
+    );
   const items = node.instances.filter(isMatch).map((instance) => {
     const checks = agentChecks({ ...node, instances: [instance] });
     return { AggregatedStatus: aggregated(checks), Service: serviceJson(instance), Checks: checks };

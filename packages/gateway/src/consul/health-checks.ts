@@ -150,6 +150,8 @@ export function agentChecks({
 export interface LocalService extends InstanceFields {
   readonly checks: readonly CheckStatus[];
   readonly ownDrainReason: string | undefined;
+  /** Set while the instance awaits its first check result. */
+  readonly isPending?: true;
 }
 
 /**

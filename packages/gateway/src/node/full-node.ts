@@ -103,7 +103,12 @@ export class FullNode implements RunningNode {
       const requests = { onShutdownRequest, ...(onReloadRequest && { onReloadRequest }) };
       let gateway: RunningGateway | undefined;
       const prepareReload = async (next: CompleteAgentConfig) => gateway?.prepareReload(next);
-      const fullNode = { prepared: prepared.agent, signal: host.signal, prepareReload };
+      const fullNode = {
+        prepared: prepared.agent,
+        signal: host.signal,
+        reportsRestarts: onReloadRequest !== undefined,
+        prepareReload,
+      };
       agent = await Agent.start({ config, network, log, metrics, fullNode, ...requests });
       await agent.startDiscovery();
       await agent.startRpc(tokens.authKey, { servicesToken: tokens.servicesToken });

@@ -1,4 +1,4 @@
-import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { type FileHandle, open } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -111,18 +111,27 @@ describe("a change of the local services", () => {
         warned,
       ]);
     }
+    await node.close();
+    expect(
+      log.ring
+        .entries()
+        .map(({ line }) => line)
+        .join(),
+    ).toContain("The latest changes are lost");
   });
 
-  it("is written again after its file was deleted", async () => {
+  it("is written again after its file was deleted or replaced", async () => {
     await using node = await start({ tagsFile: join(directory, "tags") });
     const { services } = node.agent;
     const change = () => Promise.all([services.drain(), services.register([{ name: "web" }])]);
     await change();
-    for (const name of readdirSync(directory)) rmSync(join(directory, name));
+    rmSync(join(directory, "tags.instances"));
+    writeFileSync(join(directory, "tags"), "{}");
 
     await change();
 
     expect(readdirSync(directory).sort()).toEqual(["tags", "tags.instances"]);
+    expect(readFileSync(join(directory, "tags"), "utf8")).toContain("serf.drain");
   });
 });
 

@@ -23,8 +23,9 @@ export const WITHHELD_TAG = "serf.withheld";
 const REASON_PREFIX = "serf.drained.";
 const DOCUMENT_VALUE = /^([\w-]{1,64}):([^:]*)/;
 /**
- * The state letter that marks a removed instance in the `serf.services` tag. Members that run older
- * versions send it. Every other letter is the initial of a state's name.
+ * The state letter in the `serf.services` tag for an instance that consumers must skip: one without
+ * a first check result or, from older versions, a removed one. Every other letter is the initial of
+ * a state's name.
  */
 const REMOVED_LETTER = "g";
 

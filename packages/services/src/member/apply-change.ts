@@ -9,7 +9,9 @@
 import type { ServiceEntryError } from "../definitions/instance-definition.ts";
 import { DOCUMENT_TAG } from "../announcement/state-tags.ts";
 import { quoteIfNeeded } from "../instance/instance-names.ts";
+import { isSameService } from "../instance/service-tags.ts";
 import { removalMs } from "./check-status.ts";
+import type { CheckedInstance } from "./checked-instance.ts";
 import { shadowingWarnings, readConfigured, readRegistered } from "./merge-definitions.ts";
 import { withDrain, withoutDrain, withoutExpiredDrains } from "./drains.ts";
 import { withoutDrainTags } from "./restore-drains.ts";
@@ -216,10 +218,27 @@ function isAccepted(change: () => MemberState): boolean {
 
 function applyElapsedTime(before: MemberState, context: DeriveContext): Step {
   const { now } = context;
-  const draft = withoutExpiredDrains(before, now);
-  const removed = before.instances
-    .filter(({ checks }) => checks.some((check) => removalMs(check) <= now.monotonicMs))
-    .map(({ definition }) => definition);
+  const isDue = ({ checks }: CheckedInstance): boolean =>
+    checks.some((check) => removalMs(check) <= now.monotonicMs);
+  // The last instance of the member's role stays, and its timer starts again. Without it, the
+  // `role` tag would announce the dead service as passing.
+  const ofRole = before.instances.filter(({ definition }) =>
+    isSameService(definition.fields.service, before.otherTags["role"] ?? ""),
+  );
+  const spared = ofRole.every(isDue) ? ofRole[0] : undefined;
+  const instances = before.instances.map((each) =>
+    each !== spared
+      ? each
+      : {
+          ...each,
+          checks: each.checks.map((check) => ({
+            ...check,
+            criticalSinceMs: Math.max(check.criticalSinceMs, now.monotonicMs),
+          })),
+        },
+  );
+  const draft = { ...withoutExpiredDrains(before, now), instances };
+  const removed = instances.filter(isDue).map(({ definition }) => definition);
   if (removed.length === 0) return { state: deriveState(before, draft, context) };
   const notes = removed.map(({ fields }): MemberNote => {
     const text = `Removing ${quoteIfNeeded(fields.id)}: critical for longer than its deregister_critical_service_after`;

@@ -58,7 +58,7 @@ export interface CheckStatus extends Judgement {
    */
   readonly reportDueMs: number;
   /**
-   * Set while the check's instance is withheld until the first result: the time at which `status`
+   * Set while a configured check awaits its first result: the time at which its initial state
    * applies instead, in monotonic milliseconds.
    */
   readonly pendingUntilMs?: number | undefined;
@@ -150,7 +150,7 @@ export function withReport(check: CheckStatus, given: TtlReport, now: Now): Chec
   return { ...inState(check, report.state, now), output: report.output, report, reportDueMs };
 }
 
-/** Whether the check keeps its instance from being announced, because it has no result yet. */
+/** Whether the check keeps a new instance from being announced, because it has no result yet. */
 export function isPending({ pendingUntilMs }: CheckStatus): boolean {
   return pendingUntilMs !== undefined;
 }

@@ -81,13 +81,16 @@ export type CheckOwner = Pick<InstanceFields, "id"> &
 interface DeclaredChecks {
   readonly owner: CheckOwner;
   readonly declared: readonly CheckDefinition[];
-  /** Whether the cluster already knows an instance that these checks apply to. */
-  readonly isAnnounced: boolean;
+  /**
+   * The checks whose worst state a new check takes until its first result. `undefined` if the
+   * cluster knows no instance that the checks apply to.
+   */
+  readonly inherited: readonly CheckStatus[] | undefined;
 }
 
 /** Builds the check states of an instance or of the member. Unchanged checks keep their state. */
 export function defineChecks(
-  { owner, declared, isAnnounced }: DeclaredChecks,
+  { owner, declared, inherited }: DeclaredChecks,
   before: readonly CheckStatus[],
   { host, isRegistration, firstResults, pendingUntilMs, savedReport, now }: CheckStart,
 ): readonly CheckStatus[] {
@@ -102,10 +105,11 @@ export function defineChecks(
     const latest = result === undefined ? check : withResult(check, result, now);
     const hasState = kept !== undefined || definition.kind === "ttl" || latest.results.length > 0;
     if (hasState || pendingUntilMs === undefined) return latest;
-    if (!isAnnounced) return { ...latest, pendingUntilMs, criticalSinceMs: Infinity };
+    const pending = { ...latest, pendingUntilMs, criticalSinceMs: Infinity };
+    if (inherited === undefined) return pending;
     // Take the output too, because it distinguishes a standby from a critical instance.
-    const [{ state, output } = { ...latest, state: "passing" as const }] = worstChecks(before);
-    return { ...inState(latest, state, now), output };
+    const [{ state, output } = { ...latest, state: "passing" as const }] = worstChecks(inherited);
+    return { ...pending, state, output };
   });
 }
 
@@ -116,8 +120,9 @@ export function defineInstance(
   start: CheckStart,
 ): CheckedInstance {
   const isAnnounced = before !== undefined && before.isPending !== true;
+  const inherited = isAnnounced ? [...before.checks, ...before.memberChecks] : undefined;
   const defined = defineChecks(
-    { owner: definition.fields, declared, isAnnounced },
+    { owner: definition.fields, declared, inherited },
     before?.checks ?? [],
     start,
   );
@@ -132,7 +137,16 @@ export function defineInstance(
   const isContinued = checks.some(({ key }) => before?.checks.some((each) => each.key === key));
   if (before !== undefined && isContinued) return { ...before, definition, declared, checks };
   const flapHistory = { hold: NO_HOLD, wasUsable: undefined, heldNewsMs: -Infinity };
-  return { definition, declared, checks, memberChecks: [], state: "critical", ...flapHistory };
+  const { state = "critical" } = before ?? {};
+  return {
+    definition,
+    declared,
+    checks,
+    memberChecks: [],
+    state,
+    isPending: !isAnnounced,
+    ...flapHistory,
+  };
 }
 
 /**
@@ -165,8 +179,12 @@ export function deriveStateFromChecks(
   const { memberChecks, isDrained, now } = context;
   const nowMs = now.monotonicMs;
   const checks = instance.checks.map((check) => checkAt(check, now));
-  if (checks.some(isPending) || memberChecks.some(isPending))
-    return { ...instance, checks, memberChecks, state: "standby", isPending: true };
+  if (checks.some(isPending) || memberChecks.some(isPending)) {
+    // Without all results, an instance can lose traffic but not gain it.
+    const state = instance.isPending ? "standby" : instance.state;
+    if (state === "standby" || state === "critical")
+      return { ...instance, checks, memberChecks, state, hold: holdAt(instance.hold, nowMs) };
+  }
   const worst = worstChecks([...checks, ...memberChecks]);
   const checked = worst[0]?.state ?? "passing";
   // Checks defined in Consul's format do not count towards flapping, because Consul has no flap
@@ -195,7 +213,7 @@ export function instanceDeadlineMs(instance: CheckedInstance): number {
   const hasPendingUpdate =
     hold.releaseMs !== undefined &&
     state !== "held" &&
-    [...checks, ...memberChecks].every((check) => check.state !== "critical");
+    [...checks, ...memberChecks].every((check) => check.state !== "critical" && !isPending(check));
   return Math.min(
     hold.releaseMs ?? Infinity,
     hasPendingUpdate ? heldNewsMs : Infinity,

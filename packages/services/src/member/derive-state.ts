@@ -104,7 +104,11 @@ function deriveInstances(
   });
   const isAnnounced = draft.instances.some(({ isPending }) => isPending !== true);
   const memberChecks = defineChecks(
-    { owner: { id: "" }, declared: ofMember, isAnnounced },
+    {
+      owner: { id: "" },
+      declared: ofMember,
+      inherited: isAnnounced ? draft.memberChecks : undefined,
+    },
     draft.memberChecks,
     start,
   );

@@ -5,11 +5,12 @@
 import { encodeName } from "@x/swim/wire/internal";
 import type { HashedDocument } from "../announcement/document-query.ts";
 import { encodeDocument } from "../announcement/service-document.ts";
+import { readDocumentTag, readWithheld } from "../announcement/state-tags.ts";
 import type { InstanceDefinition } from "../definitions/instance-definition.ts";
 import type { LoneCheck } from "../definitions/lone-check-definition.ts";
 import { findById } from "../instance/instance-names.ts";
 import type { InstanceFields } from "../instance/instance.ts";
-import type { Tags } from "../instance/service-tags.ts";
+import { readServiceTag, serviceTagName, type Tags } from "../instance/service-tags.ts";
 import { truncateOutput } from "../instance/strings.ts";
 import { checkDeadlineMs, type CheckStatus } from "./check-status.ts";
 import { type CheckedInstance, heldUntilMs, instanceDeadlineMs } from "./checked-instance.ts";
@@ -160,12 +161,33 @@ export function allCritical(state: MemberState): MemberState {
   };
 }
 
+/**
+ * Gives each pending instance the state that `tags` announce for it, if any. A restarted `serf check`
+ * thereby leaves its predecessor's results in place until it has its own.
+ */
+export function withPublishedStates(state: MemberState, tags: Tags): MemberState {
+  const document = readDocumentTag(tags);
+  const instances = state.instances.map((instance, at) => {
+    if (!instance.isPending) return instance;
+    const { service, port } = instance.definition.fields;
+    const portTag = readServiceTag(serviceTagName(service), tags[serviceTagName(service)] ?? "");
+    const fromPortTag =
+      portTag?.port === port ? (readWithheld(tags, service) ?? portTag?.check) : undefined;
+    const published = document?.hash === state.document.hash ? document.states[at] : fromPortTag;
+    return published === undefined || published === "drained"
+      ? instance
+      : { ...instance, state: published, isPending: false };
+  });
+  return { ...state, instances };
+}
+
 /** Lists the instances for API clients, omitting check settings because they may hold secrets. */
 export function listInstances(state: MemberState, now: Now): readonly OwnInstance[] {
   return state.instances.map((instance) => ({
     ...instance.definition.fields,
     state: instance.state,
     isRegistered: state.registered.includes(instance.definition),
+    ...(instance.isPending && { isPending: true }),
     heldUntilMs: heldUntilMs(instance, now),
     checks: listChecks(state, instance.checks),
   }));

@@ -31,11 +31,10 @@ export interface TagsEdit {
  * provisioning tool would lack.
  */
 export function withTagsEdit(tags: Tags, { before, after }: TagsEdit): Tags {
-  const isDeleted = (tag: string): boolean =>
-    Object.hasOwn(before, tag) && !Object.hasOwn(after, tag);
+  const isUnchanged = (tag: string): boolean => tags[tag] === before[tag];
   return {
-    ...tagsWhere(tags, (tag) => isDrainTag(tag) || !isDeleted(tag)),
-    ...tagsWhere(after, (tag, value) => value !== before[tag]),
+    ...tagsWhere(tags, (tag) => isDrainTag(tag) || !isUnchanged(tag)),
+    ...tagsWhere(after, isUnchanged),
     ...serfCheckOwnedTags(tags),
   };
 }

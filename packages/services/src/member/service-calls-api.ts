@@ -98,6 +98,8 @@ export interface OwnInstance extends InstanceFields {
   readonly state: Exclude<AnnouncedState, "drained">;
   /** Whether the instance was added by `register` rather than by the configuration. */
   readonly isRegistered: boolean;
+  /** Set while the instance awaits its first check result. Its `state` is then `standby`. */
+  readonly isPending?: true;
   /** When flap damping releases the instance if it stays stable, in Unix milliseconds. */
   readonly heldUntilMs?: number | undefined;
   readonly checks: readonly OwnCheck[];

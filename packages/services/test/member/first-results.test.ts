@@ -8,6 +8,7 @@ import {
   fieldsOf,
   type MemberState,
   waitMsOf,
+  withPublishedStates,
 } from "../../src/member/member-state.ts";
 
 const pendingUntilMs = 10_000;
@@ -77,6 +78,37 @@ describe.each([
     expect(seen(started, false)).not.toContain("web passing");
     expect(seen(started)).toEqual([]);
     expect(started.tags["role"]).toBe("web");
+  });
+
+  it("is not replaced by the role when it stays critical either", () => {
+    const started = start([web("a", { deregister_critical_service_after: "1m" })], { role: "web" });
+
+    const later = apply(withResult(started, "critical"), { kind: "time" }, 60_000);
+
+    expect([seen(later), waitMsOf(later, at(60_000))]).toEqual([["web critical"], 60_000]);
+  });
+
+  it("gains no traffic from a reload that moves or adds checks", () => {
+    const ofMember = [
+      { name: "web", port: 80, ...fields },
+      { check: { name: "disk", args: ["a"], interval: "1s" } },
+    ];
+    const reloaded = (state: MemberState, services: unknown[]) =>
+      seen(apply(state, { kind: "reload", services, pendingUntilMs }));
+
+    expect(reloaded(withResult(start(ofMember), "critical"), [web("a")])).toEqual(["web critical"]);
+    expect(reloaded(withResult(start([web("a")]), "critical"), ofMember)).toEqual(["web critical"]);
+    expect(reloaded(start([db]), [db, ...ofMember])).toEqual(["db passing"]);
+  });
+
+  it("can keep the state that an earlier process published", () => {
+    const started = start([web("a")]);
+    const { tags } = withResult(started, "passing");
+
+    expect(withPublishedStates(started, tags).instances).toMatchObject([
+      { state: "passing", isPending: false },
+    ]);
+    expect(withPublishedStates(started, { role: "web", port: "80" })).toEqual(started);
   });
 
   it("waits for a check of the whole member", () => {

@@ -12,6 +12,11 @@ import { failedResult, type ProbeRun, runProbe } from "./probes.ts";
 const CONFIRM_RATIO = 0.25;
 /** How long to wait for an aborted check to exit. */
 const KILL_WAIT_MS = 1_000;
+/**
+ * A run that `startOver` made stale is not reported if it took less than this. The repetition of a
+ * slower run could end after the 10 s for which an instance without a result is withheld.
+ */
+const DISCARD_LIMIT_MS = 4_000;
 
 /** The callbacks that a running check uses. */
 export interface CheckPorts {
@@ -52,11 +57,11 @@ export class RunningCheck {
 
   /**
    * Runs the check immediately and reports the result with `isFirst` set. A run in progress is not
-   * awaited. If that run then fails before its timeout, its result is discarded and it is repeated.
+   * awaited. If that run then fails before its timeout, it is repeated at once.
    */
   async startOver(): Promise<void> {
-    this.#isRunStale = this.#run !== undefined;
-    if (this.#isRunStale || this.#isClosed) return;
+    this.#isRunStale = this.#run?.signal.aborted === false;
+    if (this.#run !== undefined || this.#isClosed) return;
     clearTimeout(this.#timer);
     await this.#runAndReschedule({ isFirst: true });
   }
@@ -79,12 +84,13 @@ export class RunningCheck {
     const startMs = performance.now();
     const result = await this.#probe();
     if (this.#isClosed) return;
-    if (this.#isRunStale && result.state !== "passing" && this.#run === undefined)
-      return this.startOver();
+    const isRepeated = this.#isRunStale && result.state !== "passing";
     this.#isRunStale = false;
+    if (isRepeated && performance.now() - startMs < DISCARD_LIMIT_MS) return this.startOver();
     this.#lastResult = result;
     const isFirstFailure = this.#ports.onResult({ ...result, isFirst });
     if (this.#isClosed) return;
+    if (isRepeated) return this.startOver();
     const nextMs = startMs + periodMs * (isFirstFailure ? CONFIRM_RATIO : 1);
     this.#timer = setTimeout(
       () => void this.#runAndReschedule(),

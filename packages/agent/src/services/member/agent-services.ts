@@ -204,8 +204,8 @@ export class AgentServices {
   }
 
   /** Persists the current state. Never rejects. */
-  save(): Promise<WriteErrors> {
-    return (this.#lastSave = this.#store.save());
+  save(verified?: keyof WriteErrors): Promise<WriteErrors> {
+    return (this.#lastSave = this.#store.save(verified));
   }
 
   /** Waits for the saves that other calls have started, without starting another. Never rejects. */

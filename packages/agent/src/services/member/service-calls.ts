@@ -56,7 +56,7 @@ export function createServiceCalls(own: AgentServices, serf: RunningSerf): Servi
    */
   const commit = async (
     file: keyof WriteErrors,
-    saving = own.save(),
+    saving = own.save(file),
     result = UNDONE_BY_RESTART_WARNING,
   ): Promise<readonly string[]> => {
     const writeError = (await saving)[file];
@@ -107,16 +107,12 @@ export function createServiceCalls(own: AgentServices, serf: RunningSerf): Servi
         const change = { ...request, kind: "drain", elsewhere: await elsewhere(request) } as const;
         const before = own.state;
         const drain = own.apply(change).state.drains.find((each) => !before.drains.includes(each));
-        const saving = own.save();
-        const [unsaved] = await Promise.all([
-          commit(fileOf(drain ?? request), saving),
-          own.announce(),
-        ]);
+        const [unsaved] = await Promise.all([commit(fileOf(drain ?? request)), own.announce()]);
         if (!hasFiles) return { warnings: restartWarnings("false") };
         if (own.state.announced.some(({ fields }) => fields.id === drain?.id))
           return { warnings: [EMBEDDED_INSTANCE_WARNING] };
         if (unsaved.length > 0 || request.forMs === undefined) return { warnings: unsaved };
-        return { warnings: await commit("instances", saving, NO_EXPIRY_WARNING) };
+        return { warnings: await commit("instances", own.earlierSaves(), NO_EXPIRY_WARNING) };
       }),
     endDrain: (target = {}) =>
       withServiceErrors(async () => {

@@ -5,7 +5,7 @@
 import { existsSync } from "node:fs";
 import { copyFile, rename } from "node:fs/promises";
 import type { Tags } from "@x/serf";
-import { errnoText } from "@x/serf/node/internal";
+import { errnoText, JsonError } from "@x/serf/node/internal";
 import {
   isDrainTag,
   keptTags,
@@ -19,7 +19,7 @@ import {
 import type { WriteLine } from "../../log/line-limit.ts";
 import { formatDrainFile } from "../../state/drain-file.ts";
 import { type FileEdit, StateFileWriter } from "../../state/state-file-writer.ts";
-import { formatTagsFile, parseTags, readTagsFile } from "../../state/tags-file.ts";
+import { formatTagsFile, parseTags, readTagsFile, TagsFileError } from "../../state/tags-file.ts";
 import { QUARANTINE_SUFFIX, stateFileErrorStats } from "../state-file-errors.ts";
 import { RejectedChangeError } from "./rejected-change-error.ts";
 import type { StateFiles } from "./state-files.ts";
@@ -140,12 +140,19 @@ export class ServiceStore {
       });
   }
 
-  /** Returns the operator's edit of the tags file, if there is one. */
+  /**
+   * Returns the operator's edit of the tags file, if there is one.
+   *
+   * @throws if the edit has made the file invalid.
+   */
   async findTagsEdit(): Promise<(TagsEdit & Pick<FileEdit, "accept">) | undefined> {
     const writer = this.#tags;
     const edit = await writer?.findEdit(async () => {
-      // An unusable file does not block a reload. `prepareAgent` reports it.
-      const file = await readTagsFile(writer.path).catch(() => undefined);
+      const file = await readTagsFile(writer.path).catch((error: Error) => {
+        if (error.cause instanceof JsonError || error.cause instanceof TagsFileError) throw error;
+        // A disk fault does not block a reload. `prepareAgent` reports it.
+        return undefined;
+      });
       return file && formatTagsFile(file.tags);
     });
     return edit && { ...edit, before: parseTags(edit.before), after: parseTags(edit.after) };
@@ -154,20 +161,25 @@ export class ServiceStore {
   /**
    * Writes the current state to the files. Never rejects, because a machine with a full or broken
    * disk must still announce and drain its services. Write errors are returned instead.
+   *
+   * @param verified - the files to restore if somebody has deleted or replaced them.
    */
-  async save(): Promise<WriteErrors> {
+  async save(verified?: keyof WriteErrors): Promise<WriteErrors> {
     // Save the tags file first, because the drain file records whether that write succeeded.
     const saveTags = async (): Promise<void> => {
-      await this.#tags?.save();
-      await this.#drains?.save();
+      await this.#tags?.save({ verifies: verified === "tags" });
+      await this.#drains?.save({ verifies: verified === "tags" });
     };
-    await Promise.all([saveTags(), this.#instances?.save()]);
+    await Promise.all([saveTags(), this.#instances?.save({ verifies: verified !== undefined })]);
     return this.writeErrors;
   }
 
   async close(): Promise<void> {
     await this.#tags?.close();
     await Promise.all([this.#drains?.close(), this.#instances?.close()]);
+    const { tags, instances } = this.writeErrors;
+    for (const text of [tags ?? [], instances ?? []].flat())
+      this.#log("ERR", `The latest changes are lost, because ${text}`);
   }
 
   get writeErrors(): WriteErrors {

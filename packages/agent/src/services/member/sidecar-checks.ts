@@ -23,6 +23,7 @@ import {
   requireDrainRoom,
   tagsWhere,
   quoteIfNeeded,
+  withPublishedStates,
 } from "@x/services/internal";
 import { isDeepStrictEqual } from "node:util";
 import { rpcEnvironment } from "../../handler/rpc-environment.ts";
@@ -255,7 +256,7 @@ export class SidecarChecks {
   #plan(state: MemberState): TagPlan {
     return this.#ownership.plan(this.#tags, {
       names: namesOf(state),
-      announce: (others) => announcementOf(state, others),
+      announce: (others) => announcementOf(withPublishedStates(state, this.#tags), others),
     });
   }
 
@@ -295,8 +296,12 @@ export class SidecarChecks {
       await client.updateTags({ set, deleted: this.#ownership.differences(tags, set) }, { signal });
       this.#options.log("INFO", "Stopped: every service is marked critical");
     } catch (error) {
-      // An agent that cannot be reached has presumably stopped, so there are no services to mark.
-      if (error instanceof RpcError && error.code === "dial-failed") return;
+      // An agent that cannot be reached has presumably stopped, which is no error.
+      if (error instanceof RpcError && error.code === "dial-failed")
+        return this.#options.log(
+          "WARN",
+          "Stopped without marking the services critical: the agent is not running",
+        );
       const text = `Failed to mark the services critical: ${(error as Error).message}`;
       throw new Error(text, { cause: error });
     } finally {

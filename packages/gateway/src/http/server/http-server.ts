@@ -58,6 +58,7 @@ export interface ServedHttp extends ReloadableHttpServer {
    * Checks the settings like `reload`, without changing anything. HTTPS stays on or off as it is.
    *
    * @returns the function that applies the settings, and that cannot fail.
+   * @internal
    */
   prepareReload(settings: Parameters<ReloadableHttpServer["reload"]>[0]): () => void;
 }
