@@ -256,7 +256,7 @@ export class Agent {
         events.handle(event);
     };
     for (const event of earlyEvents.splice(0)) deliver(event);
-    if (fullNode === undefined) agent.#unusedSettings.watch(config, given);
+    if (given.isFullNode !== true) agent.#unusedSettings.watch(config, given);
     return agent;
   }
 
@@ -440,6 +440,7 @@ export class Agent {
     await this.#localServices.announce().catch((error: unknown) => {
       log.log("WARN", "agent", `Failed to announce the new tags: ${(error as Error).message}`);
     });
+    await this.#parts.onReloaded?.(this.#config);
   }
 
   /** Prepares everything that can fail, and then commits it in one synchronous step. */

@@ -181,7 +181,7 @@ export class HandlerRunner {
       leftovers: "leave",
     });
     clearTimeout(slow);
-    if (!outcome.hasStarted) this.#options.onDrop?.();
+    if (outcome.hasStarted === false) this.#options.onDrop?.();
     this.#options.onRun?.(script, nowMs() - startedMs);
     const text = new TextDecoder().decode(outcome.output);
     if (outcome.outputBytes > SCRIPT_OUTPUT_LIMIT) {

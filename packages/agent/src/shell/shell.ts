@@ -86,7 +86,7 @@ export interface ShellOutcome {
   /** Why the command failed, or `undefined` if it succeeded. */
   readonly failure: string | undefined;
   /** False if the shell could not be spawned. */
-  readonly hasStarted: boolean;
+  readonly hasStarted?: boolean;
   readonly exitCode: number | null;
   /** Set if the command did not read all of its input, which is not a failure in itself. */
   readonly inputError: string | undefined;

@@ -22,10 +22,13 @@ export interface AgentStartOptions extends Partial<Omit<AgentParts, "config" | "
   /** The agent's configuration. Omitted fields get their defaults. */
   readonly config?: Partial<AgentConfig>;
   /**
-   * Set by `startNode` and `serf agent`, which apply the settings that `Agent.start` ignores.
+   * Suppresses the warnings about settings that `Agent.start` ignores. `startNode` sets this,
+   * because it applies those settings itself.
    *
    * @internal
    */
+  readonly isFullNode?: boolean;
+  /** Set by `startNode` and `serf agent`. @internal */
   readonly fullNode?: OwningNode;
 }
 
@@ -44,13 +47,14 @@ export interface OwningNode {
   readonly prepareReload: (next: CompleteAgentConfig) => Promise<(() => void) | undefined>;
 }
 
-const { callback, record } = argumentKinds;
+const { callback, flag, record } = argumentKinds;
 const KINDS = {
   config: record,
   network: record,
   log: logKind,
   metrics: record,
   onShutdownRequest: callback,
+  isFullNode: flag,
   fullNode: record,
 };
 

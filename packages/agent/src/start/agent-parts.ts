@@ -22,6 +22,8 @@ export interface AgentParts {
    * Called when an RPC client requests a reload. If omitted, reload requests fail with an error.
    */
   readonly onReloadRequest?: () => Promise<ReloadOutcome>;
+  /** Called when a reload has been applied. @internal */
+  readonly onReloaded?: (config: CompleteAgentConfig) => Promise<void>;
 }
 
 /** `AgentParts` with defaults applied to the configuration. */

@@ -109,7 +109,15 @@ export class FullNode implements RunningNode {
         reportsRestarts: onReloadRequest !== undefined,
         prepareReload,
       };
-      agent = await Agent.start({ config, network, log, metrics, fullNode, ...requests });
+      agent = await Agent.start({
+        config,
+        network,
+        log,
+        metrics,
+        isFullNode: true,
+        fullNode,
+        ...requests,
+      });
       await agent.startDiscovery();
       await agent.startRpc(tokens.authKey, { servicesToken: tokens.servicesToken });
       say?.("Starting Serf agent RPC...");
