@@ -6,7 +6,10 @@ import { connectRpc } from "@x/agent/rpc-client";
 let isStopping = false;
 for (const signal of ["SIGTERM", "SIGINT"]) process.on(signal, () => (isStopping = true));
 
-const server = createServer((request, response) => response.end("in stock\n")).listen(0);
+const server = createServer((request, response) => {
+  if (isStopping) response.setHeader("Connection", "close");
+  response.end("in stock\n");
+}).listen(0);
 await once(server, "listening");
 const id = `stock-${process.pid}`;
 const check = { ttl: "5s", status: "passing", deregister_critical_service_after: "1m" };
@@ -44,3 +47,4 @@ setTimeout(() => server.closeAllConnections(), 10_000).unref();
 await new Promise((resolve) => server.close(resolve));
 await withAgent((services) => services.deregister(id));
 await client?.close();
+process.exit();

@@ -7,5 +7,7 @@ await serf.ready;
 
 const server = createServer((request, response) => response.end(`${name}\n`)).listen(0);
 const stop = await announceService(serf, { name: "web", server });
-for (const signal of ["SIGTERM", "SIGINT"]) process.on(signal, () => void stop());
+for (const signal of ["SIGTERM", "SIGINT"]) {
+  process.on(signal, () => void stop().then(() => process.exit()));
+}
 console.log(`${name} serves`);

@@ -28,4 +28,6 @@ const server = createServer((request, response) => {
   void forward(request.url).then(({ status, body }) => response.writeHead(status).end(body));
 }).listen(Number(port), serf.localMember.endpoint.address);
 const stop = await announceService(serf, { name: "proxy", server });
-for (const signal of ["SIGTERM", "SIGINT"]) process.on(signal, () => void stop());
+for (const signal of ["SIGTERM", "SIGINT"]) {
+  process.on(signal, () => void stop().then(() => process.exit()));
+}

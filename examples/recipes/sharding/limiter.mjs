@@ -20,4 +20,6 @@ const server = createServer((request, response) => {
   );
 }).listen(Number(port), serf.localMember.endpoint.address);
 const stop = await announceService(serf, { name: "limiter", server });
-for (const signal of ["SIGTERM", "SIGINT"]) process.on(signal, () => void stop());
+for (const signal of ["SIGTERM", "SIGINT"]) {
+  process.on(signal, () => void stop().then(() => process.exit()));
+}

@@ -139,6 +139,11 @@ export class BroadcastQueues {
     return this.#queues.event.freshSize > 0 && !this.isAlone;
   }
 
+  /** The number of this member's own user events that are queued and have never been sent. */
+  get unsentLocalEventCount(): number {
+    return this.#queues.event.localFreshSize;
+  }
+
   /** The fraction of the event queue's capacity used by unsent events, from 0 to 1. */
   get unsentEventShare(): number {
     return this.#queues.event.freshSize / this.#options.depthLimit();
@@ -192,6 +197,7 @@ export class BroadcastQueues {
   /** Queues a broadcast that originates on this member. `key` identifies the message. */
   queueLocal(queue: QueueName, payload: Uint8Array, key: string): void {
     if (this.#queue(queue, payload, key)) this.#localBroadcastCount += 1;
+    if (queue === "event") this.#queues.event.markLocal(key);
   }
 
   /**

@@ -37,6 +37,8 @@ const RETRANSMIT_BACKLOG_LIMIT = 512;
 export class FifoBroadcastQueue {
   /** Messages that have never been sent, by key, oldest first. */
   readonly #unsent = new Map<string, Uint8Array>();
+  /** The keys in `#unsent` of the messages that originate on this member. */
+  readonly #unsentLocalKeys = new Set<string>();
   readonly #retransmits: TransmitLimitedQueue;
   /** The keys of queued messages for which a duplicate has been received. */
   readonly #duplicateKeys = new Set<string>();
@@ -56,6 +58,16 @@ export class FifoBroadcastQueue {
     return this.#unsent.size;
   }
 
+  /** The number of messages that `markLocal` has marked and that have never been sent. */
+  get localFreshSize(): number {
+    return this.#unsentLocalKeys.size;
+  }
+
+  /** Records that an unsent message originates on this member. */
+  markLocal(key: string): void {
+    if (this.#unsent.has(key)) this.#unsentLocalKeys.add(key);
+  }
+
   /** Queues a message for its first transmission. `key` identifies the message. */
   add(key: string, payload: Uint8Array): void {
     if (this.#retransmits.size === 0) this.#duplicateKeys.clear();
@@ -67,6 +79,7 @@ export class FifoBroadcastQueue {
     const payload = this.#unsent.get(key);
     if (payload === undefined) return;
     this.#unsent.delete(key);
+    this.#unsentLocalKeys.delete(key);
     this.#retransmits.enqueue({ key, payload });
     this.#retransmits.countAsSent(key, copies);
   }
@@ -112,6 +125,7 @@ export class FifoBroadcastQueue {
     for (const key of this.#unsent.keys()) {
       if (this.#unsent.size <= keep) return;
       this.#unsent.delete(key);
+      this.#unsentLocalKeys.delete(key);
     }
   }
 
@@ -132,6 +146,7 @@ export class FifoBroadcastQueue {
 
   reset(): void {
     this.#unsent.clear();
+    this.#unsentLocalKeys.clear();
     this.#retransmits.reset();
     this.#duplicateKeys.clear();
   }

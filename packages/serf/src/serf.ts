@@ -305,9 +305,14 @@ export class Serf implements ProtocolCore<SerfEvent, SerfReport | SwimReport> {
     return this.#queries.ask(name, payload, parameters, listener, nowMs);
   }
 
-  /** Stops immediately and permanently. Unless the member left first, peers report a failure. */
+  /**
+   * Stops immediately and permanently. Unless the member left first, peers report a failure.
+   *
+   * Deviation: broadcasts that have never been sent get one gossip round. HashiCorp Serf drops them.
+   */
   shutdown(nowMs: number, onUnsent?: UnsentListener): void {
     this.#enter(nowMs);
+    this.#swim.sendFinalRound();
     this.#stop("requested", nowMs, onUnsent);
   }
 

@@ -286,6 +286,11 @@ export class Swim implements ProtocolCore<SwimEvent, SwimReport> {
     });
   }
 
+  /** Sends one bounded gossip round of the unsent broadcasts, just before `shutdown`. @internal */
+  sendFinalRound(): void {
+    if (this.#phase === "running") this.#dissemination.sendFinalRound();
+  }
+
   /** Stops immediately. Unless `leave` was called first, peers declare this member dead. */
   shutdown(nowMs: number): void {
     if (this.#phase === "shut-down") return;

@@ -51,6 +51,8 @@ export class LargeEventSender {
   #waitingBytes = 0;
   /** The round in progress, if any. */
   #round: Round | undefined;
+  /** The number of events in each round that has transfers in flight, but no response yet. */
+  readonly #unansweredCounts = new Map<Round, number>();
   /** Rate-limits rounds. All traffic of a round is charged as of the round's start time. */
   readonly #traffic = new TokenBucket(BYTES_PER_SECOND, { burst: 0 });
   #roundStartMs = 0;
@@ -77,10 +79,16 @@ export class LargeEventSender {
     return this.#events.length === 0 && this.#round === undefined;
   }
 
-  /** Drops the events queued for the next round and returns their count. */
+  /**
+   * Drops the events queued for the next round. Returns their count, plus the number of events in
+   * flight that no peer is known to have received. Each event is counted only once.
+   */
   dropQueued(): number {
+    let unsentCount = this.#events.splice(0).length;
+    for (const count of this.#unansweredCounts.values()) unsentCount += count;
+    this.#unansweredCounts.clear();
     this.#waitingBytes = 0;
-    return this.#events.splice(0).length;
+    return unsentCount;
   }
 
   /**
@@ -122,6 +130,7 @@ export class LargeEventSender {
       events: this.#events,
       queryLamportTime: 0n,
     });
+    const eventCount = this.#events.length;
     this.#events = [];
     this.#waitingBytes = 0;
     const targets = registry
@@ -131,6 +140,7 @@ export class LargeEventSender {
       .filter((other) => other !== name);
     this.#roundStartMs = nowMs;
     this.#round = { state, targets, runningCount: 0 };
+    this.#unansweredCounts.set(this.#round, eventCount);
     this.#sendToNextTargets(this.#round, nowMs);
   }
 
@@ -142,8 +152,10 @@ export class LargeEventSender {
       if (name === undefined) break;
       this.#send(round, name, nowMs);
     }
-    if (round.runningCount === 0) this.#endRound(round, nowMs);
-    else if (hadTargets && round.targets.length === 0) {
+    if (round.runningCount === 0) {
+      this.#unansweredCounts.delete(round);
+      this.#endRound(round, nowMs);
+    } else if (hadTargets && round.targets.length === 0) {
       timers.set(nowMs + options.swim.gossipIntervalMs, (dueMs) => this.#endRound(round, dueMs));
     }
   }
@@ -161,6 +173,7 @@ export class LargeEventSender {
     round.runningCount += 1;
     this.#context.swim.sendState({ name, endpoint }, round.state, nowMs, ({ replyBytes }) => {
       round.runningCount -= 1;
+      if (replyBytes > 0) this.#unansweredCounts.delete(round);
       this.#traffic.charge(EXCHANGE_BYTES + round.state.length + replyBytes, this.#roundStartMs);
       // This callback also runs when shutdown aborts the push/pull. In that case, it must not start
       // new transfers.

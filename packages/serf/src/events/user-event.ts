@@ -246,13 +246,16 @@ export class UserEvents {
    */
   stop(nowMs: number): number {
     this.delivery.flush(nowMs);
-    const beforeJoinCount = this.#context.firstSync.isAwaited
-      ? this.localSession.unconfirmedCount
-      : 0;
+    const { firstSync, queues, swim } = this.#context;
+    const beforeJoinCount = firstSync.isAwaited ? this.localSession.unconfirmedCount : 0;
+    // A leave has already reported the events that were queued before it.
+    const ungossipedCount = swim.isLeaving
+      ? this.#sentAfterLeaveCount
+      : queues.unsentLocalEventCount;
     const unsentCount =
       this.largeEventSender.dropQueued() +
       this.rateLimiter.dropBacklog() +
-      Math.max(beforeJoinCount, this.#sentAfterLeaveCount);
+      Math.max(beforeJoinCount, ungossipedCount);
     this.#context.reportLostEvents("unsent", unsentCount);
     return unsentCount;
   }

@@ -12,7 +12,7 @@ export type { SnapshotRecoveryReport, StartSerfOptions } from "./start-options.t
 export { startSerf } from "./start-serf.ts";
 export type { AnnounceServiceOptions } from "./services/announce-options.ts";
 export type { HasMember } from "./unwrap-member.ts";
-export { announceService, setServiceState } from "./services/announce-service.ts";
+export { announceService, setServiceState, withdrawService } from "./services/announce-service.ts";
 export type {
   Cancellable,
   CloseReason,

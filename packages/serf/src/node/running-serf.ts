@@ -345,7 +345,8 @@ export interface RunningSerf extends AsyncDisposable {
   readonly closeReason?: CloseReason | undefined;
   /**
    * Shuts this member down immediately. Unless you call `leave` first, peers will mark it as
-   * failed.
+   * failed. User events, tag changes and force-leaves that have not been sent yet get one gossip
+   * round, without confirmation. User events that do not fit in it are reported to `onUnsent`.
    */
   close(options?: CloseOptions): Promise<void>;
 }

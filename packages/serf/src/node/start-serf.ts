@@ -68,6 +68,7 @@ interface OpenedResources {
  * const serf = await startSerf({ name: "blue", bind: "127.0.0.1:7946", tags: { role: "web" } });
  * await serf.join("127.0.0.1:7947");
  * serf.userEvent("deploy", "v1");
+ * await serf.leave();
  * await serf.close();
  */
 export async function startSerf(options: StartSerfOptions = {}): Promise<LocalSerf> {
@@ -157,7 +158,10 @@ function launch(
   const { onReport = nameConflictWarner(core.name) } = options;
   const raise: typeof deliver = gate === undefined ? deliver : (event) => gate.push(event);
   driver = new NodeDriver<SerfEvent, SerfReport | SwimReport>(core, transport, {
-    onEvent: raise,
+    onEvent(event) {
+      // A listener may have closed the member, which then cannot respond to the remaining queries.
+      if (event.kind !== "query" || core.state !== "shutdown") raise(event);
+    },
     onReport(report) {
       // The member is ready once it has found a peer. Detect this from reports instead of member
       // events, because coalescing and snapshot writes can delay events.

@@ -26,6 +26,9 @@ import { chooseRows } from "../core/random-choice.ts";
 import type { ReceivedPacket, GossipStrategy } from "./gossip-strategy.ts";
 import type { Timer } from "../core/timer-table.ts";
 
+/** Limits the packets of the final round, to avoid overflowing a target's socket buffer. */
+const FINAL_ROUND_PACKET_LIMIT = 12;
+
 /** The dependencies of `Dissemination`. */
 export interface GossipParts {
   readonly broadcasts: GossipQueue;
@@ -133,6 +136,26 @@ export class Dissemination {
    */
   sendWithoutPiggyback(target: Endpoint, message: Uint8Array, record?: MemberRecord): void {
     this.#sender.send(target, [message], record !== undefined && supportsChecksums(record));
+  }
+
+  /**
+   * Sends the broadcasts that have never been sent to `gossipFanout` live peers. No later round can
+   * make up for a bad choice, so suspects are chosen last, and all targets get the same packets.
+   */
+  sendFinalRound(): void {
+    if (!this.#broadcasts.hasFresh) return;
+    const { options, random, table } = this.#context;
+    const targets = Array.from({ length: table.size }, (_, row) => row)
+      .filter((row) => table.isLive(row) && table.record(row).name !== options.name)
+      .map((row) => ({ row, rank: Number(table.state(row) === "suspect") + random() }))
+      .sort((a, b) => a.rank - b.rank)
+      .slice(0, Math.max(1, options.gossipFanout))
+      .map(({ row }) => table.record(row));
+    if (targets.length === 0) return;
+    for (let count = 0; count < FINAL_ROUND_PACKET_LIMIT && this.#broadcasts.hasFresh; count += 1) {
+      const parts = this.#broadcasts.takePacket({ copies: targets.length, excludesFresh: false });
+      if (parts.length > 0) this.#sender.sendToAll(targets, parts);
+    }
   }
 
   /** Drops all queued updates and calls their `finished` callbacks. */

@@ -301,7 +301,8 @@ export class RunningSwim implements AsyncDisposable {
   async sendReliable(target: Target, given: Payload, options: Cancellable = {}): Promise<void> {
     checkTarget("sendReliable", target);
     checkOptions("sendReliable", options, CANCELLABLE_KINDS);
-    const payload = requiredBytes(given);
+    // Copy the payload, because it is not encoded until the connection is open.
+    const payload = new Uint8Array(requiredBytes(given));
     const recipient = this.#recipient(target);
     const { failure } = await this.#wait<Parameters<SendSettled>[0]>(
       options.signal,

@@ -13,22 +13,14 @@ import {
   stateKind,
 } from "./announce-options.ts";
 import { FunctionHealthCheck } from "./function-health-check.ts";
-import { delay, GracefulServer } from "./graceful-server.ts";
+import { GracefulServer } from "./graceful-server.ts";
 import { ProgramServices } from "./program-services.ts";
+import { ServiceShutdown } from "./service-shutdown.ts";
 
 const DEFAULT_CHECK_INTERVAL_MS = 1_000;
 const DEFAULT_CHECK_TIMEOUT_MS = 1_000;
 const DEFAULT_DRAIN_MS = 1_500;
 const DEFAULT_FINISH_MS = 10_000;
-
-/** The shutdown progress shared by all services of one member. */
-interface ShutdownState {
-  /** One promise per stopping service, which settles once the service has finished its requests. */
-  readonly finishing: Set<Promise<void>>;
-  closed?: Promise<void>;
-}
-
-const shutdownStates = new WeakMap<StartedSerf, ShutdownState>();
 
 /**
  * Announces a service instance to the cluster. If the instance has a `check`, the check runs once
@@ -38,14 +30,15 @@ const shutdownStates = new WeakMap<StartedSerf, ShutdownState>();
  *   node, the instance is added to the agent's service list.
  * @returns an idempotent shutdown function. It drains the member, waits for `drainMs`, lets
  *   `server` finish its requests, and then leaves and closes the member. If several instances stop
- *   concurrently, the member leaves once all their servers have finished.
+ *   concurrently, the member leaves once all their servers have finished. To stop only this
+ *   instance, use `withdrawService`.
  * @throws {TypeError | RangeError} for an invalid option, or the error of a `server` that cannot
  *   listen.
  *
  * @example
  * const server = createServer(serve).listen(8080);
  * const stop = await announceService(serf, { name: "web", server, check: () => database.ping() });
- * process.on("SIGTERM", () => void stop());
+ * process.on("SIGTERM", () => void stop().then(() => process.exit()));
  */
 export async function announceService(
   member: StartedSerf | HasMember<StartedSerf>,
@@ -55,7 +48,7 @@ export async function announceService(
   checkAnnounceOptions(options);
   const { name, id, address, tags, meta, weight, state } = options;
   const { drainMs = DEFAULT_DRAIN_MS, finishMs = DEFAULT_FINISH_MS } = options;
-  const server = options.server && new GracefulServer(options.server);
+  const server = options.server && GracefulServer.of(options.server);
   if (server !== undefined) await server.listening(serf.clock);
   const port = options.port ?? server?.port;
   const check = checkOf(serf, options);
@@ -67,19 +60,33 @@ export async function announceService(
   const added = services.add(entry, first);
   server?.warnIfUnreachable({ host: address ?? serf.localMember.endpoint.address, port });
   check?.repeat((result) => services.report(added.id, "check", result), added.gone);
+  const instance = { id: added.id, gone: added.gone, server, drainMs, finishMs };
+  const shutdown = ServiceShutdown.of(serf);
+  shutdown.add(instance);
   await added.told;
 
-  const finish = async (): Promise<void> => {
-    try {
-      if (serf.state !== "alive") return;
-      await services.drainForStop();
-      await delay(serf.clock, drainMs);
-    } finally {
-      await server?.finish(serf.clock, finishMs);
-    }
-  };
   let stopping: Promise<void> | undefined;
-  return () => (stopping ??= closeAfter(serf, finish()));
+  return () => (stopping ??= shutdown.stop(instance));
+}
+
+/**
+ * Gracefully removes one instance registered with `announceService`, while the member and its other
+ * instances keep running. It drains the instance, waits for `drainMs`, and lets `server` finish its
+ * requests. A server that another instance of the member uses stays open.
+ *
+ * @param id - the instance ID, which defaults to the service name.
+ * @throws {RangeError} if the member has no such instance.
+ *
+ * @example
+ * await withdrawService(serf, "search");
+ */
+export async function withdrawService(
+  member: StartedSerf | HasMember<StartedSerf>,
+  id: string,
+): Promise<void> {
+  const serf = unwrapMember("withdrawService", member);
+  checkArgument("id", id, argumentKinds.text);
+  await ServiceShutdown.of(serf).withdraw(ProgramServices.of(serf).announcedId(id));
 }
 
 /**
@@ -115,31 +122,4 @@ function checkOf(
   } = options;
   const service = options.id ?? options.name;
   return run && new FunctionHealthCheck({ service, run, intervalMs, timeoutMs }, serf.clock);
-}
-
-/**
- * Leaves the cluster and closes the member, once `finished` has settled and every other stopping
- * service has finished too. The member must stay open until then, because requests in progress may
- * still use it.
- */
-async function closeAfter(serf: StartedSerf, finished: Promise<void>): Promise<void> {
-  const shutdown: ShutdownState = shutdownStates.get(serf) ?? { finishing: new Set() };
-  shutdownStates.set(serf, shutdown);
-  shutdown.finishing.add(finished);
-  try {
-    await finished;
-  } finally {
-    // A `Set` iterator also visits entries that are added during the loop, so this waits for
-    // services that start stopping in the meantime too.
-    for (const other of shutdown.finishing) await Promise.allSettled([other]);
-    await (shutdown.closed ??= leaveAndClose(serf));
-  }
-}
-
-async function leaveAndClose(serf: StartedSerf): Promise<void> {
-  try {
-    if (serf.state === "alive") await serf.leave();
-  } finally {
-    await serf.close();
-  }
 }

@@ -1,5 +1,7 @@
 /** Port discovery and graceful shutdown for the server of an announced service. */
-import { once } from "node:events";
+import { type EventEmitter, once } from "node:events";
+import type { IncomingMessage, ServerResponse } from "node:http";
+import type { Http2Session } from "node:http2";
 import type { Server, Socket } from "node:net";
 import { isLoopback, unmappedAddress } from "@x/swim/address/internal";
 import type { Clock } from "@x/swim/node";
@@ -18,6 +20,8 @@ const SLOW_LISTEN_MS = 5_000;
  */
 const LOCALHOST = ["127.0.0.1", "::1", "localhost"];
 
+const wrappers = new WeakMap<Server, GracefulServer>();
+
 /**
  * Wraps a server so that it can be shut down gracefully. The wrapper tracks the server's sockets
  * itself, because an HTTP server does not close connections that were upgraded to WebSockets.
@@ -25,13 +29,46 @@ const LOCALHOST = ["127.0.0.1", "::1", "localhost"];
 export class GracefulServer {
   readonly #server: Server & { closeIdleConnections?(): void; closeAllConnections?(): void };
   readonly #sockets = new Set<Socket>();
+  /** The latest HTTP/1 response of each open connection. */
+  readonly #responses = new Map<Socket, ServerResponse>();
+  readonly #sessions = new Set<Http2Session>();
+  #isDraining = false;
 
-  constructor(server: Server) {
+  /** Returns the server's wrapper, which all instances that use this server share. */
+  static of(server: Server): GracefulServer {
+    const wrapper = wrappers.get(server) ?? new GracefulServer(server);
+    wrappers.set(server, wrapper);
+    return wrapper;
+  }
+
+  private constructor(server: Server) {
     this.#server = server;
-    server.on("connection", (socket) => {
-      this.#sockets.add(socket);
-      socket.once("close", () => this.#sockets.delete(socket));
+    server.on("connection", (socket) => keepUntilClosed(this.#sockets, socket));
+    server.on("session", (session: Http2Session) => keepUntilClosed(this.#sessions, session));
+    // The first `request` listener would turn on the compatibility API of an HTTP/2 server.
+    if ("updateSettings" in server && server.listenerCount("request") === 0) return;
+    // A wrapper around a server may implement only `on`.
+    server.prependListener?.("request", (request: IncomingMessage, response: ServerResponse) => {
+      if (request.httpVersionMajor !== 1) return;
+      if (this.#isDraining) endKeepAlive(response);
+      const { socket } = request;
+      if (!this.#responses.has(socket)) socket.on("close", () => this.#responses.delete(socket));
+      this.#responses.set(socket, response);
     });
+  }
+
+  /**
+   * Adds `Connection: close` to all further HTTP/1 responses. Closing a busy keep-alive connection
+   * without that notice would race with the client's next request.
+   */
+  drain(): void {
+    this.#isDraining = true;
+    for (const response of this.#responses.values()) endKeepAlive(response);
+  }
+
+  /** Allows keep-alive connections again. */
+  endDrain(): void {
+    this.#isDraining = false;
   }
 
   /**
@@ -87,6 +124,8 @@ export class GracefulServer {
    * `server.close` closes only the keep-alive connections that are idle at that moment. A
    * connection that becomes idle later would stay open and delay the shutdown, so this method keeps
    * closing idle connections while it waits.
+   *
+   * HTTP/2 sessions get their GOAWAY only now, so that clients cannot reconnect to this server.
    */
   async finish(clock: Clock, limitMs: number): Promise<void> {
     const server = this.#server;
@@ -94,12 +133,24 @@ export class GracefulServer {
     const closed = new Promise((resolve) => server.close(resolve)).then(() => (isClosed = true));
     const endMs = clock.nowMs() + limitMs;
     while (!isClosed && clock.nowMs() < endMs) {
+      for (const session of this.#sessions) session.close();
       await Promise.race([closed, delay(clock, IDLE_CHECK_MS)]);
       server.closeIdleConnections?.();
     }
     server.closeAllConnections?.();
     for (const socket of this.#sockets) socket.destroy();
+    // The application may listen again.
+    this.endDrain();
   }
+}
+
+function keepUntilClosed<Item extends EventEmitter>(open: Set<Item>, item: Item): void {
+  open.add(item);
+  item.on("close", () => open.delete(item));
+}
+
+function endKeepAlive(response: ServerResponse): void {
+  if (!response.headersSent) response.setHeader("Connection", "close");
 }
 
 /** Resolves after `delayMs` on the given clock. */

@@ -17,7 +17,7 @@ import type { Tags } from "../../member.ts";
 import type { StartedSerf } from "../running-serf.ts";
 import { interceptTags } from "../tag-changes.ts";
 import { isBroadcastTimeout, StandaloneServiceList } from "./standalone-service-list.ts";
-import { agentLists, otherTagsOf, type ServiceList } from "./service-list.ts";
+import { agentLists, otherTagsOf, type ServiceList, STOP_REASON } from "./service-list.ts";
 
 const servicesByMember = new WeakMap<StartedSerf, ProgramServices>();
 
@@ -91,15 +91,37 @@ export class ProgramServices {
    * @throws {RangeError} if the instance ID is unknown.
    */
   report(given: string, source: ProgramSource, state: CheckState): void {
-    const id = findById(this.#instances, given)?.id;
-    if (id === undefined) {
-      const ids = this.#instances.map((fields) => fields.id);
-      throw new RangeError(
-        `this member has not announced an instance ${shownValue(given)}: its instance IDs are ${shownValue(ids)}`,
-      );
-    }
+    const id = this.announcedId(given);
     this.#idsWithHealth.add(id);
     this.#list.apply({ kind: "program-result", id, source, state });
+  }
+
+  /**
+   * Returns an instance's ID in the spelling in which it was announced.
+   *
+   * @throws {RangeError} if the instance ID is unknown.
+   */
+  announcedId(given: string): string {
+    const id = findById(this.#instances, given)?.id;
+    if (id !== undefined) return id;
+    const ids = this.#instances.map((fields) => fields.id);
+    throw new RangeError(
+      `this member has not announced an instance ${shownValue(given)}: its instance IDs are ${shownValue(ids)}`,
+    );
+  }
+
+  /** Drains one instance until it is removed or replaced. An operator's drain is left as it is. */
+  async drainInstance(id: string): Promise<void> {
+    if (this.#list.state.drains.some((drain) => drain.id === id)) return;
+    this.#list.apply({ kind: "drain", id, reason: STOP_REASON });
+    await this.#list.announce().catch(ignoreBroadcastTimeout);
+  }
+
+  /** Removes an instance, and resolves once the change has been broadcast. */
+  async remove(id: string): Promise<void> {
+    this.#list.apply({ kind: "withdraw", id });
+    this.#endInstance(id);
+    await this.#list.announce().catch(ignoreBroadcastTimeout);
   }
 
   /**
@@ -157,6 +179,10 @@ export class ProgramServices {
     this.#abortControllers.get(id)?.abort();
     this.#abortControllers.delete(id);
     this.#idsWithHealth.delete(id);
+    // An instance that takes over the ID must not inherit the drain of `drainInstance`.
+    if (this.#list.state.drains.some((drain) => drain.id === id && drain.reason === STOP_REASON)) {
+      this.#list.apply({ kind: "end-drain", id });
+    }
   }
 }
 

@@ -58,14 +58,15 @@ export class StandaloneServiceList implements ServiceList {
 
   /**
    * Applies a change to the list. If that changes the member's tags and the member is still alive,
-   * an announcement is scheduled. The exception is a change that adds an instance, after which the
-   * caller must call `announce` itself.
+   * an announcement is scheduled. The exception is a change that adds or withdraws an instance,
+   * after which the caller must call `announce` itself.
    */
   apply(change: MemberChange): AcceptedChange {
-    const before = change.kind === "announce" ? this.#withMemberTags() : this.#state;
+    const changesInstances = change.kind === "announce" || change.kind === "withdraw";
+    const before = changesInstances ? this.#withMemberTags() : this.#state;
     const accepted = this.#applyOrThrow(before, change);
     this.#commit(accepted.state);
-    const needsAnnouncement = this.#state.tags !== before.tags && change.kind !== "announce";
+    const needsAnnouncement = this.#state.tags !== before.tags && !changesInstances;
     if (!needsAnnouncement || this.#serf.state !== "alive") return accepted;
     try {
       this.#commit(this.#withMemberTags());

@@ -142,6 +142,8 @@ export class NodeDriver<Event, Report> implements AsyncDisposable {
   async close(): Promise<void> {
     this.#isClosed = true;
     this.#disarm();
+    // If a listener or hook closes the driver, the directives queued so far have yet to be executed.
+    if (this.#isPerforming || this.#callDepth > 0) await Promise.resolve();
     await this.#transport.close();
   }
 
@@ -214,9 +216,7 @@ export class NodeDriver<Event, Report> implements AsyncDisposable {
       for (;;) {
         const directives = this.#core.takeDirectives();
         if (directives.length === 0) break;
-        for (const directive of directives) {
-          if (!this.#isClosed) this.#perform(directive);
-        }
+        for (const directive of directives) this.#perform(directive);
       }
     } finally {
       this.#isPerforming = false;

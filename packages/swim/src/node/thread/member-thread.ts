@@ -105,10 +105,7 @@ export class MemberThread {
     });
     this.#worker.on("message", (message: WorkerMessage) => this.#receive(message));
     this.#worker.on("error", (error) => void this.#end(error));
-    this.#worker.on(
-      "exit",
-      (status) => void this.#end(new Error(`the thread exited with code ${status}`)),
-    );
+    this.#worker.on("exit", this.#handleExit);
     if (blockedLimitMs === 0) return;
     this.#heartbeat = setInterval(
       () => this.#sendHeartbeat(),
@@ -186,11 +183,16 @@ export class MemberThread {
     await this.#end(undefined);
   }
 
+  readonly #handleExit = (status: number): void =>
+    void this.#end(new Error(`the thread exited with code ${status}`));
+
   #end(cause: Error | undefined): Promise<unknown> {
     if (this.#ending !== undefined) return this.#ending;
     clearInterval(this.#heartbeat);
     this.#ended.abort();
     this.#results.port1.close();
+    // Deno emits `exit` from within `terminate`, which must not be mistaken for a failure.
+    this.#worker.off("exit", this.#handleExit);
     this.#ending = this.#worker.terminate();
     this.#pending.rejectAll(Object.assign(this.#parts.closedError(), cause && { cause }));
     return this.#ending;
