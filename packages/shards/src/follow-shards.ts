@@ -4,6 +4,8 @@ import { argumentKinds, checkOptions } from "@x/swim/core/internal";
 import { type LongTimer, onResolved, systemClock } from "@x/swim/internal";
 import type { Clock } from "@x/swim/node";
 import { eligibleMembers, type ListedMember, type Selection } from "./eligible-members.ts";
+import { Handover } from "./handover.ts";
+import { followMemberChanges } from "./member-changes.ts";
 import { PauseGuard } from "./pause-guard.ts";
 import { Shards } from "./shards.ts";
 
@@ -78,12 +80,15 @@ export function followShards<Member extends ListedMember>(
   const { clock = systemClock } = member;
   const lagMs = Math.max(MIN_LAG_MS, MAX_DEBOUNCE_FACTOR * settleMs);
   const guard = new PauseGuard({ member, clock, lagMs, onChange: () => update() });
+  // A peer's debouncing can take all of `lagMs`, and starts only when the gossip has reached it.
+  const handover = new Handover(member.localMember.name, clock, lagMs + settleMs);
   const shards = new Shards(member.localMember.name, {
     serf: "query" in member ? (member as object as LocalSerf) : undefined,
     service: options.service,
     clock,
     lagMs,
     guard,
+    handoverMs: (key) => handover.remainingMs(key),
   });
   const { signal } = shards;
   let debounceTimer: LongTimer | undefined;
@@ -97,31 +102,30 @@ export function followShards<Member extends ListedMember>(
   const update = (): void => {
     guard.check();
     stopTimers();
-    const mayBeStale = guard.isHolding || member.isReady === false;
-    shards.update(mayBeStale ? [] : eligibleMembers(member.members, options));
+    // A pause starts no handover, because the guard itself waits for peers to release the keys.
+    if (guard.isHolding || member.isReady === false) return shards.update([]);
+    const eligible = eligibleMembers(member.members, options);
+    handover.observe(eligible);
+    shards.update(eligible);
   };
-  const follow = async (): Promise<void> => {
-    try {
-      const eventOptions = { signal, isBystander: true };
-      for await (const { kind } of member.events(eventOptions)) {
-        // An `overflow` event means that the stream dropped events. They may have been member
-        // events, so treat the overflow as a membership change.
-        if (!kind.startsWith("member-") && kind !== "overflow") continue;
-        debounceTimer?.cancel();
-        debounceTimer = clock.startTimer(update, settleMs);
-        maxWaitTimer ??= clock.startTimer(update, MAX_DEBOUNCE_FACTOR * settleMs);
-      }
-    } catch (error) {
-      if (!signal.aborted) throw error;
-    } finally {
-      stopTimers();
-      shards.close();
-    }
+  const updateSoon = (): void => {
+    debounceTimer?.cancel();
+    debounceTimer = clock.startTimer(update, settleMs);
+    maxWaitTimer ??= clock.startTimer(update, MAX_DEBOUNCE_FACTOR * settleMs);
   };
 
-  guard.start(signal);
-  update();
-  void follow();
+  // Subscribe before the first update, because a worker thread can change the list in between.
+  void followMemberChanges(member, updateSoon, signal).finally(() => {
+    shards.close();
+    stopTimers();
+  });
+  try {
+    guard.start(signal);
+    update();
+  } catch (error) {
+    shards.close();
+    throw error;
+  }
   if (member.ready !== undefined) {
     const unsubscribe = onResolved(member.ready, update);
     signal.addEventListener("abort", unsubscribe);

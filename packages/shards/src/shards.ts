@@ -33,6 +33,8 @@ export interface Followed {
   /** How many milliseconds this member's view of the cluster may lag behind a peer's view. */
   readonly lagMs: number;
   readonly guard?: Pick<PauseGuard, "check" | "isHolding">;
+  /** Returns how long a key's previous owner may still be running its task. */
+  readonly handoverMs?: (key: string) => number;
 }
 
 const NOBODY = new Ownership([]);
@@ -125,12 +127,6 @@ export class Shards implements Disposable {
     options: OwnerQueryOptions<Question, Answer> = {},
   ): OwnerQuery<Question, Answer> {
     const { serf, clock, lagMs, guard } = this.#requireSerf("query");
-    const until = async (condition: () => boolean, limitMs: number, signal?: AbortSignal) => {
-      const done = new AbortController();
-      const timer = clock.startTimer(() => done.abort(), limitMs);
-      await this.#until(condition, signal, done);
-      timer.cancel();
-    };
     const ownership = (): Ownership => this.ownership;
     const isCatchingUp = (): boolean =>
       ownership().members.length === 0 && guard?.isHolding === true;
@@ -144,7 +140,7 @@ export class Shards implements Disposable {
       ownership,
       recentOwnership,
       isCatchingUp,
-      until,
+      until: this.#untilWithin.bind(this),
     };
     return new OwnerQuery(shards, name, options);
   }
@@ -174,6 +170,9 @@ export class Shards implements Disposable {
    * Runs a task each time this member becomes the owner of a key. The task's signal aborts when
    * ownership is lost. A new task starts only after the previous task has finished.
    *
+   * If the key's previous owner is still alive and eligible, as after this member's join, the task
+   * first waits for that owner to notice the change. The wait is 1.25 s with the default `settleMs`.
+   *
    * @returns a promise that resolves once the shards are closed and the last task has finished. If
    *   a task fails for any reason other than being aborted, the promise rejects and no more tasks
    *   start.
@@ -187,11 +186,16 @@ export class Shards implements Disposable {
     checkOptions("whileOwner", options, { signal: argumentKinds.signal });
     const { signal } = options;
     const isMine = (): boolean => this.isMine(key);
+    const handoverMs = (): number => this.#followed?.handoverMs?.(key) ?? 0;
     for (;;) {
       await this.#until(isMine, signal);
       signal?.throwIfAborted();
       if (this.signal.aborted) return;
       if (!isMine()) continue;
+      if (handoverMs() > 0) {
+        await this.#untilWithin(() => handoverMs() === 0, Math.ceil(handoverMs()), signal);
+        continue;
+      }
       const run = new AbortController();
       const lost = this.#until(() => !isMine(), signal, run);
       try {
@@ -237,6 +241,18 @@ export class Shards implements Disposable {
       seen = this.#ownership;
       yield changeOf(this.#name, { before, after: seen });
     }
+  }
+
+  /** Like `#until`, but waits at most `limitMs`. */
+  async #untilWithin(
+    condition: () => boolean,
+    limitMs: number,
+    signal?: AbortSignal,
+  ): Promise<void> {
+    const done = new AbortController();
+    const timer = this.#followed?.clock.startTimer(() => done.abort(), limitMs);
+    await this.#until(condition, signal, done);
+    timer?.cancel();
   }
 
   /**

@@ -281,7 +281,7 @@ export class InProcessSerf implements LocalSerf {
     return this.#events.subscribe(options);
   }
 
-  /** Subscribes to member changes. Used by `services/member-update-feed.ts`. */
+  /** Subscribes to member changes. Services and shards derive their state from this feed. */
   readonly watchMembers: Serf["watchMembers"] = (watcher) => this.#core.watchMembers(watcher);
 
   coordinate(name?: string): Coordinate | undefined {

@@ -83,7 +83,7 @@ export async function startSerf(options: StartSerfOptions = {}): Promise<LocalSe
 export async function startSerfWithOverflowListener(
   given: StartSerfOptions,
   onOverflow: (overflow: SerfOverflow) => void,
-): Promise<LocalSerf> {
+): Promise<InProcessSerf> {
   checkStartOptions(given);
   const options = withLogging(given);
   options.signal?.throwIfAborted();

@@ -10,8 +10,8 @@ import type {
 /** Startup options and the warning callback for `followServices`. */
 export interface FollowServicesOptions {
   /**
-   * How many milliseconds to wait at startup for the service documents of live members. Default
-   * 9,000.
+   * How many milliseconds to wait at startup for the member to become ready, and for the service
+   * documents of live members. Default 9,000.
    */
   readonly waitMs?: number | undefined;
   /**
@@ -42,7 +42,8 @@ export interface FollowedServices<Member extends TaggedMember = TaggedMember>
   nearest(service: string): Promise<readonly Instance<Member>[]>;
   /**
    * How far the service list can be trusted. A `remembered` list dates from before the agent
-   * restarted, and an `unknown` list may lack any service or instance.
+   * restarted, or from before this watcher or its member was closed. An `unknown` list may lack any
+   * service or instance.
    */
   readonly state?: ListState | undefined;
   /** Explains why the list is incomplete and how to fix that. Empty if the list is complete. */
@@ -96,9 +97,12 @@ export function followedServices<Member extends TaggedMember>(
       return catalogue.inherited;
     },
     get state() {
-      return source.list?.state;
+      const state = source.list?.state;
+      return state === "complete" && closing.signal.aborted ? "remembered" : state;
     },
     get incomplete() {
+      if (closing.signal.aborted)
+        return "the list is no longer updated, because the watcher or its member is closed";
       return source.list?.explanation ?? source.incomplete ?? "";
     },
     service: (name) => catalogue.service(name),

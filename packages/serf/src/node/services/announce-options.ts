@@ -1,13 +1,9 @@
 /** The options of `announceService`. */
 import type { Server } from "node:net";
 import { type CheckState, isCheckState } from "@x/services/internal";
-import {
-  type ArgumentKind,
-  argumentKinds,
-  checkArgument,
-  checkOptions,
-} from "../../core/arguments.ts";
+import { type ArgumentKind, argumentKinds, checkArgument } from "../../core/arguments.ts";
 import type { Tags } from "../../member.ts";
+import { checkAllOptions } from "./unknown-options.ts";
 
 /**
  * A service definition with the same fields as in an agent's configuration, plus health check and
@@ -117,22 +113,9 @@ const UNSUPPORTED_KEYS =
  * @throws {TypeError} if an option has the wrong type or matches `UNSUPPORTED_KEYS`.
  */
 export function checkAnnounceOptions(options: AnnounceServiceOptions): void {
-  checkArgument('argument "options" of announceService', options, record);
-  const entries = Object.entries(options).filter(([, value]) => value !== undefined);
-  const known = entries.filter(([name]) => Object.hasOwn(KINDS, name));
-  checkOptions("announceService", Object.fromEntries(known), KINDS);
+  checkAllOptions("announceService", options, KINDS, UNSUPPORTED_KEYS);
   checkArgument("name", options.name, text);
   if (options.check === undefined && (options.checkIntervalMs ?? options.checkTimeoutMs)) {
     throw new TypeError("checkIntervalMs and checkTimeoutMs require the check option");
   }
-  const unknown = entries.flatMap(([name]) => (Object.hasOwn(KINDS, name) ? [] : name));
-  if (unknown.length === 0) return;
-  const advice = `Supported options: ${Object.keys(KINDS).join(", ")}`;
-  const unsupported = unknown.filter((name) => UNSUPPORTED_KEYS.test(name));
-  if (unsupported.length > 0) {
-    throw new TypeError(`announceService does not support ${unsupported.join(", ")}. ${advice}`);
-  }
-  process.emitWarning(`announceService ignores ${unknown.join(", ")}. ${advice}`, {
-    code: "UNKNOWN_OPTION",
-  });
 }

@@ -10,10 +10,11 @@ import {
 } from "@x/services/node/internal";
 import { onResolved, systemClock } from "@x/swim/internal";
 import type { Clock } from "@x/swim/node";
-import { argumentKinds, checkOptions } from "../../core/arguments.ts";
+import { argumentKinds } from "../../core/arguments.ts";
 import type { Member } from "../../member.ts";
 import { type HasMember, unwrapMember } from "../unwrap-member.ts";
 import type { LocalSerf, RunningSerf } from "../running-serf.ts";
+import { checkAllOptions } from "./unknown-options.ts";
 import { documentSourceOf, MemberNewsFeed } from "./member-update-feed.ts";
 
 type Followed = RunningSerf &
@@ -23,9 +24,9 @@ type Followed = RunningSerf &
  * Starts a live catalogue of the cluster's services, which stays up to date until you close it or
  * the member closes.
  *
- * The promise resolves once the service documents of the currently alive members have been fetched,
- * or after `waitMs`. Join the cluster before you call this, or the catalogue will initially lack
- * the other members' services.
+ * The promise resolves once the member is ready and the service documents of the alive members have
+ * been fetched, or after `waitMs`. If you call `join` yourself, do so first, or the catalogue will
+ * initially lack the other members' services.
  *
  * `@x/agent/services` exports a `followServices` that also accepts an RPC client.
  *
@@ -47,14 +48,18 @@ export async function followServices(
     tryConnection: makesTries ? tryTcp : undefined,
     warn: (text) => onWarning?.(text),
   });
+  let isReady = serf.ready === undefined || serf.isReady !== false;
   const observe = (update: MemberNews<Member>): void => {
-    const exchange = serf.isReady === false ? "only-itself" : "done";
+    const exchange = isReady ? "done" : "only-itself";
     reader.observe(update, { exchange, isReady: true, hasReachedNoPeer: false, reason: "" });
   };
   const feed = new MemberNewsFeed(serf, clock, observe);
   const noteReady = (): void => {
     feed.flush();
-    observe({});
+    if (isReady) return;
+    isReady = true;
+    // A worker thread can report readiness before it reports the members that it has found.
+    observe({ members: serf.members });
   };
   const unsubscribeReady = serf.ready && onResolved(serf.ready, noteReady);
   const unsubscribeClosed = onResolved(serf.closed, () => void followed.close());
@@ -68,19 +73,21 @@ export async function followServices(
       reader.close();
     },
   });
-  await reader.whenAllFetched(waitMs);
+  const endMs = clock.nowMs() + waitMs;
+  if (!isReady && waitMs > 0) await reader.until(() => isReady, waitMs);
+  await reader.whenAllFetched(Math.max(0, endMs - clock.nowMs()));
   return followed;
 }
 
 /**
- * Validates the options of `followServices`.
+ * Validates the options of `followServices`, and warns about unknown options.
  *
  * @throws {TypeError} if an option has the wrong type. The message identifies the option.
  * @internal
  */
 export function checkFollowOptions(options: FollowServicesOptions): void {
   const { number, flag, callback } = argumentKinds;
-  checkOptions("followServices", options, {
+  checkAllOptions("followServices", options, {
     waitMs: number,
     makesTries: flag,
     onWarning: callback,

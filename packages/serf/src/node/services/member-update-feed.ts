@@ -13,8 +13,8 @@ import type { RunningSerf } from "../running-serf.ts";
 import { DeadlineTimer, type DocumentSource } from "@x/services/node/internal";
 
 /**
- * How often to poll the member list if the member has no `watchMembers` method, as is the case when
- * it runs in a worker thread.
+ * How often to poll the member list of a `RunningSerf` that the application implements, such as a
+ * mock. Every real member has `watchMembers`, and is never polled.
  */
 const POLL_INTERVAL_MS = 100;
 

@@ -5,10 +5,12 @@ import type { Payload } from "../../core/arguments.ts";
 import { SerfError } from "../../errors.ts";
 import { ExpiringMap } from "../../queries/expiring-map.ts";
 import type { QueryEvent, SerfEvent } from "../../serf-event.ts";
-import type { QueryAnswer, QueryOptions, RunningQuery, LocalSerf } from "../running-serf.ts";
+import type { QueryAnswer, QueryOptions, RunningQuery } from "../running-serf.ts";
+import type { InProcessSerf } from "../in-process-serf.ts";
 import type { SerfOverflow } from "../lost-events.ts";
 import type { StartSerfOptions } from "../start-options.ts";
 import { startSerfWithOverflowListener } from "../start-serf.ts";
+import { MemberChanges } from "./member-changes.ts";
 import {
   type StartedQuery,
   type MemberList,
@@ -36,7 +38,8 @@ class WorkerApi {
    * The member that runs in this worker. `run` sets it before the parent thread calls any other
    * method.
    */
-  declare member: LocalSerf;
+  declare member: InProcessSerf;
+  declare changes: MemberChanges;
 
   async run({
     keyringKeys: keys,
@@ -54,6 +57,7 @@ class WorkerApi {
       },
       onEvent,
     );
+    this.changes = new MemberChanges(this.member);
     onStarted();
     await this.member.closed;
     // The member is already closed. Calling `close` again rethrows any error from closing its files

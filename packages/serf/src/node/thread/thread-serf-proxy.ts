@@ -18,6 +18,7 @@ import type { Member } from "../../member.ts";
 import type { MissingMember } from "../../members/missing-members.ts";
 import type { InstanceState } from "../../serf-context.ts";
 import type { SerfEvent } from "../../serf-event.ts";
+import type { Serf } from "../../serf.ts";
 import type { TagChange } from "@x/services/internal";
 import { notifyUnsent } from "../lost-events.ts";
 import { QueryAnswerStream } from "../query-answer-stream.ts";
@@ -34,6 +35,7 @@ import type {
   RunningQuery,
 } from "../running-serf.ts";
 import { replacedTags, updatedTags } from "../tag-changes.ts";
+import { watchThreadMembers } from "./member-changes.ts";
 import {
   type StartedQuery,
   type MemberList,
@@ -215,6 +217,9 @@ export class ThreadSerfProxy implements LocalSerf {
     checkOptions("events", options, { signal, bufferLimit: number });
     return this.#events.subscribe(options);
   }
+
+  readonly watchMembers: Serf["watchMembers"] = (watcher) =>
+    watchThreadMembers(this.#thread, watcher);
 
   coordinate(name?: string): Coordinate | undefined {
     return this.#thread.isEnded ? undefined : this.#thread.call("member.coordinate", name);
