@@ -256,7 +256,8 @@ export interface SerfOptions {
   /**
    * An admission hook that can reject members. During a join's push/pull, it is called with the
    * peer's whole member list. It is also called with a single member for each alive message. Return
-   * a reason to reject those members, or `undefined` to accept them. It must not throw.
+   * a reason to reject those members, or `undefined` to accept them. It must not throw. If it does
+   * under `startSerf`, the members are rejected and the error becomes an uncaught exception.
    */
   readonly vetoMembers?: (members: readonly Member[]) => string | undefined;
 }
@@ -445,6 +446,10 @@ function checkBounds(settings: Settings): void {
     const value = settings[option as keyof typeof NUMERIC_OPTIONS];
     if (typeof value === "number" && value >= min && value <= max) continue;
     throw new RangeError(`${option} must be between ${min} and ${max}, got ${String(value)}`);
+  }
+  for (const option of ["eventBufferSlots", "queryBufferSlots"] as const) {
+    if (Number.isInteger(settings[option])) continue;
+    throw new RangeError(`${option} must be an integer, got ${settings[option]}`);
   }
   if (!Array.isArray(settings.reaskAt)) throw new TypeError("reaskAt must be an array of numbers");
   for (const fraction of settings.reaskAt) {

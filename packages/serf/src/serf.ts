@@ -312,6 +312,7 @@ export class Serf implements ProtocolCore<SerfEvent, SerfReport | SwimReport> {
    */
   shutdown(nowMs: number, onUnsent?: UnsentListener): void {
     this.#enter(nowMs);
+    this.#userEvents.rateLimiter.sendBacklog(nowMs);
     this.#swim.sendFinalRound();
     this.#stop("requested", nowMs, onUnsent);
   }

@@ -110,3 +110,11 @@ describe("validateMemberName (Serf specification §16)", () => {
     expect(validateMemberName("\u0000", true)).toBeDefined();
   });
 });
+
+it.each(["eventBufferSlots", "queryBufferSlots"])("rejects a fractional %s", (option) => {
+  const swim = { advertiseEndpoint: { address: "127.0.0.1", port: 7946 } };
+
+  expect(() => resolveSerfOptions({ name: "a", swim, [option]: 1.5 })).toThrow(
+    `${option} must be an integer, got 1.5`,
+  );
+});

@@ -1,4 +1,4 @@
-import { describe, expect, it } from "vitest";
+import { describe, expect, it, vi } from "vitest";
 import { endDrain, serviceTags, startDrain } from "@x/serf/services";
 import { createTestNetwork } from "@x/serf/testing";
 import { followShards, type Shards } from "@x/shards";
@@ -112,6 +112,71 @@ describe("followShards with Serf", () => {
     await network.advance(2_000);
 
     expect([wasMine, shards.isMine("user:42")]).toEqual([false, true]);
+  });
+});
+
+it("leaves no timer behind if `where` throws", async () => {
+  await using network = createTestNetwork();
+  const serf = await network.start({ name: FIRST });
+  const catchUp = vi.fn<() => number>(() => Infinity);
+  const where = (): never => {
+    throw new Error("no such tag");
+  };
+
+  expect(() => followShards(Object.assign(serf, { catchUp }), { where })).toThrow("no such tag");
+  catchUp.mockClear();
+  await network.advance(5_000);
+
+  expect(catchUp).not.toHaveBeenCalled();
+});
+
+describe("whileOwner", () => {
+  const KEYS = Array.from({ length: 20 }, (_, index) => `job:${index}`);
+
+  /** Runs a task for every key, and lists the key in `running` for as long as its task runs. */
+  function work(shards: Shards, running: string[], onStart?: () => void): void {
+    for (const key of KEYS) {
+      void shards.whileOwner(key, (signal) => {
+        running.push(key);
+        onStart?.();
+        signal.addEventListener("abort", () => running.splice(running.indexOf(key), 1));
+      });
+    }
+  }
+
+  it("never runs a job twice during a burst of joins", async () => {
+    await using network = createTestNetwork({ latencyMs: 5 });
+    const running: string[] = [];
+    let overlapCount = 0;
+    const count = () => (overlapCount += running.length - new Set(running).size);
+    work(followShards(await network.start({ name: FIRST })), running);
+
+    for (let index = 0; index < 8; index += 1) {
+      work(
+        followShards(await network.start({ name: `web-${index}`, retryJoin: FIRST })),
+        running,
+        count,
+      );
+      await network.advance(200);
+    }
+    await network.advance(5_000);
+
+    expect([overlapCount, running.length]).toEqual([0, KEYS.length]);
+  });
+
+  it("stops waiting as soon as the previous owner is gone", async () => {
+    await using network = createTestNetwork();
+    const [first, second] = await network.startCluster([FIRST, "web-2"]);
+    const [shards, running] = [followShards(second), [] as string[]];
+    work(shards, running);
+    await network.advance(0);
+    expect([running, KEYS.some((key) => shards.isMine(key))]).toEqual([[], true]);
+
+    void first.updateTags(startDrain());
+    await network.until(() => shards.members.length === 1);
+    await network.advance(0);
+
+    expect(running).toHaveLength(KEYS.length);
   });
 });
 

@@ -56,7 +56,9 @@ describe("a member that is still waiting for its cluster", () => {
   it("does not retain a closed followServices", async () => {
     const serf = await startMember();
 
-    await expectFreed(async (onWarning) => (await followServices(serf, { onWarning })).close());
+    await expectFreed(async (onWarning) =>
+      (await followServices(serf, { onWarning, waitMs: 0 })).close(),
+    );
   });
 
   it("does not retain a closed followShards", async () => {

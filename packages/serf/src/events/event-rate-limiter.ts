@@ -127,6 +127,15 @@ export class EventRateLimiter {
     this.#clusterBucket.charge(this.#costMs(event), nowMs);
   }
 
+  /** Sends as many queued events as the limits allow now. */
+  sendBacklog(nowMs: number): void {
+    for (const event of this.#backlog) {
+      if (!this.#trySending(event, nowMs)) break;
+      this.#backlog.delete(event);
+      this.#backlogBytes -= eventBytes(event);
+    }
+  }
+
   /** Discards the queued events, and returns their count. */
   dropBacklog(): number {
     const { size } = this.#backlog;
@@ -153,11 +162,7 @@ export class EventRateLimiter {
 
   #retrySoon(nowMs: number): void {
     this.#context.timers.set(nowMs + RETRY_MS, (dueMs) => {
-      for (const event of this.#backlog) {
-        if (!this.#trySending(event, dueMs)) break;
-        this.#backlog.delete(event);
-        this.#backlogBytes -= eventBytes(event);
-      }
+      this.sendBacklog(dueMs);
       if (this.#backlog.size > 0) this.#retrySoon(dueMs);
       if (this.hasRoom) this.#wakeWaiters();
     });

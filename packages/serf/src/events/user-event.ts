@@ -249,9 +249,8 @@ export class UserEvents {
     const { firstSync, queues, swim } = this.#context;
     const beforeJoinCount = firstSync.isAwaited ? this.localSession.unconfirmedCount : 0;
     // A leave has already reported the events that were queued before it.
-    const ungossipedCount = swim.isLeaving
-      ? this.#sentAfterLeaveCount
-      : queues.unsentLocalEventCount;
+    const ungossipedCount =
+      swim.localMember.state === "left" ? this.#sentAfterLeaveCount : queues.unsentLocalEventCount;
     const unsentCount =
       this.largeEventSender.dropQueued() +
       this.rateLimiter.dropBacklog() +

@@ -11,13 +11,12 @@ import {
   addressOutcomes,
   groupedTargets,
   type ReadinessGate,
-  type EventBuffer,
   type NodeDriver,
   PauseRecovery,
   PendingCalls,
   unresolvedOutcome,
 } from "@x/swim/internal";
-import { type AddressOutcome, type Clock, endpointText, type Overflow } from "@x/swim/node";
+import { type AddressOutcome, type Clock, endpointText } from "@x/swim/node";
 import type { Coordinate } from "@x/vivaldi";
 import {
   argumentKinds,
@@ -38,6 +37,8 @@ import type { Serf } from "../serf.ts";
 import type { TagChange } from "@x/services/internal";
 import { shownValue } from "@x/swim/core/internal";
 import type { WriteAheadGate } from "./write-ahead-gate.ts";
+import type { EventSubscribers } from "./event-subscribers.ts";
+import { memberLogs } from "./log-option.ts";
 import { notifyUnsent, type SerfOverflow } from "./lost-events.ts";
 import { QueryAnswerStream } from "./query-answer-stream.ts";
 import type {
@@ -60,7 +61,7 @@ const { flag, number, signal, text } = argumentKinds;
 export interface InProcessSerfParts {
   readonly core: Serf;
   readonly driver: NodeDriver<SerfEvent, SerfReport | SwimReport>;
-  readonly events: EventBuffer<SerfEvent | Overflow>;
+  readonly events: EventSubscribers;
   readonly snapshot: SnapshotFile | undefined;
   /**
    * Delays each event until the snapshot has recorded it. `undefined` if the member has no
@@ -78,7 +79,7 @@ export interface InProcessSerfParts {
 export class InProcessSerf implements LocalSerf {
   readonly #core: Serf;
   readonly #driver: InProcessSerfParts["driver"];
-  readonly #events: EventBuffer<SerfEvent | Overflow>;
+  readonly #events: EventSubscribers;
   readonly #snapshot: SnapshotFile | undefined;
   readonly #gate: InProcessSerfParts["gate"];
   readonly #resolve: Resolve;
@@ -175,7 +176,10 @@ export class InProcessSerf implements LocalSerf {
     );
     const { localMember, memberCount } = this.#core.swim;
     const self = { endpoint: localMember.endpoint, hasCompany: memberCount > 1 };
-    options.onOutcomes?.([...unresolved, ...addressOutcomes(targets, outcome, self)]);
+    const outcomes = [...unresolved, ...addressOutcomes(targets, outcome, self)];
+    // Closing the member aborts its joins, which says nothing about the seeds.
+    if (this.state !== "shutdown") memberLogs.get(this)?.handleJoin(outcomes);
+    options.onOutcomes?.(outcomes);
     if (outcome.joinedCount > 0) return outcome.joinedCount;
     const failures = unresolved.map(({ text, message }) => `Failed to resolve ${text}: ${message}`);
     for (const { target, message } of outcome.failures) {
@@ -277,7 +281,6 @@ export class InProcessSerf implements LocalSerf {
   events(
     options: { bufferLimit?: number } & Cancellable = {},
   ): AsyncIterable<SerfEvent | SerfOverflow> {
-    checkOptions("events", options, { signal, bufferLimit: argumentKinds.number });
     return this.#events.subscribe(options);
   }
 

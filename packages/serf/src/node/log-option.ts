@@ -1,18 +1,24 @@
 /** Connects a member's reports to the logger in its `log` option. */
 import { hostname } from "node:os";
-import { MemberLog } from "@x/swim/internal";
+import type { MemberLog } from "@x/swim/internal";
 import { serfReportText } from "../report-text.ts";
 import { isSwimReport, type SerfReport, serfReportLevel } from "../serf-report.ts";
 import { nameConflictWarner } from "./name-conflict-warner.ts";
+import type { RunningSerf } from "./running-serf.ts";
 import { snapshotReportLevel } from "./snapshot-report-level.ts";
 import type { StartSerfOptions } from "./start-options.ts";
+
+/** The log of each member that has a logger. */
+export const memberLogs: WeakMap<RunningSerf, MemberLog> = new WeakMap();
 
 /**
  * Returns a copy of the options in which the report callbacks also write each report to the `log`
  * logger. Without a logger, the options are returned unchanged.
  */
-export function withLogging(options: StartSerfOptions): StartSerfOptions {
-  const log = MemberLog.of(options);
+export function withLogging(
+  options: StartSerfOptions,
+  log: MemberLog | undefined,
+): StartSerfOptions {
   if (log === undefined) return options;
   const { onReport = nameConflictWarner(options.name ?? hostname()) } = options;
   return {

@@ -5,6 +5,7 @@
 import { type InitialJoinAttempts, type SearchingMember, startRetryJoin } from "@x/swim/internal";
 import type { Transport } from "@x/swim/node";
 import type { InProcessSerf } from "./in-process-serf.ts";
+import { memberLogs } from "./log-option.ts";
 import type { RunningSerf } from "./running-serf.ts";
 import type { StartSerfOptions } from "./start-options.ts";
 
@@ -31,8 +32,7 @@ export function searchingSerf(serf: RunningSerf): Omit<SearchingMember, "resolve
 
 /**
  * Starts joining the `retryJoin` seeds in the background, if that option is set. Polling continues
- * until the member closes. Polling does not make a member rejoin after `leave`, because `join` then
- * rejects.
+ * until the member leaves or closes.
  */
 export function startSerfRetryJoin(
   serf: InProcessSerf,
@@ -46,6 +46,10 @@ export function startSerfRetryJoin(
   const search = startRetryJoin(searchingSerf(serf), joinFirst, transport, {
     ...options,
     wait: serf,
+    memberLog: memberLogs.get(serf),
+  });
+  serf.watchMembers(() => {
+    if (serf.state !== "alive") queueMicrotask(() => search.stop());
   });
   void serf.closed.then(() => search.stop());
 }

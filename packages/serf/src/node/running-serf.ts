@@ -315,7 +315,8 @@ export interface RunningSerf extends AsyncDisposable {
    * The first consumer also receives the user events that arrived during startup. If the member has
    * a `snapshotPath` and no `onEvent` callback, the first consumer receives all user events that
    * arrived before it subscribed. Consumers that subscribe right after the first, with no `await`
-   * in between, receive these events too.
+   * in between, receive these events too. If they subscribe within a minute of startup, they also
+   * receive the earlier queries that still await a response.
    */
   events(
     options?: {

@@ -10,8 +10,11 @@ import { Keyring, type SwimReport } from "@x/swim";
 import {
   ReadinessGate,
   fillRandom,
+  guardedCallback,
+  guardedSwimHooks,
   hasRetryJoin,
   joinResolver,
+  MemberLog,
   messageOf,
   nodeAead,
   NodeDriver,
@@ -33,10 +36,9 @@ import type { LocalSerf } from "./running-serf.ts";
 import { nameConflictWarner } from "./name-conflict-warner.ts";
 import { WriteAheadGate } from "./write-ahead-gate.ts";
 import { EventSubscribers } from "./event-subscribers.ts";
-import { withLogging } from "./log-option.ts";
+import { memberLogs, withLogging } from "./log-option.ts";
 import { overflowOf, type SerfOverflow } from "./lost-events.ts";
 import { openSnapshot } from "./open-snapshot.ts";
-import { attachToJson } from "./event-to-json.ts";
 import { startSerfRetryJoin } from "./retry-join.ts";
 import type { SnapshotFile } from "./snapshot-file.ts";
 import { checkStartOptions, protocolOptions, type StartSerfOptions } from "./start-options.ts";
@@ -52,6 +54,7 @@ interface OpenedResources {
   readonly transport: Transport;
   readonly snapshot: SnapshotFile | undefined;
   readonly keyring: Keyring | undefined;
+  readonly log: MemberLog | undefined;
 }
 
 /**
@@ -85,7 +88,8 @@ export async function startSerfWithOverflowListener(
   onOverflow: (overflow: SerfOverflow) => void,
 ): Promise<InProcessSerf> {
   checkStartOptions(given);
-  const options = withLogging(given);
+  const log = MemberLog.of(given);
+  const options = withLogging(given, log);
   options.signal?.throwIfAborted();
   const subscribers = new EventSubscribers(options);
   const keyring = await keyringOf(options);
@@ -95,12 +99,13 @@ export async function startSerfWithOverflowListener(
   try {
     transport = options.transport ?? (await bindSockets(options));
     options.signal?.throwIfAborted();
-    serf = launch({ options, transport, snapshot, keyring }, subscribers, onOverflow);
+    serf = launch({ options, transport, snapshot, keyring, log }, subscribers, onOverflow);
   } catch (error) {
     await transport?.close();
     await snapshot?.close(0n);
     throw error;
   }
+  if (log !== undefined) memberLogs.set(serf, log);
   startSerfRetryJoin(serf, transport, options);
   try {
     const { signal, ignoreOldEvents = true } = options;
@@ -136,10 +141,6 @@ function launch(
   const core = new Serf(completeOptions(opened), environmentOf(opened, enter));
   const deliver = (event: SerfEvent | SerfOverflow): void => {
     if (event.kind === "overflow") onOverflow(event);
-    else {
-      attachToJson(event);
-      options.onEvent?.(event);
-    }
     subscribers.push(event);
   };
   const gate =
@@ -149,19 +150,17 @@ function launch(
           record: snapshot,
           sizeOf: eventBytes,
           deliver,
-          onBypass: (reason) =>
+          onBypass: guardedCallback((reason) =>
             options.onSnapshotReport?.({
               kind: "delivered-unwritten",
               message: `${options.snapshotPath} is slow: ${reason}`,
             }),
+          ),
         });
-  const { onReport = nameConflictWarner(core.name) } = options;
+  const onReport = guardedCallback(options.onReport ?? nameConflictWarner(core.name));
   const raise: typeof deliver = gate === undefined ? deliver : (event) => gate.push(event);
   driver = new NodeDriver<SerfEvent, SerfReport | SwimReport>(core, transport, {
-    onEvent(event) {
-      // A listener may have closed the member, which then cannot respond to the remaining queries.
-      if (event.kind !== "query" || core.state !== "shutdown") raise(event);
-    },
+    onEvent: raise,
     onReport(report) {
       // The member is ready once it has found a peer. Detect this from reports instead of member
       // events, because coalescing and snapshot writes can delay events.
@@ -177,7 +176,7 @@ function launch(
       serf?.closeBecause(report.reason).catch(() => undefined);
     },
     ...(options.onTransportReport && { onTransportReport: options.onTransportReport }),
-    ...(options.onMeasure && { onMeasure: options.onMeasure }),
+    ...(options.onMeasure && { onMeasure: guardedCallback(options.onMeasure) }),
   });
   reportRecovery(opened);
   driver.call((nowMs) => {
@@ -185,6 +184,7 @@ function launch(
     if (hasRetryJoin(options)) core.expectCluster(nowMs);
   });
   readiness = new ReadinessGate({
+    log: opened.log,
     hasSeeds: hasRetryJoin(options) || options.joinsLater === true,
     missing: () => core.missingMembers(),
     clock: driver.clock,
@@ -194,7 +194,7 @@ function launch(
   serf = new InProcessSerf({
     core,
     driver,
-    events: subscribers.buffer,
+    events: subscribers,
     snapshot,
     gate,
     wait: readiness,
@@ -223,7 +223,7 @@ function environmentOf(opened: OpenedResources, enter: Enter): SerfEnvironment {
     aead: nodeAead,
     crc32: zlib.crc32,
     enter,
-    ...(options.onMeasure && { measure: options.onMeasure }),
+    ...(options.onMeasure && { measure: guardedCallback(options.onMeasure) }),
     ...(snapshot === undefined
       ? {}
       : { snapshot: snapshotPort(snapshot, enter), recovered: snapshot.recovered }),
@@ -268,12 +268,20 @@ function completeOptions({ options, transport, keyring }: OpenedResources): Serf
     isForeign: options.transport !== undefined,
     isEncrypted: keyring?.isEmpty === false && options.swim?.verifyIncoming !== false,
   });
+  const { reapTimeoutFor, vetoMembers } = options;
   return resolveSerfOptions({
     ...protocolOptions(options),
+    ...(vetoMembers && {
+      vetoMembers: guardedCallback(vetoMembers, () => "vetoMembers threw an error"),
+    }),
+    ...(reapTimeoutFor && {
+      reapTimeoutFor: guardedCallback(reapTimeoutFor, (_, timeoutMs) => timeoutMs),
+    }),
     name: options.name ?? hostname(),
     swim: {
       ...found,
       ...options.swim,
+      ...guardedSwimHooks(options.swim),
       bindPort,
       ...(options.profile === undefined ? {} : { profile: options.profile }),
       ...(keyring === undefined ? {} : { keyring }),
@@ -317,8 +325,8 @@ async function openSnapshotOf(options: StartSerfOptions): Promise<SnapshotFile |
     path: snapshotPath,
     dateMs: () => options.transport?.simulation?.clock.nowMs() ?? Date.now(),
     ...(rejoinAfterLeave === undefined ? {} : { rejoinAfterLeave }),
-    ...(onSnapshotReport === undefined ? {} : { onReport: onSnapshotReport }),
-    ...(onMeasure && { onMeasure }),
+    ...(onSnapshotReport === undefined ? {} : { onReport: guardedCallback(onSnapshotReport) }),
+    ...(onMeasure && { onMeasure: guardedCallback(onMeasure) }),
   }).catch((error: NodeJS.ErrnoException) => {
     // Node's read errors omit the path, so add it.
     if (error.syscall === undefined || error.path !== undefined) throw error;

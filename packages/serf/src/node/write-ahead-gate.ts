@@ -13,6 +13,7 @@
  * Deviation: HashiCorp Serf delivers first and writes within 500 ms. If it is killed in between, it
  * delivers the event again after the restart.
  */
+import { throwLater } from "@x/swim/internal";
 
 /** The part of the snapshot file's interface that `WriteAheadGate` uses to wait for writes. */
 export interface WriteAheadLog {
@@ -158,9 +159,7 @@ export class WriteAheadGate<Event> {
       this.#deliver(event);
     } catch (error) {
       // Rethrow asynchronously, so that the remaining events are still delivered.
-      queueMicrotask(() => {
-        throw error;
-      });
+      throwLater(error);
     }
   }
 

@@ -111,14 +111,18 @@ describe("a local event", () => {
 it.each([
   { state: "alive", count: 0 },
   { state: "left", count: 1 },
-])("an event is reported as unsent if its sender had left before: %j", ({ count, state }) => {
-  const sender = new Sender();
-  Object.assign(sender.swim.localMember, { state });
+])(
+  "a gossiped event is reported as unsent if its sender had left before: %j",
+  ({ count, state }) => {
+    const sender = new Sender();
+    Object.assign(sender.swim.localMember, { state });
 
-  sender.send();
+    sender.send();
+    sender.context.queues.take(0, 1_400);
 
-  expect(sender.userEvents.stop(sender.nowMs)).toBe(count);
-});
+    expect(sender.userEvents.stop(sender.nowMs)).toBe(count);
+  },
+);
 
 describe("an event ID", () => {
   it("includes the sender hash once per 100 ms, and the cluster ID only in the first event", () => {

@@ -200,3 +200,78 @@ it.each(starts)(
     expect(kinds).toContain("member-leave");
   },
 );
+
+describe("close() right after userEvent()", () => {
+  it("sends an event that was waiting for a join that has just completed", async () => {
+    await using network = createTestNetwork({ latencyMs: 1 });
+    const [peer, job] = [
+      await network.start({ name: "peer" }),
+      await network.start({ name: "job", retryJoin: () => [] }),
+    ];
+    const got = read(peer);
+
+    job.userEvent("deploy");
+    await network.until(job.join("peer").then(() => job.close()));
+    await network.advance(5_000);
+    await peer.close();
+
+    expect(await got).toEqual(["deploy"]);
+  });
+
+  it.each([true, false])(
+    "sends or reports each event of a burst, with eagerGossip %s",
+    async (eagerGossip) => {
+      await using network = createTestNetwork({ latencyMs: 1 });
+      const [job, peer] = await network.startCluster(["job", "peer"], { swim: { eagerGossip } });
+      const got = read(peer);
+      let unsentCount = 0;
+
+      for (let index = 0; index < 200; index += 1) job.userEvent(`${index}`, "x".repeat(300));
+      void job.close({ onUnsent: (count) => (unsentCount = count) });
+      const sentCount = 200 - unsentCount;
+      await network.advance(30_000);
+      await peer.close();
+
+      expect(Math.min(sentCount, unsentCount)).toBeGreaterThan(0);
+      expect(await got).toHaveLength(sentCount);
+      expect(peer.member("job")?.status).toBe("failed");
+    },
+  );
+
+  it.each([
+    [5, [1]],
+    [1_000, []],
+  ])("reports a large event only while it is in flight (%i ms)", async (afterMs, expected) => {
+    await using network = createTestNetwork({ latencyMs: 20 });
+    const [job] = await network.startCluster(["job", "peer"], { userEventSizeLimit: 9_000 });
+    const unsentReports: number[] = [];
+
+    job.userEvent("large", "x".repeat(5_000));
+    await network.advance(afterMs);
+    await job.close({ onUnsent: (count) => unsentReports.push(count) });
+
+    expect(unsentReports).toEqual(expected);
+  });
+});
+
+it("close() inside onEvent still sends a response and a force-leave", async () => {
+  await using network = createTestNetwork({ latencyMs: 1 });
+  const [peer] = await network.startCluster(["peer", "lost"]);
+  const job: RunningSerf = await network.start({
+    name: "job",
+    join: "peer",
+    onEvent(event) {
+      if (event.kind !== "query") return;
+      event.respond("bye");
+      void job.forceLeave("lost");
+      void job.close();
+    },
+  });
+  network.crash("lost");
+  await network.advance(30_000);
+
+  const query = peer.query("stop", "", { filterNodes: ["job"] });
+  await network.advance(100);
+
+  expect([query.missing(), peer.member("lost")?.status]).toEqual([[], "left"]);
+});

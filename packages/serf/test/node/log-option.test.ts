@@ -171,3 +171,23 @@ describe("the log option", () => {
     expect(onSnapshotReport).toHaveBeenCalled();
   });
 });
+
+it("logs a failing seed once a minute, and that the member is ready alone", async () => {
+  await using network = createTestNetwork();
+  const warnings: string[] = [];
+  const log = { debug() {}, info() {}, error() {}, warn: (line: string) => warnings.push(line) };
+  await network.start({ name: "seed" });
+  network.crash("seed");
+
+  await network.start({
+    name: "app",
+    retryJoin: "seed",
+    readyTimeoutMs: 30_000,
+    onRetryJoin() {},
+    log,
+  });
+  await network.advance(100_000);
+
+  const failure = expect.stringContaining("Failed to join seed");
+  expect(warnings).toEqual([failure, expect.stringContaining("ready alone"), failure]);
+});

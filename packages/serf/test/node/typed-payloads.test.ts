@@ -201,3 +201,16 @@ describe("payloadText", () => {
     );
   });
 });
+
+it("keeps a leading U+FEFF in long strings and keys", async () => {
+  await using network = createTestNetwork();
+  const serf = await network.start({ name: "app", userEventSizeLimit: 2_000 });
+  const text = `\uFEFF${"x".repeat(300)}`;
+  const value = { [text]: [text, 2 ** 40, new Date(0), Uint8Array.of(0xef, 0xbb, 0xbf), null] };
+  const file = defineEvent("file");
+  const received = file.receive(serf)[Symbol.asyncIterator]().next();
+
+  file.send(serf, value);
+
+  expect((await network.until(received)).value.value).toEqual(value);
+});

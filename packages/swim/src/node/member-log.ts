@@ -4,7 +4,9 @@ import { LineLimit } from "../core/line-limit.ts";
 import { swimReportText } from "../report-text.ts";
 import type { SwimEvent } from "../swim-event.ts";
 import { type ReportLevel, type SwimReport, swimReportLevel } from "../swim-report.ts";
+import { durationText } from "../formatting/duration.ts";
 import { harmless, oneLine, shortened } from "../formatting/untrusted-text.ts";
+import type { AddressOutcome } from "./joining/address-outcome.ts";
 import { type Clock, systemClock } from "./runtime/clock.ts";
 import { type Logger, logOptionWriter, type LogWriter } from "./runtime/logger.ts";
 import type { Transport, TransportReport } from "./transport/transport.ts";
@@ -17,6 +19,8 @@ const WINDOW_MS = 10_000;
  * such a name can be as long as a packet.
  */
 const TEXT_LIMIT = 1_024;
+/** Seeds are retried every few seconds, so each failure is logged once per this period. */
+const JOIN_WINDOW_MS = 60_000;
 
 /**
  * Wrong names that users may try for the `log` option. Each is paired with the correction to
@@ -45,6 +49,8 @@ export class MemberLog {
   readonly #write: LogWriter;
   readonly #clock: Clock;
   readonly #limit = new LineLimit(LINE_LIMIT, WINDOW_MS);
+  /** The join failures that have been logged in the current window, at most `LINE_LIMIT`. */
+  #joinFailures = { keys: new Set<string>(), untilMs: -Infinity };
 
   private constructor(write: LogWriter, clock: Clock) {
     this.#write = write;
@@ -80,6 +86,33 @@ export class MemberLog {
   handleReport(report: SwimReport): void {
     const level = swimReportLevel(report);
     this.write({ component: "swim", kind: report.kind, level }, () => swimReportText(report));
+  }
+
+  /** Logs the seeds that a join attempt has failed to reach. */
+  handleJoin(outcomes: readonly AddressOutcome[]): void {
+    const nowMs = this.#clock.nowMs();
+    if (nowMs >= this.#joinFailures.untilMs) {
+      this.#joinFailures = { keys: new Set(), untilMs: nowMs + JOIN_WINDOW_MS };
+    }
+    const { keys } = this.#joinFailures;
+    for (const { address, kind, message, text } of outcomes) {
+      const key = `${text} ${address} ${kind}`;
+      if (kind === "joined" || kind === "only-itself" || keys.has(key)) continue;
+      if (keys.size < LINE_LIMIT) keys.add(key);
+      this.write(
+        { component: "swim", kind: "join-failed", level: "warn" },
+        () => `Failed to join ${text} (${kind}): ${message}`,
+      );
+    }
+  }
+
+  /** Logs that the member has stopped waiting for its first peer. */
+  handleReadyTimeout(timeoutMs: number): void {
+    this.write(
+      { component: "swim", kind: "ready-alone", level: "warn" },
+      () =>
+        `Found no other member within ${durationText(timeoutMs)}, so this member is ready alone`,
+    );
   }
 
   handleTransport(report: TransportReport): void {

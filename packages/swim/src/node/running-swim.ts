@@ -36,6 +36,7 @@ import type { JoinResolver } from "./lookup/join-resolver.ts";
 import type { LoopDelay } from "./driver/event-loop-delay.ts";
 import type { NodeDriver } from "./driver/node-driver.ts";
 import { PauseRecovery } from "./driver/pause-recovery.ts";
+import type { MemberLog } from "./member-log.ts";
 import { PendingCalls } from "./driver/pending-calls.ts";
 
 /** The options of a call that can be aborted. */
@@ -75,6 +76,7 @@ export interface RunningSwimParts {
   readonly resolve: JoinResolver;
   /** Decides when `ready` resolves. If omitted, the member is ready immediately. */
   readonly wait?: ReadinessGate;
+  readonly log?: MemberLog | undefined;
 }
 
 const DEFAULT_BROADCAST_TIMEOUT_MS = 5_000;
@@ -88,6 +90,7 @@ export class RunningSwim implements AsyncDisposable {
   readonly #events: EventBuffer<SwimEvent>;
   readonly #resolve: JoinResolver;
   readonly #readinessGate: ReadinessGate;
+  readonly #log: MemberLog | undefined;
   readonly #pending = new PendingCalls();
   /**
    * Starts to refresh the member list if it is stale after a process pause. See
@@ -104,6 +107,7 @@ export class RunningSwim implements AsyncDisposable {
     this.#driver = parts.driver;
     this.#events = parts.events;
     this.catchUp = new PauseRecovery(parts.core, parts.driver).catchUp;
+    this.#log = parts.log;
     this.#resolve = parts.resolve;
     this.#readinessGate =
       parts.wait ?? new ReadinessGate({ hasSeeds: false, clock: parts.driver.clock });
@@ -212,6 +216,7 @@ export class RunningSwim implements AsyncDisposable {
     const self = { endpoint: this.localMember.endpoint, hasCompany: this.#core.memberCount > 1 };
     const unresolved = failures.map(({ text, message }) => unresolvedOutcome(text, message));
     const outcomes = [...unresolved, ...addressOutcomes(targets, outcome, self)];
+    this.#log?.handleJoin(outcomes);
     options.onOutcomes?.(outcomes);
     if (outcome.joinedCount > 0) return outcome.joinedCount;
     for (const { target, message } of outcome.failures) {

@@ -29,6 +29,7 @@ import { EventBuffer } from "./driver/event-buffer.ts";
 import { joinResolver } from "./lookup/join-resolver.ts";
 import { NodeDriver, type DriverListener } from "./driver/node-driver.ts";
 import { logOptionAliases, MemberLog } from "./member-log.ts";
+import { guardedCallback, guardedSwimHooks } from "./runtime/guarded-callback.ts";
 import type { Logger } from "./runtime/logger.ts";
 import { fillRandom } from "./runtime/random-pool.ts";
 import { RunningSwim } from "./running-swim.ts";
@@ -138,7 +139,9 @@ export async function startSwim(given: StartSwimOptions = {}): Promise<RunningSw
     options.eventBufferLimit === undefined ? {} : { bufferLimit: options.eventBufferLimit },
   );
   const transport = options.transport ?? (await bindSockets(options));
+  const log = MemberLog.of(options);
   const wait = new ReadinessGate({
+    log,
     hasSeeds: hasRetryJoin(options),
     clock: transport.simulation?.clock ?? systemClock,
     timeoutMs: options.readyTimeoutMs,
@@ -154,10 +157,10 @@ export async function startSwim(given: StartSwimOptions = {}): Promise<RunningSw
       fillRandom,
       aead: nodeAead,
       crc32: zlib.crc32,
-      ...(options.onMeasure && { measure: options.onMeasure }),
+      ...(options.onMeasure && { measure: guardedCallback(options.onMeasure) }),
     };
     core = new Swim(completeOptions(options, transport), environment, options.delegate);
-    driver = new NodeDriver(core, transport, listener(options, events, wait));
+    driver = new NodeDriver(core, transport, listener(options, events, wait, log));
     driver.call((nowMs) => core.start(nowMs));
   } catch (error) {
     wait.end();
@@ -165,8 +168,8 @@ export async function startSwim(given: StartSwimOptions = {}): Promise<RunningSw
     throw error;
   }
   const resolve = joinResolver(transport, options.dnsConfigPath);
-  const swim = new RunningSwim({ core, driver, events, resolve, wait });
-  startSwimRetryJoin(swim, transport, { ...options, wait });
+  const swim = new RunningSwim({ core, driver, events, resolve, wait, log });
+  startSwimRetryJoin(swim, transport, { ...options, wait, memberLog: log });
   try {
     await swim.join(join, abort === undefined ? {} : { signal: abort });
   } catch (error) {
@@ -227,6 +230,7 @@ function completeOptions(options: StartSwimOptions, transport: Transport): SwimO
   return resolveSwimOptions({
     ...found,
     ...protocolOptions(options),
+    ...guardedSwimHooks(options),
     name: options.name ?? hostname(),
     bindPort,
     advertiseEndpoint: found.advertiseEndpoint,
@@ -305,10 +309,10 @@ function listener(
   options: StartSwimOptions,
   events: EventBuffer<SwimEvent>,
   wait: ReadinessGate,
+  log: MemberLog | undefined,
 ): DriverListener<SwimEvent, SwimReport> {
   const { name = hostname() } = options;
   const { onReport = reportWarner(name), onTransportReport, onMeasure } = options;
-  const log = MemberLog.of(options);
   return {
     onEvent(event) {
       if (event.kind === "member-joined" && event.member.name !== name) wait.end();
@@ -323,7 +327,7 @@ function listener(
       log?.handleTransport(report);
       onTransportReport?.(report);
     },
-    ...(onMeasure && { onMeasure }),
+    ...(onMeasure && { onMeasure: guardedCallback(onMeasure) }),
   };
 }
 

@@ -125,3 +125,15 @@ describe("a test network", () => {
     );
   });
 });
+
+it("sendReliable copies its payload", async () => {
+  await using network = createTestNetwork({ latencyMs: 1 });
+  const [sender, receiver] = await network.startCluster(["sender", "receiver"]);
+  const received = receiver.events()[Symbol.asyncIterator]().next();
+  const payload = Uint8Array.of(1, 2);
+
+  void sender.sendReliable("receiver", payload);
+  payload.fill(0);
+
+  expect([...(await network.until(received)).value.payload]).toEqual([1, 2]);
+});

@@ -8,7 +8,7 @@ import {
   START_WAIT_MS,
   tryTcp,
 } from "@x/services/node/internal";
-import { onResolved, systemClock } from "@x/swim/internal";
+import { guardedCallback, onResolved, systemClock } from "@x/swim/internal";
 import type { Clock } from "@x/swim/node";
 import { argumentKinds } from "../../core/arguments.ts";
 import type { Member } from "../../member.ts";
@@ -46,7 +46,7 @@ export async function followServices(
     ...documentSourceOf(serf),
     clock,
     tryConnection: makesTries ? tryTcp : undefined,
-    warn: (text) => onWarning?.(text),
+    warn: guardedCallback((text) => onWarning?.(text)),
   });
   let isReady = serf.ready === undefined || serf.isReady !== false;
   const observe = (update: MemberNews<Member>): void => {

@@ -17,14 +17,17 @@ import {
   waitMsOf,
 } from "@x/services/internal";
 import { documentHash } from "@x/services/node";
-import type { SubscribeOptions } from "@x/swim/node";
 import { SerfError } from "../../errors.ts";
 import type { Tags } from "../../member.ts";
 import { respondWithin } from "../../services/response-size-limit.ts";
+import type { SerfSubscribeOptions } from "../event-subscribers.ts";
+import { memberLogs } from "../log-option.ts";
 import type { StartedSerf } from "../running-serf.ts";
 import { DeadlineTimer } from "@x/services/node/internal";
 import { otherTagsOf, type ServiceList, STOP_REASON } from "./service-list.ts";
 import { TagAnnouncer } from "./tag-announcer.ts";
+
+const LOG_LEVELS = { INFO: "info", WARN: "warn", ERR: "error" } as const;
 
 /** Stores and announces the service instances of one member, until that member closes. */
 export class StandaloneServiceList implements ServiceList {
@@ -66,6 +69,11 @@ export class StandaloneServiceList implements ServiceList {
     const before = changesInstances ? this.#withMemberTags() : this.#state;
     const accepted = this.#applyOrThrow(before, change);
     this.#commit(accepted.state);
+    for (const { level, text, topic: kind } of accepted.notes) {
+      memberLogs
+        .get(this.#serf)
+        ?.write({ component: "services", kind, level: LOG_LEVELS[level] }, () => text);
+    }
     const needsAnnouncement = this.#state.tags !== before.tags && !changesInstances;
     if (!needsAnnouncement || this.#serf.state !== "alive") return accepted;
     try {
@@ -126,7 +134,9 @@ export class StandaloneServiceList implements ServiceList {
   async #serveDocuments(): Promise<void> {
     this.#servesDocuments = true;
     const { name } = this.#serf.localMember;
-    const subscribeOptions: SubscribeOptions = { isBystander: true };
+    const subscribeOptions: SerfSubscribeOptions = {
+      only: { kind: "query", name: DOCUMENT_QUERY },
+    };
     for await (const event of this.#serf.events(subscribeOptions)) {
       if (event.kind !== "query" || event.name !== DOCUMENT_QUERY) continue;
       respondWithin(event, name, (byteLimit) => this.documents.answer(event.payload, byteLimit));

@@ -1,6 +1,8 @@
 /** Starts a worker thread that runs a member, and returns a proxy for that member. */
 import { threadCode } from "#thread-code";
 import {
+  isLogger,
+  MemberLog,
   MemberThread,
   rejectMainThreadOptions,
   runInThread,
@@ -12,7 +14,7 @@ import { Base64Error } from "../../keys/base64.ts";
 import { EventSubscribers } from "../event-subscribers.ts";
 import { KeyringFileError } from "../keyring-file.ts";
 import type { SerfOverflow } from "../lost-events.ts";
-import { attachToJson } from "../event-to-json.ts";
+import { memberLogs } from "../log-option.ts";
 import type { LocalSerf } from "../running-serf.ts";
 import { checkStartOptions, type StartSerfOptions } from "../start-options.ts";
 import { ThreadSerfProxy } from "./thread-serf-proxy.ts";
@@ -43,7 +45,7 @@ export async function startSerfThread(given: StartSerfThreadOptions = {}): Promi
   const { transport, vetoMembers, reapTimeoutFor, swim } = all as StartSerfOptions;
   const { disableStreamPingsFor } = swim ?? {};
   rejectMainThreadOptions({ transport, vetoMembers, reapTimeoutFor, disableStreamPingsFor });
-  const { keyring, onEvent, ...options } = all;
+  const { keyring, ...options } = all;
   const events = new EventSubscribers(all);
   const thread = new MemberThread({
     code: threadCode,
@@ -51,17 +53,16 @@ export async function startSerfThread(given: StartSerfThreadOptions = {}): Promi
     errorClasses: { SerfError, KeyringFileError, Base64Error },
     closedError: () => new SerfError("not-alive", "this member is shut down: start a new member"),
   });
-  const serf = new ThreadSerfProxy(thread, events.buffer);
+  const serf = new ThreadSerfProxy(thread, events);
+  // Services are announced in this thread, so they cannot use the worker's log.
+  const log = isLogger(all.log) ? MemberLog.of(all) : undefined;
+  if (log !== undefined) memberLogs.set(serf, log);
   const runOptions = {
     ...options,
     keyringKeys: keyring?.keys,
     onEvent(sent: SerialisedEvent | SerfOverflow): void {
-      if (sent.kind === "overflow") return events.push(sent);
-      const event = serf.eventOf(sent);
-      if (event === undefined) return;
-      attachToJson(event);
-      events.push(event);
-      onEvent?.(event);
+      const event = sent.kind === "overflow" ? sent : serf.eventOf(sent);
+      if (event !== undefined) events.push(event);
     },
   };
   await runInThread(thread, runOptions, {

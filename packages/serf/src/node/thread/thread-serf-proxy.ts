@@ -1,10 +1,5 @@
 /** The parent thread's proxy for a member in a worker. `running-serf.ts` documents the methods. */
-import {
-  type EventBuffer,
-  type MemberThread,
-  systemClock,
-  warnOfFailedThread,
-} from "@x/swim/internal";
+import { type MemberThread, systemClock, warnOfFailedThread } from "@x/swim/internal";
 import type { Clock, Overflow } from "@x/swim/node";
 import type { Coordinate } from "@x/vivaldi";
 import {
@@ -20,6 +15,7 @@ import type { InstanceState } from "../../serf-context.ts";
 import type { SerfEvent } from "../../serf-event.ts";
 import type { Serf } from "../../serf.ts";
 import type { TagChange } from "@x/services/internal";
+import type { EventSubscribers } from "../event-subscribers.ts";
 import { notifyUnsent } from "../lost-events.ts";
 import { QueryAnswerStream } from "../query-answer-stream.ts";
 import type {
@@ -43,7 +39,7 @@ import {
   type SerialisedEvent,
 } from "./thread-messages.ts";
 
-const { number, record, signal, text } = argumentKinds;
+const { record, signal, text } = argumentKinds;
 
 /**
  * The member properties that are cached in the parent thread, so that they stay readable after the
@@ -67,7 +63,7 @@ export class ThreadSerfProxy implements LocalSerf {
   readonly keys: KeyManager;
   readonly closed: Promise<void>;
   readonly #thread: MemberThread;
-  readonly #events: EventBuffer<SerfEvent | Overflow>;
+  readonly #events: EventSubscribers;
   #list: MemberList | undefined;
   /** The estimated offset between the two threads' clocks: worker time minus parent time. */
   #offsetMs = -Infinity;
@@ -76,7 +72,7 @@ export class ThreadSerfProxy implements LocalSerf {
   /** The error that the worker got while closing a file or socket, which `close` rethrows. */
   #closeError: Error | undefined;
 
-  constructor(thread: MemberThread, events: EventBuffer<SerfEvent | Overflow>) {
+  constructor(thread: MemberThread, events: EventSubscribers) {
     this.#thread = thread;
     this.#events = events;
     this.closed = new Promise((resolve) => {
@@ -214,7 +210,6 @@ export class ThreadSerfProxy implements LocalSerf {
   events(
     options: { bufferLimit?: number } & Cancellable = {},
   ): AsyncIterable<SerfEvent | Overflow> {
-    checkOptions("events", options, { signal, bufferLimit: number });
     return this.#events.subscribe(options);
   }
 

@@ -72,10 +72,35 @@ export function decodeValue<Value>(payload: Uint8Array, parse: Parse<Value> | un
   if (scanner.scan(payload, 0, payload.length) !== payload.length || !scanner.isComplete) {
     throw new RangeError("not a single MessagePack value");
   }
-  const value = narrowBigInts(
-    decode(payload, { extensionCodec, useBigInt64: true, mapKeyConverter }),
-  );
+  const value = narrowBigInts(decodeExactly(payload));
   return parse === undefined ? (value as Value) : parse(value);
+}
+
+/**
+ * The library's decoder drops a leading U+FEFF from strings over 200 bytes, as if it were a byte
+ * order mark. The rare payload that contains this character is therefore decoded a second time,
+ * which yields the bytes of its strings.
+ */
+function decodeExactly(payload: Uint8Array): unknown {
+  const options = { extensionCodec, useBigInt64: true, mapKeyConverter };
+  if (!bufferOf(payload).includes("\uFEFF")) return decode(payload, options);
+  const keyDecoder = {
+    canBeCached: () => true,
+    decode: (bytes: Uint8Array, start: number, length: number) =>
+      bufferOf(bytes).toString("utf8", start, start + length),
+  };
+  const raw = decode(payload, { ...options, keyDecoder, rawStrings: true });
+  return restoreStrings(decode(payload, { ...options, keyDecoder }), raw);
+}
+
+/** Replaces each string in `value` by decoding the bytes at the same place in `raw`. */
+function restoreStrings(value: unknown, raw: unknown): unknown {
+  if (typeof value === "string") return bufferOf(raw as Uint8Array).toString();
+  return replaceItems(value, (item, key) => restoreStrings(item, Reflect.get(raw as object, key)));
+}
+
+function bufferOf({ buffer, byteOffset, length }: Uint8Array): Buffer {
+  return Buffer.from(buffer, byteOffset, length);
 }
 
 /**
@@ -135,9 +160,14 @@ function formatPath(path: readonly (string | number)[]): string {
  */
 function narrowBigInts(value: unknown): unknown {
   if (typeof value === "bigint") return Number.isSafeInteger(Number(value)) ? Number(value) : value;
+  return replaceItems(value, narrowBigInts);
+}
+
+/** Replaces the items of an array or object in place. Other values are returned unchanged. */
+function replaceItems(value: unknown, replace: (item: unknown, key: string) => unknown): unknown {
   if (Array.isArray(value) || tagOf(value) === "Object") {
     const items = value as Record<string, unknown>;
-    for (const key of Object.keys(items)) items[key] = narrowBigInts(items[key]);
+    for (const key of Object.keys(items)) items[key] = replace(items[key], key);
   }
   return value;
 }

@@ -44,10 +44,12 @@ export function subscribeTyped<Event extends UserEvent | QueryEvent, Value>(
   rejectNodeArgument(serf);
   checkOptions(JSON.stringify(name), options, { signal, bufferLimit: number, onProblem: callback });
   const { onProblem = warn, ...eventsOptions } = options;
-  const subscription = { ...eventsOptions, isBystander: kind !== "user" };
+  const subscription = { ...eventsOptions, only: { kind, name } };
   const events = serf.events(subscription);
   return (async function* () {
     for await (const event of events) {
+      // A mock or a wrapper of `events` may ignore `only`, so the events are filtered here too.
+      //
       // There are two kinds of overflow. Without a `reason`, the local buffer overflowed, which
       // affects every subscription. With a `reason`, user events never reached this member, which
       // does not affect a subscription to queries.

@@ -36,6 +36,14 @@ export interface SubscribeOptions {
   readonly isBystander?: boolean;
 }
 
+/** Adjusts which events one consumer receives. */
+export interface EventSelection<Event> {
+  /** Filters events before they are buffered, so that unwanted events cannot fill the queue. */
+  readonly accepts?: (event: Event) => boolean;
+  /** Earlier events that the consumer receives before any new event. */
+  readonly backlog?: readonly Event[];
+}
+
 export interface EventBufferOptions<Event> {
   /** The maximum number of events buffered per consumer. Default 1,024. */
   readonly bufferLimit?: number;
@@ -114,14 +122,21 @@ export class EventBuffer<Event> {
    *
    * @throws {RangeError} if `bufferLimit` is not a positive integer.
    */
-  subscribe(options: SubscribeOptions = {}): AsyncIterableIterator<Event | Overflow> {
+  subscribe(
+    options: SubscribeOptions = {},
+    { accepts, backlog = [] }: EventSelection<Event> = {},
+  ): AsyncIterableIterator<Event | Overflow> {
     const count = checkedLimit(options.bufferLimit ?? this.#bufferLimit);
     const limits = { count, bytes: this.#bytesLimit };
-    const reader = new Subscription<Event>(limits, options.signal, () =>
-      this.#readers.delete(reader),
+    const reader = new Subscription<Event>(
+      limits,
+      options.signal,
+      () => this.#readers.delete(reader),
+      accepts,
     );
     if (options.signal?.aborted !== true && options.isBystander !== true)
       this.#replayEarlyEvents(reader);
+    for (const event of backlog) reader.push(event, this.#sizeOf?.(event) ?? 0);
     if (this.#isClosed) reader.end();
     else if (options.signal?.aborted !== true) this.#readers.add(reader);
     return reader;
@@ -156,13 +171,20 @@ class Subscription<Event> implements AsyncIterableIterator<Event | Overflow> {
   readonly #queue: AsyncQueue<Event | Overflow>;
   readonly #signal: AbortSignal | undefined;
   readonly #unsubscribe: () => void;
+  readonly #accepts: EventSelection<Event>["accepts"];
   /**
    * The latest overflow marker. While this marker is the last item in the queue, further drops
    * increase its count instead of adding another marker.
    */
   #overflow = { kind: "overflow" as const, droppedCount: 0 };
 
-  constructor(limits: QueueLimits, signal: AbortSignal | undefined, unsubscribe: () => void) {
+  constructor(
+    limits: QueueLimits,
+    signal: AbortSignal | undefined,
+    unsubscribe: () => void,
+    accepts: EventSelection<Event>["accepts"],
+  ) {
+    this.#accepts = accepts;
     this.#queue = new AsyncQueue(limits);
     this.#signal = signal;
     this.#unsubscribe = unsubscribe;
@@ -171,6 +193,7 @@ class Subscription<Event> implements AsyncIterableIterator<Event | Overflow> {
 
   /** @returns false if the event was dropped. */
   push(event: Event, bytes: number): boolean {
+    if (this.#accepts?.(event) === false) return true;
     if (this.#queue.offer(event, bytes) === "queued") return true;
     this.noteDropped(1);
     return false;

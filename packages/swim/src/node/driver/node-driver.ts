@@ -13,6 +13,7 @@ import type { TrafficQuantity } from "../../core/metrics.ts";
 import { InvariantError } from "../../errors.ts";
 import type { Endpoint, ProtocolCore } from "../../core/protocol-core.ts";
 import { systemClock, systemTimeOf, type Clock } from "../runtime/clock.ts";
+import { throwLater } from "../runtime/guarded-callback.ts";
 import type { LongTimer } from "../runtime/long-timer.ts";
 import { markCoreError } from "./core-error.ts";
 import { LoopDelayMeter, type LoopDelay } from "./event-loop-delay.ts";
@@ -142,7 +143,7 @@ export class NodeDriver<Event, Report> implements AsyncDisposable {
   async close(): Promise<void> {
     this.#isClosed = true;
     this.#disarm();
-    // If a listener or hook closes the driver, the directives queued so far have yet to be executed.
+    // If a listener or hook closes the driver, the packets queued so far have yet to be sent.
     if (this.#isPerforming || this.#callDepth > 0) await Promise.resolve();
     await this.#transport.close();
   }
@@ -246,7 +247,7 @@ export class NodeDriver<Event, Report> implements AsyncDisposable {
         return;
       case "emit":
       case "report":
-        this.#notify(directive);
+        if (!this.#isClosed) this.#notify(directive);
         return;
     }
   }
@@ -258,9 +259,7 @@ export class NodeDriver<Event, Report> implements AsyncDisposable {
       else this.#listener.onTransportReport?.(notice.report);
     } catch (error) {
       // Rethrow asynchronously so that the remaining directives still run.
-      queueMicrotask(() => {
-        throw error;
-      });
+      throwLater(error);
     }
   }
 

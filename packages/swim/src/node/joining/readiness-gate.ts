@@ -37,6 +37,7 @@ export interface ReadinessGateOptions {
    * Suppresses the process warning about a long wait, for callers that report the wait themselves.
    */
   readonly suppressesWarning?: boolean;
+  readonly log?: { handleReadyTimeout(timeoutMs: number): void } | undefined;
 }
 
 /** Delays readiness until the member finds a peer or the timeout expires. */
@@ -65,7 +66,11 @@ export class ReadinessGate {
       this.end();
       return;
     }
-    this.#timers.push(clock.startTimer(() => this.end(), timeoutMs));
+    const timeOut = (): void => {
+      options.log?.handleReadyTimeout(timeoutMs);
+      this.end();
+    };
+    this.#timers.push(clock.startTimer(timeOut, timeoutMs));
     if (options.suppressesWarning === true) return;
     this.#timers.push(clock.startTimer(() => this.#warn(timeoutMs), WARNING_MS));
   }

@@ -16,6 +16,7 @@ import {
   SeedPoller,
   type SearchingMember,
 } from "./seed-poller.ts";
+import { timedDiscovery } from "./timed-discovery.ts";
 import { longDelay } from "../runtime/long-timer.ts";
 import { lookupSrv, type SrvLookupOptions } from "../lookup/srv-lookup.ts";
 import { messageOf } from "../runtime/error-inspection.ts";
@@ -23,7 +24,8 @@ import type { Transport } from "../transport/transport.ts";
 
 /**
  * A discovery function that returns the current seed addresses. The signal is aborted when the
- * member closes.
+ * member leaves or closes, or when the call times out. The timeout is 30 s, and doubles each time
+ * that it expires.
  */
 export type FindAddresses = (signal: AbortSignal) => readonly string[] | Promise<readonly string[]>;
 
@@ -39,7 +41,7 @@ export interface RetryJoinOptions {
    * members, until it leaves or closes. Remove decommissioned seeds from the list, or the member
    * will keep contacting their addresses.
    */
-  readonly retryJoin?: string | readonly string[] | FindAddresses;
+  readonly retryJoin?: string | readonly string[] | FindAddresses | undefined;
   /**
    * The delay between join attempts in milliseconds, at least 1. The delay increases while the
    * member has no peers. Default 5,000.
@@ -111,6 +113,7 @@ export function hasRetryJoin({ retryJoin = [] }: RetryJoinOptions): boolean {
 /** The startup options that seed polling uses. */
 export interface RetryJoinSetup extends RetryJoinOptions, SrvLookupOptions {
   readonly wait: Pick<ReadinessGate, "noteSeeds">;
+  readonly memberLog?: { handleJoin(outcomes: readonly AddressOutcome[]): void } | undefined;
 }
 
 /**
@@ -124,13 +127,18 @@ export function startRetryJoin(
   options: RetryJoinSetup,
 ): SeedPoller {
   const { clock, random } = transport.simulation ?? { clock: systemClock, random: Math.random };
-  const readList = (signal: AbortSignal): Promise<SeedList> => currentList(options, signal);
+  const { retryJoin: given } = options;
+  const retryJoin = typeof given === "function" ? timedDiscovery(given, clock) : given;
+  const readList = (signal: AbortSignal): Promise<SeedList> =>
+    currentList({ ...options, retryJoin }, signal);
   return new SeedPoller({
     member: { ...member, resolve: joinResolver(transport, options.dnsConfigPath) },
     attempts: { readList, join, maxAttempts: 0 },
     readList,
     onOutcomes(outcomes) {
       options.wait.noteSeeds(outcomes);
+      // `join` logs the seeds that it contacts, but never sees a failed discovery.
+      options.memberLog?.handleJoin(outcomes.filter(({ kind }) => kind === "unresolved"));
       // Defer the callback so that an error thrown by it is not mistaken for a failed join.
       queueMicrotask(() => options.onRetryJoin?.(outcomes));
     },
@@ -156,7 +164,7 @@ async function currentList(options: RetryJoinSetup, signal: AbortSignal): Promis
   const origins = new Map<string, string>();
   const found = entries.map(async (entry) => {
     if (!entry.startsWith("_")) return [entry];
-    const addresses = await lookupSrv(entry, options).then(
+    const addresses = await lookupSrv(entry, options, signal).then(
       (targets) => targets.map(({ name, port }) => endpointText({ address: name, port })),
       failed(entry),
     );

@@ -12,6 +12,7 @@
  *
  * Deviation: HashiCorp Serf never uses the seed list again after it has joined.
  */
+import { setMaxListeners } from "node:events";
 import type { Endpoint } from "../../endpoint.ts";
 import type { JoinTarget } from "../../exchange/join.ts";
 import { endpointText } from "../../address.ts";
@@ -118,10 +119,17 @@ export interface SeedPollerOptions extends RetryTiming {
 /** The average number of members in a cluster that poll the seeds in each round. */
 const POLLERS_PER_ROUND = 2;
 
+/** Creates a controller whose signal can have one listener per seed, for concurrent lookups. */
+function lookupController(): AbortController {
+  const controller = new AbortController();
+  setMaxListeners(0, controller.signal);
+  return controller;
+}
+
 /** Joins and polls the seeds in the background, from construction until `stop` is called. */
 export class SeedPoller {
   readonly #options: SeedPollerOptions;
-  readonly #running = new AbortController();
+  readonly #running = lookupController();
   /** Cancels the initial join attempts. It is `undefined` once they have finished. */
   #attempting: AbortController | undefined;
   #outcomes: Outcomes;
@@ -166,7 +174,7 @@ export class SeedPoller {
 
   /** Runs the initial join attempts, and returns false if they ran out without finding a peer. */
   async #makeAttempts(attempts: InitialJoinAttempts): Promise<boolean> {
-    const { signal } = (this.#attempting = new AbortController());
+    const { signal } = (this.#attempting = lookupController());
     const join = async (): Promise<number> => {
       const list = await attempts.readList(signal);
       // While the seed list was being fetched, another join may have succeeded or the poller may

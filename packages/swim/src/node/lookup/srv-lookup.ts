@@ -37,11 +37,13 @@ const CONTINUE_SEARCH_CODES: ReadonlySet<string> = new Set([
 /**
  * Tries `name` with each search domain, and returns the first set of SRV targets found.
  *
+ * @param signal - cancels the lookup, which would otherwise keep the process running.
  * @throws the resolver's error if no candidate name has records.
  */
 export async function lookupSrv(
   name: string,
   options: SrvLookupOptions = {},
+  signal?: AbortSignal,
 ): Promise<readonly SrvTarget[]> {
   const file = await readResolverFile(options.dnsConfigPath);
   // Load `node:dns` lazily, because most members are configured with IP addresses and never need
@@ -49,14 +51,19 @@ export async function lookupSrv(
   const { Resolver } = process.getBuiltinModule("node:dns").promises;
   const resolver = new Resolver({ timeout: TIMEOUT_MS, tries: TRIES });
   if (file.servers.length > 0) resolver.setServers(file.servers);
+  const cancel = (): void => resolver.cancel();
   let failure: unknown;
   for (const candidate of searchedNames(name, file)) {
+    signal?.throwIfAborted();
+    signal?.addEventListener("abort", cancel);
     try {
       // Skip the target ".", which means "service unavailable". Node reports it as an empty name.
       return (await resolver.resolveSrv(candidate)).filter((record) => record.name !== "");
     } catch (error) {
       if (!CONTINUE_SEARCH_CODES.has(errorCode(error))) throw error;
       failure = error;
+    } finally {
+      signal?.removeEventListener("abort", cancel);
     }
   }
   throw failure;

@@ -56,7 +56,8 @@ interface Callbacks {
 
 /**
  * A function passed as an option, such as `retryJoin`, that the worker calls remotely. It runs in
- * the parent thread, and its result is sent to the worker. The signal aborts when the worker stops.
+ * the parent thread, and its result is sent to the worker. The signal aborts when the worker stops
+ * or abandons the call.
  */
 type RemoteFunction = (signal: AbortSignal) => unknown;
 
@@ -83,7 +84,8 @@ export class MemberThread {
   readonly #heartbeat: NodeJS.Timeout | undefined;
   /** The last value that `read` returned for each property. */
   readonly #lastValues = new Map<string, unknown>();
-  readonly #ended = new AbortController();
+  /** The calls of remote functions that are in progress, by request ID. */
+  readonly #remoteCalls = new Map<number, AbortController>();
   #lastId = 0;
   #ending: Promise<unknown> | undefined;
 
@@ -189,7 +191,7 @@ export class MemberThread {
   #end(cause: Error | undefined): Promise<unknown> {
     if (this.#ending !== undefined) return this.#ending;
     clearInterval(this.#heartbeat);
-    this.#ended.abort();
+    for (const call of this.#remoteCalls.values()) call.abort();
     this.#results.port1.close();
     // Deno emits `exit` from within `terminate`, which must not be mistaken for a failure.
     this.#worker.off("exit", this.#handleExit);
@@ -214,6 +216,10 @@ export class MemberThread {
 
   #receive(message: WorkerMessage): void {
     if (message.kind === "warning") return process.emitWarning(message.message, message.options);
+    if (message.kind === "abort") {
+      this.#remoteCalls.get(message.requestId)?.abort();
+      return void this.#remoteCalls.delete(message.requestId);
+    }
     const call = this.#running.get(message.id);
     if (call === undefined) return;
     if (message.kind === "result") {
@@ -235,9 +241,10 @@ export class MemberThread {
   }
 
   async #runRemoteFunction(requestId: number, remoteFunction: RemoteFunction): Promise<void> {
-    const result = await resultOf(async () =>
-      structuredClone(await remoteFunction(this.#ended.signal)),
-    );
+    const call = new AbortController();
+    this.#remoteCalls.set(requestId, call);
+    const result = await resultOf(async () => structuredClone(await remoteFunction(call.signal)));
+    this.#remoteCalls.delete(requestId);
     this.#post({ kind: "answer", requestId, result });
   }
 

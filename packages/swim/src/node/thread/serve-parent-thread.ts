@@ -50,9 +50,13 @@ export function serveParentThread(root: object): void {
 
   const pendingRequests = new Map<number, (result: Result) => void>();
   let lastRequestId = 0;
-  const callParent = async (id: number, option: string): Promise<unknown> => {
+  const callParent = async (id: number, option: string, signal?: AbortSignal): Promise<unknown> => {
     const requestId = (lastRequestId += 1);
     postToParent({ kind: "question", id, option, requestId });
+    signal?.addEventListener("abort", () => {
+      pendingRequests.get(requestId)?.({ error: serializeError(signal.reason) });
+      postToParent({ kind: "abort", requestId });
+    });
     const result = await new Promise<Result>((resolve) => pendingRequests.set(requestId, resolve));
     pendingRequests.delete(requestId);
     if ("error" in result) throw deserializeError(result.error, {});
@@ -71,7 +75,7 @@ export function serveParentThread(root: object): void {
       const options = args.at(-1) as Record<string, unknown>;
       if (proxy.kind === "signal") options[proxy.option] = abort.signal;
       else if (proxy.kind === "callback") options[proxy.option] = callback(id, proxy);
-      else options[proxy.option] = () => callParent(id, proxy.option);
+      else options[proxy.option] = (signal?: AbortSignal) => callParent(id, proxy.option, signal);
     }
     const result = await resultOf(() => invoke(root, name, args));
     running.delete(id);

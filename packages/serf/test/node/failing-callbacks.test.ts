@@ -1,0 +1,103 @@
+import { describe, expect, it, onTestFinished } from "vitest";
+import { createTestNetwork } from "@x/serf/testing";
+import { startSerfThread } from "@x/serf/thread";
+
+const failure = new Error("the callback failed");
+
+function fail(): never {
+  throw failure;
+}
+
+function uncaughtErrors(): Set<unknown> {
+  const errors = new Set<unknown>();
+  process.setUncaughtExceptionCaptureCallback((error) => errors.add(error));
+  onTestFinished(() => process.setUncaughtExceptionCaptureCallback(null));
+  return errors;
+}
+
+describe("a callback that throws", () => {
+  it.each([
+    { onEvent: fail },
+    { onMeasure: fail },
+    { onReport: fail },
+    { reapTimeoutFor: fail },
+    { swim: { disableStreamPingsFor: fail } },
+  ])("leaves the member and its consumers intact: %o", async (callbacks) => {
+    const errors = uncaughtErrors();
+    await using network = createTestNetwork({ latencyMs: 1 });
+    const serf = await network.start({ name: "app", reconnectTimeoutMs: 1_000, ...callbacks });
+    const events = serf.events();
+
+    await network.start({ name: "peer", join: "app" });
+    await network.advance(1_000);
+    network.crash("peer");
+    await network.advance(60_000);
+    await serf.close();
+
+    const kinds: string[] = [];
+    for await (const { kind } of events) kinds.push(kind);
+    expect(kinds).toEqual(["member-join", "member-failed", "member-reap"]);
+    expect([...errors]).toEqual([failure]);
+  });
+
+  it("rejects only the members that vetoMembers was called with", async () => {
+    const errors = uncaughtErrors();
+    await using network = createTestNetwork({ latencyMs: 1 });
+    const serf = await network.start({
+      name: "app",
+      vetoMembers: (members) => (members.some(({ name }) => name === "odd") ? fail() : undefined),
+    });
+
+    await expect(network.start({ name: "odd", join: "app" })).rejects.toThrow("vetoMembers threw");
+    await network.start({ name: "peer", join: "app" });
+    await network.advance(30_000);
+
+    expect(serf.members.map(({ name, status }) => `${name} ${status}`)).toEqual([
+      "app alive",
+      "peer alive",
+    ]);
+    expect([...errors]).toEqual([failure]);
+  });
+});
+
+describe("a retryJoin function", () => {
+  it("is aborted and retried if it hangs, with more time", async () => {
+    await using network = createTestNetwork({ latencyMs: 1 });
+    const { clock } = await network.start({ name: "seed" });
+    const signals: AbortSignal[] = [];
+    const retryJoin = (signal: AbortSignal) =>
+      new Promise<string[]>((resolve) => {
+        if (signals.push(signal) > 1) clock.startTimer(() => resolve(["seed"]), 40_000);
+      });
+    const serf = await network.start({ name: "app", retryJoin, onRetryJoin() {} });
+
+    await network.advance(100_000);
+
+    expect([signals[0]?.aborted, serf.member("seed")?.status]).toEqual([true, "alive"]);
+  });
+
+  it("is not called after leave()", async () => {
+    await using network = createTestNetwork();
+    let callCount = 0;
+    const retryJoin = (): string[] => {
+      callCount += 1;
+      return [];
+    };
+    const serf = await network.start({ name: "app", retryJoin, onRetryJoin() {} });
+
+    await network.until(serf.leave());
+    await network.advance(60_000);
+
+    expect(callCount).toBe(1);
+  });
+
+  it("is aborted when a member in a thread leaves", async () => {
+    const signals: AbortSignal[] = [];
+    const retryJoin = (signal: AbortSignal) => new Promise<never>(() => signals.push(signal));
+    await using serf = await startSerfThread({ bind: "127.0.0.1:0", retryJoin });
+
+    await serf.leave();
+
+    expect(signals.map(({ aborted }) => aborted)).toEqual([true]);
+  });
+});

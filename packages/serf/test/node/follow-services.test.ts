@@ -1,0 +1,38 @@
+import { once } from "node:events";
+import { describe, expect, it } from "vitest";
+import { announceService } from "@x/serf/node";
+import { followServices } from "@x/serf/services/node";
+import { createTestNetwork } from "@x/serf/testing";
+
+describe("followServices", () => {
+  it("waits for readiness only within waitMs", async () => {
+    await using network = createTestNetwork();
+    const serf = await network.start({ name: "app", retryJoin: () => [] });
+    const startMs = serf.clock.nowMs();
+
+    const { state } = await network.until(followServices(serf, { waitMs: 2_000 }));
+
+    expect([state, serf.clock.nowMs() - startMs]).toEqual(["unknown", expect.closeTo(2_000, -2)]);
+  });
+
+  it("warns about unknown options", async () => {
+    await using network = createTestNetwork();
+    const serf = await network.start({ name: "app", retryJoin: undefined });
+    const warned = once(process, "warning");
+
+    await followServices(serf, { log: console, timeout: 1 } as object);
+
+    expect(String(await warned)).toContain("followServices ignores log, timeout");
+  });
+
+  it("follows a member that implements only the public interface", async () => {
+    await using network = createTestNetwork();
+    const [serf, peer] = await network.startCluster(["app", "peer"]);
+    const services = await followServices(Object.assign(serf, { watchMembers: undefined }));
+
+    await network.until(announceService(peer, { name: "web", port: 80 }));
+    await network.advance(1_000);
+
+    expect([...services.serviceNames()]).toEqual(["web"]);
+  });
+});
