@@ -6,7 +6,8 @@
  *
  * Source: RFC 1035 §4.1; RFC 6762 §17.
  */
-import { createSocket, type RemoteInfo, type Socket } from "node:dgram";
+import type { RemoteInfo, Socket } from "node:dgram";
+import { createUdpSocket } from "@x/swim/internal";
 
 /**
  * The maximum accepted size of an mDNS message, in bytes, not counting the IP and UDP headers.
@@ -35,7 +36,7 @@ export function isPlausiblePacket(bytes: Uint8Array): boolean {
  */
 export function createFilteredSocket(type: "udp4" | "udp6"): Socket {
   // Without `ipv6Only` the IPv6 socket would also receive, and answer, every IPv4 question.
-  const socket = createSocket({ type, reuseAddr: true, ipv6Only: type === "udp6" });
+  const socket = createUdpSocket({ type, reuseAddr: true, ipv6Only: type === "udp6" });
   const emit = socket.emit.bind(socket) as (name: string, ...details: unknown[]) => boolean;
   // Filter by wrapping `emit`. The mDNS library adds its own `message` listener to the socket, and
   // a second listener could not keep a packet from reaching it.

@@ -3,9 +3,10 @@
  *
  * Source: agent specification §12.
  */
-import { createSocket, type Socket as DatagramSocket } from "node:dgram";
+import type { Socket as DatagramSocket } from "node:dgram";
 import type { LookupAddress } from "node:dns";
 import { connect, isIP, type Socket } from "node:net";
+import { createUdpSocket } from "@x/swim/internal";
 import { AddressError, parsePort, splitHostPort } from "../formats/host-port.ts";
 import type { MetricKind, MetricSink } from "./metrics.ts";
 
@@ -173,7 +174,7 @@ class PacketSender {
   #socket(family: number): DatagramSocket {
     const known = this.#sockets.get(family);
     if (known !== undefined) return known;
-    const socket = createSocket(family === 6 ? "udp6" : "udp4").unref();
+    const socket = createUdpSocket({ type: family === 6 ? "udp6" : "udp4" }).unref();
     socket.on("error", (error) => this.#outage.begin(error));
     this.#sockets.set(family, socket);
     return socket;

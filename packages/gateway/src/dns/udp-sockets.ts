@@ -5,12 +5,12 @@
  * does not expose a datagram's destination address, so we bind one socket per local address. The
  * wildcard socket receives only datagrams for addresses that have no socket yet.
  */
-import { createSocket, type RemoteInfo, type Socket } from "node:dgram";
+import type { RemoteInfo, Socket } from "node:dgram";
 import { once } from "node:events";
 import { readFile } from "node:fs/promises";
 import { endianness } from "node:os";
 import { isLoopback, unmappedAddress } from "@x/swim/address/internal";
-import type { AttachedNetworks } from "@x/swim/internal";
+import { type AttachedNetworks, createUdpSocket } from "@x/swim/internal";
 
 /** How often this machine's addresses are scanned for changes, in milliseconds. */
 const SCAN_MS = 5_000;
@@ -70,7 +70,7 @@ export class UdpSockets {
 
   async #bind(address: string): Promise<Socket> {
     const type = address.includes(":") ? "udp6" : "udp4";
-    const socket = createSocket({ type, reuseAddr: this.#isWildcard });
+    const socket = createUdpSocket({ type, reuseAddr: this.#isWildcard });
     this.#sockets.set(address, socket);
     try {
       await new Promise<void>((resolve, reject) => {

@@ -114,6 +114,14 @@ beforeAll(async () => {
 afterAll(() => server.close());
 
 describe("the DNS server", () => {
+  it("answers a client whose query follows that of a client that has given up", async () => {
+    const quitter = createSocket("udp4");
+    const port = Number(server.address.split(":").at(-1));
+    quitter.send(question("ns.serf", "A"), port, "127.0.0.1", () => quitter.close());
+
+    expect((await client.ask("ns.serf", "A")).answers).toHaveLength(1);
+  });
+
   it.each([
     ["web-1.node.serf", "A", ["10.0.0.1"]],
     ["WEB-1.NODE.SERF", "A", ["10.0.0.1"]],

@@ -50,6 +50,9 @@ export { lookupSrv } from "../lookup/srv-lookup.ts";
 // Restricting a server to clients on directly attached subnets.
 export { AttachedNetworks } from "../addresses/attached-networks.ts";
 
+// Sending datagrams.
+export { createUdpSocket } from "../transport/create-udp-socket.ts";
+
 // Running a member in a worker thread.
 export { MemberThread, type ThreadOptions } from "../thread/member-thread.ts";
 export { serveParentThread } from "../thread/serve-parent-thread.ts";

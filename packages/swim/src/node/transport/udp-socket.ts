@@ -4,12 +4,13 @@
  * IPv4-mapped addresses (`::ffff:10.0.0.1`) are normalised to plain IPv4 (`10.0.0.1`), so that a
  * member never appears under two addresses.
  */
-import { createSocket, type RemoteInfo, type Socket } from "node:dgram";
+import type { RemoteInfo, Socket } from "node:dgram";
 import { once } from "node:events";
 import { isIPv4, isIPv6 } from "node:net";
 import { performance } from "node:perf_hooks";
 import { endpointText, unmappedAddress } from "../../address.ts";
 import type { Datagram, DatagramFailure, Endpoint } from "../../core/protocol-core.ts";
+import { createUdpSocket } from "./create-udp-socket.ts";
 
 export interface UdpSocketOptions {
   /** An IP address, with an optional `%zone` suffix. */
@@ -61,7 +62,7 @@ export class UdpSocket {
   static async bind(options: UdpSocketOptions): Promise<UdpSocket> {
     const { bindAddress, bindPort } = options;
     const isIpv6 = bindAddress.includes(":");
-    const socket = createSocket({
+    const socket = createUdpSocket({
       type: isIpv6 ? "udp6" : "udp4",
       ipv6Only: options.isIpv6Only === true,
       // All targets are IP addresses, so no DNS is needed.
