@@ -57,7 +57,14 @@ export function loadTrustStore(
   // including those from `--use-openssl-ca`.
   const store = tls.createSecureContext();
   const context = store.context as { addCACert(pem: string): void };
-  for (const pem of new Set(bundles.join("\n").match(PEM_CERTIFICATE))) context.addCACert(pem);
+  for (const pem of new Set(bundles.join("\n").match(PEM_CERTIFICATE))) {
+    try {
+      context.addCACert(pem);
+    } catch (error) {
+      // Node skips a damaged certificate, but Bun throws.
+      if (isCertificate(pem)) throw error;
+    }
+  }
   return store;
 }
 
