@@ -40,6 +40,39 @@ const stop = await announceService(serf, { name: "stock", server: server.listen(
 console.log(await (await stockClient(await followServices(serf)).fetch("/")).text());
 await stop();`;
 
+/** The second instance refuses connections, so a POST succeeds only if its body can be resent. */
+const LIBRARY_CALLER = `import { once } from "node:events";
+import { createServer } from "node:http";
+import { json } from "node:stream/consumers";
+import { announceService, startSerf } from "@x/serf/node";
+import { followServices, serviceClient } from "@x/serf/services/node";
+import axios from "axios";
+import ky from "ky";
+import createClient from "openapi-fetch";
+const { standardFetch } = await import("./standard-fetch.mjs");
+const server = createServer(async (request, response) => {
+  const { item = "" } = request.method === "POST" ? await json(request) : {};
+  if (request.url !== "/hang") response.end(JSON.stringify(request.url + item));
+});
+await once(server.listen(0, "127.0.0.1"), "listening");
+const serf = await startSerf({ name: "stock", bind: "127.0.0.1:0" });
+await announceService(serf, { name: "stock", id: "up", port: server.address().port });
+await announceService(serf, { name: "stock", id: "down", port: 4, weight: 65535 });
+const services = await followServices(serf);
+const changes = services.changes()[Symbol.asyncIterator]();
+while (services.service("stock")?.serving.length !== 2) await changes.next();
+const fetch = (...args) => standardFetch(serviceClient(services, "stock"))(...args);
+const viaKy = ky.create({ prefixUrl: "http://stock", retry: 0, fetch });
+const viaAxios = axios.create({ baseURL: "http://stock", adapter: "fetch", env: { fetch } });
+const viaOpenApi = createClient({ baseUrl: "http://stock", fetch });
+const body = { item: "+pen" };
+const aborted = (get) => get({ signal: AbortSignal.timeout(50) }).catch(() => "aborted");
+console.log(await viaKy("a?b").json(), await viaKy.post("a", { json: body }).json(), await aborted((init) => viaKy("hang", init)));
+console.log((await viaAxios("/a?b")).data, (await viaAxios.post("/a", body)).data, await aborted((init) => viaAxios("/hang", init)));
+console.log((await viaOpenApi.GET("/a?b")).data, (await viaOpenApi.POST("/a", { body })).data, await aborted((init) => viaOpenApi.GET("/hang", init)));
+server.close().closeAllConnections();
+await serf.close();`;
+
 /**
  * Copies `examples/node-program` into the project, and adds a `watcher.mjs` script that prints
  * membership events.
@@ -73,14 +106,15 @@ export function programChecks(project, runtime = [process.execPath]) {
 }
 
 /**
- * Returns the checks for the examples that need `@x/agent` or undici to be installed in the
- * project.
+ * Returns the checks for the examples that need `@x/agent` or an HTTP library to be installed in
+ * the project.
  */
 export function integrationChecks(project) {
   const check = checkIn(project, [process.execPath]);
   return {
     "beside-agent.mjs survives an agent restart, and deregisters": check(besideAgent),
     "https.mjs verifies the host name": check((start) => https(start, project)),
+    "standard-fetch.mjs works with ky, axios and openapi-fetch": check(standardFetch),
   };
 }
 
@@ -252,6 +286,12 @@ async function https(start, project) {
   const program = start(env, "--input-type=module", "--eval", HTTPS_CALLER);
   await program.succeeds();
   assert.equal(program.output, "stock.example.com\n");
+}
+
+async function standardFetch(start) {
+  const program = start("--input-type=module", "--eval", LIBRARY_CALLER);
+  await program.succeeds();
+  assert.equal(program.output, "/a?b /a+pen aborted\n".repeat(3));
 }
 
 async function values(start, project) {

@@ -18,7 +18,7 @@ import { packInto, withOurs } from "./pack.mjs";
 import { root } from "./prepare.mjs";
 
 const JEST = "jest@30.5.2";
-const UNDICI = "undici@7.30.4";
+const HTTP_CLIENTS = ["undici@7.30.4", "ky@1.14.3", "axios@1.23.0", "openapi-fetch@0.17.0"];
 
 const { packageManager } = JSON.parse(readFileSync(join(root, "package.json"), "utf8"));
 const directory = mkdtempSync(join(tmpdir(), "serf-node-program-"));
@@ -28,7 +28,7 @@ try {
   writeFileSync(join(project, "package.json"), '{ "type": "module" }');
   const packages = packInto(join(directory, "packages"));
   const files = new Set(["@x/shards", "@x/agent"].flatMap((name) => withOurs(name, packages)));
-  execFileSync("npx", ["--yes", packageManager, "add", JEST, UNDICI, ...files], {
+  execFileSync("npx", ["--yes", packageManager, "add", JEST, ...HTTP_CLIENTS, ...files], {
     cwd: project,
     stdio: ["ignore", 2, 2],
   });
