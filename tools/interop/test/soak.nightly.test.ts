@@ -1,6 +1,6 @@
 /**
  * A soak test for leaks of memory and file descriptors in real processes. It needs Linux and a
- * build.
+ * build. Set `SERF_OURS` to measure the standalone binary.
  *
  * Each operation gets its own processes, and is repeated with a new name each time. The processes
  * are measured after 5 × `warmUpCount` repetitions and again after 10 × `warmUpCount`. Bounded

@@ -10,6 +10,7 @@ import { join } from "node:path";
 import { pipeline } from "node:stream";
 import { connectRpc, type RpcClient } from "@x/agent/rpc-client";
 import { freePort, until } from "@x/test-support";
+import { ourProgram, type Program } from "../../src/programs.ts";
 import { MeasuredProcess } from "./measured-process.ts";
 
 /**
@@ -19,8 +20,12 @@ import { MeasuredProcess } from "./measured-process.ts";
 export type Consumer = "ui" | "dns" | "render" | "application";
 
 const HOST = "127.0.0.1";
-const SERF = new URL("../../../../apps/cli/bin/serf.js", import.meta.url);
-const APPLICATION = new URL("application.mjs", import.meta.url);
+const SERF = ourProgram();
+const APPLICATION: Program = {
+  name: "ours",
+  executable: process.execPath,
+  words: [join(import.meta.dirname, "application.mjs")],
+};
 const ENCRYPT_KEY = "5K9OtfP7efFrNKe5WCQvXvnaXJ5cWP0SvXiwe0kkjM4=";
 /** Departed members are reaped after this time instead of after a day. */
 const REAP_AFTER_MS = 1_000;
@@ -173,11 +178,11 @@ export class Deployment {
 
   #launch(
     name: string,
-    script: URL,
+    program: Program,
     words: readonly string[],
     isReady: (output: string) => boolean,
   ): Promise<void> {
-    const child = new MeasuredProcess(name, script, words);
+    const child = new MeasuredProcess(name, program, words);
     this.processes.push(child);
     return until(`${name} starts`, () => isReady(child.output), START_TIMEOUT_MS);
   }

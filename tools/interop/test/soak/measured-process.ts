@@ -1,5 +1,6 @@
-/** A Node process that reports its own memory and file descriptors over IPC. */
-import { type ChildProcess, fork } from "node:child_process";
+/** A process that reports its own memory and file descriptors over IPC. */
+import { type ChildProcess, spawn } from "node:child_process";
+import type { Program } from "../../src/programs.ts";
 import { cleanEnvironment } from "../../src/running-program.ts";
 
 export interface Usage {
@@ -29,6 +30,11 @@ const NODE_FLAGS = [
   "--no-flush-bytecode",
   "--no-lazy-feedback-allocation",
 ];
+const BINARY_VARIABLES = {
+  BUN_OPTIONS: `--preload=${new URL("binary-usage-probe.mjs", import.meta.url).href}`,
+  // JavaScriptCore counts compiled code as part of the heap.
+  BUN_JSC_useJIT: "0",
+};
 const OUTPUT_LIMIT = 4_000;
 
 export class MeasuredProcess {
@@ -40,12 +46,13 @@ export class MeasuredProcess {
   /** The end of the process's output, for error messages. */
   output = "";
 
-  constructor(name: string, script: string | URL, words: readonly string[]) {
+  constructor(name: string, program: Program, words: readonly string[]) {
     this.name = name;
-    const child = fork(script, words, {
-      execArgv: NODE_FLAGS,
-      env: cleanEnvironment(),
-      silent: true,
+    const isNode = program.executable === process.execPath;
+    const flags = isNode ? NODE_FLAGS : [];
+    const child = spawn(program.executable, [...flags, ...program.words, ...words], {
+      env: cleanEnvironment(isNode ? {} : BINARY_VARIABLES),
+      stdio: ["pipe", "pipe", "pipe", "ipc"],
     });
     this.#child = child;
     for (const stream of [child.stdout, child.stderr]) {

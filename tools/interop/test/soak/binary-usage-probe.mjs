@@ -1,0 +1,25 @@
+/** The counterpart of `usage-probe.mjs` that is preloaded into the standalone binary. */
+import { readdirSync } from "node:fs";
+import { setImmediate as nextTurn } from "node:timers/promises";
+import { writeHeapSnapshot } from "node:v8";
+
+const { fullGC, heapStats } = process.getBuiltinModule("bun:jsc");
+/** The lowest of this many samples is reported, because the collector scans stacks conservatively. */
+const SAMPLE_COUNT = 4;
+
+process.on("disconnect", () => process.exit(1));
+process.on("message", ({ id, argument }) => void measure(id, argument));
+
+async function measure(id, snapshotPath) {
+  const result = { bytes: Infinity, bufferBytes: Infinity, descriptors: Infinity };
+  for (let sample = 0; sample < SAMPLE_COUNT; sample += 1) {
+    await nextTurn();
+    fullGC();
+    const { heapSize, extraMemorySize } = heapStats();
+    result.bytes = Math.min(result.bytes, heapSize);
+    result.bufferBytes = Math.min(result.bufferBytes, extraMemorySize);
+    result.descriptors = Math.min(result.descriptors, readdirSync("/proc/self/fd").length);
+  }
+  if (snapshotPath) writeHeapSnapshot(snapshotPath);
+  process.send({ id, result });
+}
