@@ -63,6 +63,10 @@ jobs:
             run: HISTORY_SEED=$GITHUB_RUN_NUMBER npx vitest run fleet-churn.sim.nightly
           - what: memory and descriptor leaks in real processes
             run: TEST_BUILT=1 npx vitest run soak.nightly
+          - what: all CLI and interoperability tests with the standalone binary
+            run: .ci/run npm run test:executable
+          - what: memory and descriptor leaks in the standalone binary
+            run: npm run build:executable && SERF_OURS="$PWD/dist/serf" TEST_BUILT=1 npx vitest run soak.nightly
           - what: storms among 2,000 members
             run: NODE_OPTIONS=--max-old-space-size=8000 npx vitest run storms.nightly
           - what: standard gossip joins with 100 seeds

@@ -1,21 +1,16 @@
 /**
- * `npm run test:executable [FILE]`: runs the CLI and interop tests against the standalone binary
- * FILE. Without FILE, it builds the binary first.
+ * `npm run test:executable [FILE]`: runs the I/O unit tests under Bun, and the CLI and interop tests
+ * against the standalone binary FILE. Without FILE, it builds the binary first.
  */
 import { existsSync } from "node:fs";
-import { join, resolve } from "node:path";
-import { fail, root, runTool, run } from "./prepare.mjs";
+import { resolve } from "node:path";
+import { testExecutable } from "./executable-suites.mjs";
+import { fail, prepare } from "./prepare.mjs";
+import { TestReports } from "./test-reports.mjs";
 
-const isWindows = process.platform === "win32";
 const [, , given] = process.argv;
-const file = resolve(given ?? join(root, "dist", isWindows ? "serf.exe" : "serf"));
-if (given === undefined) {
-  const status = run(process.execPath, [join(root, "tools", "run", "executable.mjs"), file]);
-  if (status !== 0) process.exit(status);
-} else if (!existsSync(file)) {
-  fail(`${file} does not exist.`);
-}
-const env = { ...process.env, SERF_OURS: file };
-process.exit(
-  runTool("vitest", "vitest", ["run", "tools/interop", "apps/cli", "packages/cli"], { env }),
-);
+const file = given === undefined ? undefined : resolve(given);
+if (file !== undefined && !existsSync(file)) fail(`${file} does not exist.`);
+await prepare();
+const reports = new TestReports((line) => console.log(line));
+process.exit(reports.finish(testExecutable(reports, ["tools/interop", "apps/cli"], file)));

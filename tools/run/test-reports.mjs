@@ -29,14 +29,35 @@ export class TestReports {
   /** Counts and prints the reports that were written since the last call. */
   readNew() {
     for (const [directory, path] of this.#awaited) {
-      const report = readReport(path);
-      if (report === undefined) continue;
-      this.#awaited.delete(directory);
-      this.#add(directory, report);
+      if (this.read(directory, path)) this.#awaited.delete(directory);
     }
   }
 
-  #add(directory, report) {
+  /** Counts and prints one report. Returns false if it has not been written. */
+  read(title, path) {
+    const report = readReport(path);
+    if (report !== undefined) this.#add(title, report);
+    return report !== undefined;
+  }
+
+  /**
+   * Prints the totals, and returns the exit code.
+   * @param hasSucceeded - whether all commands succeeded, including those that run no tests.
+   */
+  finish(hasSucceeded) {
+    const { passed, skipped } = this.totals;
+    let failed = this.totals.failed || (hasSucceeded ? 0 : 1);
+    if (skipped > 0) {
+      this.#print(
+        `${skipped} tests were skipped: they run only under CI, or need something that is missing here (Linux, root, IPv6 or a program listed in .ci/run).`,
+      );
+      if (process.env.CI) failed += skipped;
+    }
+    this.#print(`${passed} passed, ${failed} failed`);
+    return failed === 0 && passed > 0 ? 0 : 1;
+  }
+
+  #add(title, report) {
     const passed = report.numPassedTests;
     // Count a test file that fails to load as a failure, although it reports no failed tests.
     const failed = report.numFailedTests || (report.success ? 0 : 1);
@@ -51,7 +72,7 @@ export class TestReports {
       skipped > 0 && `${skipped} skipped`,
       report.startTime < this.#startMs ? "unchanged" : `${seconds} s`,
     ];
-    this.#print(`${directory.padEnd(26)}${parts.filter(Boolean).join(", ")}`);
+    this.#print(`${title.padEnd(26)}${parts.filter(Boolean).join(", ")}`);
   }
 }
 

@@ -5,15 +5,19 @@
  * inputs. Extra arguments are passed to turbo: `npm test -- --force`,
  * `npm test -- --filter=@x/swim`. The last line is `N passed, N failed`; the exit code is 0 only if
  * nothing failed.
+ *
+ * `npm test -- --executable` then also builds the standalone binary and runs its core tests.
  */
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { statSync } from "node:fs";
 import { delimiter } from "node:path";
+import { CORE_PROGRAM_TESTS, testExecutable } from "./executable-suites.mjs";
 import { prepare, root, turboCommand } from "./prepare.mjs";
 import { TestReports } from "./test-reports.mjs";
 
 const isCi = Boolean(process.env.CI);
+const args = process.argv.slice(2);
 
 await prepare((line) => console.log(line));
 
@@ -45,7 +49,7 @@ const { words, env } = turboCommand(
     "--log-order=grouped",
     // Run one task at a time in CI, because the long tests are sensitive to CPU contention.
     ...(isCi ? ["--concurrency=1"] : []),
-    ...process.argv.slice(2),
+    ...args.filter((arg) => arg !== "--executable"),
   ],
   { TEST_BUILT: "1", TEST_MACHINE: machine },
 );
@@ -57,15 +61,6 @@ const [status] = await once(turbo, "close");
 clearInterval(watch);
 reports.readNew();
 
-const { passed, skipped } = reports.totals;
-let { failed } = reports.totals;
-// Count failures outside tests, such as lint or type errors. turbo has printed the details.
-if (status !== 0 && failed === 0) failed = 1;
-if (skipped > 0) {
-  console.log(
-    `${skipped} tests were skipped: they run only under CI, or need something that is missing here (Linux, root, IPv6 or a program listed in .ci/run).`,
-  );
-  if (isCi) failed += skipped;
-}
-console.log(`${passed} passed, ${failed} failed`);
-process.exit(failed === 0 && passed > 0 ? 0 : 1);
+const hasExecutableFailed =
+  args.includes("--executable") && !testExecutable(reports, CORE_PROGRAM_TESTS);
+process.exit(reports.finish(status === 0 && !hasExecutableFailed));

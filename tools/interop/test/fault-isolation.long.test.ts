@@ -81,8 +81,11 @@ describe.runIf(process.platform === "linux" && process.getuid?.() === 0)("an age
     // Keep opening connections to use up any descriptors that background tasks release.
     const latecomers = setInterval(() => sockets.push(call()), 50);
     onTestFinished(() => clearInterval(latecomers));
-    await agent.sees("Failed to collect process metrics: too many open files");
-    await agent.sees(/mDNS over ipv4: .*uv_interface_addresses/);
+    // On Bun, collecting these metrics does not fail without descriptors.
+    if (ours.executable === process.execPath) {
+      await agent.sees("Failed to collect process metrics: too many open files");
+    }
+    await agent.sees(/mDNS over ipv4: .*(uv_interface_addresses|getifaddrs)/);
     agent.signal("SIGUSR1");
     await client.userEvent("deploy", "", { coalesce: false });
     await agent.sees("Error invoking script 'true'");

@@ -52,7 +52,8 @@ describe("the HTTP server", () => {
 
   it.each([
     ["OPTIONS / HTTP/1.0", 200],
-    ["OPTIONS * HTTP/1.0", 200],
+    // Bun's HTTP parser rejects the target `*` before our code sees the request.
+    ["OPTIONS * HTTP/1.0", process.versions["bun"] === undefined ? 200 : 400],
     ["OPTIONS /healthz HTTP/1.0", 200],
     ["OPTIONS /readyz HTTP/1.0", 503],
     ["GET /healthz HTTP/1.0", 200],
@@ -182,7 +183,8 @@ describe("connections", () => {
     subscribe("http.server.request.start", count);
     onTestFinished(() => void unsubscribe("http.server.request.start", count));
 
-    const flood = talk(HEALTH.repeat(2_000));
+    // The stream makes the others wait. Bun would otherwise answer each before it parses the next.
+    const flood = talk(`GET /v1/events HTTP/1.1\r\n\r\n${HEALTH.repeat(2_000)}`);
 
     await expect.poll(flood.isClosed, soon).toBe(true);
     expect(parsedCount).toBeGreaterThan(0);
