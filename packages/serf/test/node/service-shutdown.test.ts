@@ -43,6 +43,20 @@ describe("stop()", () => {
     ]);
   });
 
+  it("lets a handler pass header pairs to writeHead during the drain", async () => {
+    const server = createServer();
+    const { network, stop, url } = await serve(server);
+    const stopped = stop();
+    const pending = fetch(url);
+    const [, response] = (await once(server, "request")) as [unknown, ServerResponse];
+
+    response.writeHead(200, [...new Headers({ etag: "v1" })]).end();
+
+    const { headers } = await pending;
+    expect([headers.get("etag"), headers.get("connection")]).toEqual(["v1", "close"]);
+    await network.until(stopped);
+  });
+
   it("sends GOAWAY, and lets an open HTTP/2 stream finish", async () => {
     const server = http2.createServer();
     const { network, stop, url } = await serve(server);
@@ -80,6 +94,24 @@ describe("withdrawService", () => {
     expect([serf.localMember.tags, serf.state, server.listening]).toEqual([{}, "alive", false]);
     await expect(withdrawService(serf, "green")).rejects.toThrow("has not announced");
   });
+
+  it.each(["withdrawn", "stopped"])(
+    "keeps draining a shared server for an instance that is %s later",
+    async (how) => {
+      const server = createServer((_, response) => response.end());
+      const { announce, network, serf, url } = await serve(server);
+      const stopGreen = await announce("green");
+
+      const blue = withdrawService(serf, "blue");
+      await network.advance(1_200);
+      const green = how === "stopped" ? stopGreen() : withdrawService(serf, "green");
+      await network.until(blue);
+
+      expect((await fetch(url)).headers.get("connection")).toBe("close");
+      await network.until(green);
+      expect(server.listening).toBe(false);
+    },
+  );
 
   it("spares an instance that takes over the ID during the drain", async () => {
     const server = createServer();

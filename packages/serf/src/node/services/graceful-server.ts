@@ -150,7 +150,11 @@ function keepUntilClosed<Item extends EventEmitter>(open: Set<Item>, item: Item)
 }
 
 function endKeepAlive(response: ServerResponse): void {
-  if (!response.headersSent) response.setHeader("Connection", "close");
+  if (response.headersSent) return;
+  // On Node, any `setHeader` call makes a later `writeHead` reject an array of header pairs.
+  const isNode = !("Bun" in globalThis || "Deno" in globalThis);
+  if (isNode && !response.hasHeader("Connection")) response.shouldKeepAlive = false;
+  else response.setHeader("Connection", "close");
 }
 
 /** Resolves after `delayMs` on the given clock. */

@@ -21,9 +21,12 @@ export class ServiceShutdown {
   readonly #services: ProgramServices;
   /** The instances that are not being withdrawn, by ID. */
   readonly #serving = new Map<string, StoppableInstance>();
+  /** The instances whose drain period is running. Clients may still connect to their servers. */
+  readonly #draining = new Set<StoppableInstance>();
   readonly #withdrawals = new Map<string, Promise<void>>();
   /** One promise per stopping service, which settles once the service has finished its requests. */
   readonly #finishing = new Set<Promise<void>>();
+  #isStopping = false;
   #closed: Promise<void> | undefined;
 
   private constructor(serf: StartedSerf) {
@@ -54,8 +57,9 @@ export class ServiceShutdown {
    * every other stopping service has finished too, because requests in progress may still use it.
    */
   async stop(instance: StoppableInstance): Promise<void> {
+    this.#isStopping = true;
     try {
-      await this.#track(this.#finish(instance, () => this.#services.drainForStop()));
+      await this.#track(this.#stop(instance));
     } finally {
       // A `Set` iterator also visits entries that are added during the loop, so this waits for
       // services that start stopping in the meantime too.
@@ -72,32 +76,40 @@ export class ServiceShutdown {
     await this.#withdrawals.get(id);
   }
 
-  async #withdraw(instance: StoppableInstance): Promise<void> {
-    const { gone, id, server } = instance;
-    const isShared = (): boolean =>
-      [...this.#serving.values()].some((each) => each.server === server);
+  async #stop(instance: StoppableInstance): Promise<void> {
+    const { finishMs, server } = instance;
+    server?.drain();
     try {
-      await this.#finish(instance, () => this.#services.drainInstance(id), isShared);
+      await this.#drain(instance, () => this.#services.drainForStop());
     } finally {
+      await server?.finish(this.#serf.clock, finishMs);
+    }
+  }
+
+  async #withdraw(instance: StoppableInstance): Promise<void> {
+    const { finishMs, gone, id, server } = instance;
+    const isUsedBy = (others: Iterable<StoppableInstance>): boolean =>
+      [...others].some((each) => each.server === server);
+    if (!isUsedBy(this.#serving.values())) server?.drain();
+    try {
+      await this.#drain(instance, () => this.#services.drainInstance(id));
+    } finally {
+      if (isUsedBy(this.#serving.values())) {
+        if (!this.#isStopping) server?.endDrain();
+      } else if (!isUsedBy(this.#draining)) await server?.finish(this.#serf.clock, finishMs);
       if (!gone.aborted && this.#serf.state === "alive") await this.#services.remove(id);
     }
   }
 
-  /** @param keepsServer - whether another instance still needs the server. */
-  async #finish(
-    { drainMs, finishMs, server }: StoppableInstance,
-    drain: () => Promise<void>,
-    keepsServer = (): boolean => false,
-  ): Promise<void> {
-    const { clock, state } = this.#serf;
-    if (!keepsServer()) server?.drain();
+  /** Announces a drain, and gives clients time to notice it. */
+  async #drain(instance: StoppableInstance, announce: () => Promise<void>): Promise<void> {
+    if (this.#serf.state !== "alive") return;
+    this.#draining.add(instance);
     try {
-      if (state !== "alive") return;
-      await drain();
-      await delay(clock, drainMs);
+      await announce();
+      await delay(this.#serf.clock, instance.drainMs);
     } finally {
-      if (keepsServer()) server?.endDrain();
-      else await server?.finish(clock, finishMs);
+      this.#draining.delete(instance);
     }
   }
 
