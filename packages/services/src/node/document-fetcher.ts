@@ -119,6 +119,9 @@ export class DocumentFetcher<Member extends TaggedMember> {
         if (this.#runningCount === CONCURRENCY_LIMIT) return;
         const attempts = this.#attemptsOf(missing);
         if (wantsNew !== (attempts.failureCount === 0)) continue;
+        // The backoff protects the announcing members, so it does not apply to the local agent.
+        if (!wantsNew && attempts.dueMs < Infinity && this.#shouldQueryLocalAgent(missing))
+          attempts.dueMs = nowMs;
         if (attempts.dueMs > nowMs) nextMs = Math.min(nextMs, attempts.dueMs);
         const member = attempts.dueMs > nowMs ? undefined : this.#sourceOf(missing);
         if (member !== undefined) void this.#attempt(missing, member, attempts);

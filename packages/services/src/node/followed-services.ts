@@ -1,4 +1,5 @@
 /** The live catalogue that `followServices` returns to applications. */
+import { setMaxListeners } from "node:events";
 import type {
   CatalogueChange,
   CatalogueView,
@@ -69,6 +70,8 @@ export function followedServices<Member extends TaggedMember>(
   source: FollowedSource,
 ): FollowedServices<Member> {
   const closing = new AbortController();
+  // Each consumer of `changes` adds a listener.
+  setMaxListeners(0, closing.signal);
   const close = async (): Promise<void> => {
     closing.abort();
     await source.close();
@@ -131,25 +134,36 @@ export function followedServices<Member extends TaggedMember>(
 function changesOf(catalogue: CatalogueView, closing: AbortSignal): AsyncIterable<CatalogueChange> {
   let pending: { services: Set<string>; members: Set<string> } | undefined;
   let wake = (): void => {};
-  const onClose = (): void => wake();
-  closing.addEventListener("abort", onClose);
+  let isEnded = false;
   const unsubscribe = catalogue.subscribe(({ services, members }) => {
     pending ??= { services: new Set(), members: new Set() };
     for (const name of services) pending.services.add(name);
     for (const name of members) pending.members.add(name);
     wake();
   });
-  return (async function* () {
-    try {
-      while (!closing.aborted) {
-        const change = pending;
-        pending = undefined;
-        if (change !== undefined) yield change;
-        else await new Promise<void>((resolve) => (wake = resolve));
-      }
-    } finally {
-      unsubscribe();
-      closing.removeEventListener("abort", onClose);
+  const end = (): void => {
+    isEnded = true;
+    unsubscribe();
+    closing.removeEventListener("abort", end);
+    wake();
+  };
+  closing.addEventListener("abort", end);
+  if (closing.aborted) end();
+  const changes = (async function* (): AsyncGenerator<CatalogueChange, void> {
+    while (!isEnded) {
+      const change = pending;
+      pending = undefined;
+      if (change !== undefined) yield change;
+      else await new Promise<void>((resolve) => (wake = resolve));
     }
   })();
+  // A generator queues these calls behind a pending `next`, which could wait forever.
+  for (const method of ["return", "throw"] as const) {
+    const original = changes[method].bind(changes);
+    changes[method] = (value: void | PromiseLike<void>) => {
+      end();
+      return original(value);
+    };
+  }
+  return changes;
 }

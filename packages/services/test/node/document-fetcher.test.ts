@@ -1,4 +1,5 @@
 import { documentAnswer } from "@x/services/internal";
+import { documentHash } from "@x/services/node";
 import { CatalogueReader } from "@x/services/node/internal";
 import { expect, it, onTestFinished } from "vitest";
 import { offering } from "../support/service-fixtures.ts";
@@ -44,3 +45,33 @@ it.each([
     expect(warnings.join()).toMatch(warning);
   },
 );
+
+it("does not stay busy during the backoff of a rejected document whose member fails", async () => {
+  const bytes = Buffer.from("not JSON");
+  const hash = documentHash(bytes);
+  const warnings: string[] = [];
+  let nowMs = 0;
+  const reader = new CatalogueReader({
+    clock: { nowMs: () => nowMs, startTimer: () => ({ cancel() {} }) },
+    tryConnection: undefined,
+    warn: (message) => void warnings.push(message),
+    isDirect: () => true,
+    ask: async (query) => ({
+      async *[Symbol.asyncIterator]() {
+        const payload = documentAnswer(query.payload, { hash, bytes }, 1_024);
+        if (payload && query.filterNodes.includes("peer"))
+          yield { kind: "response" as const, from: "peer", payload };
+      },
+      close() {},
+    }),
+  });
+  onTestFinished(() => reader.close());
+  const peer = { name: "peer", status: "alive", tags: { "serf.services": `${hash}:p` } };
+  reader.update({ self: "local", members: [peer] });
+  await reader.until(() => warnings.join().includes("rejected"), Infinity);
+
+  nowMs += 1_000;
+  reader.update({ members: [{ ...peer, status: "failed" }] });
+
+  await expect.poll(() => reader.isBusy).toBe(false);
+});

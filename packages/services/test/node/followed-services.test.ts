@@ -1,5 +1,5 @@
 import { followedServices } from "@x/services/node/internal";
-import { expect, it } from "vitest";
+import { expect, it, onTestFinished, vi } from "vitest";
 import { webCatalogue } from "../support/listed-services.ts";
 
 const SOURCE = { rtts: async () => [undefined, 9, 2], close: async () => {} };
@@ -25,4 +25,27 @@ it("merges changes for a slow consumer, and ends a pending read on close", async
   const pending = changes.next();
   await services.close();
   expect((await pending).done).toBe(true);
+});
+
+it.each([0, 1])("unsubscribes on return() with %i pending reads", async (length) => {
+  const catalogue = webCatalogue([{}]);
+  const unsubscribe = vi.fn<() => void>();
+  vi.spyOn(catalogue, "subscribe").mockReturnValue(unsubscribe);
+  const changes = followedServices(catalogue, SOURCE).changes()[Symbol.asyncIterator]();
+  const reads = Array.from({ length }, () => changes.next());
+
+  const results = await Promise.all([...reads, changes.return?.()]);
+
+  expect(results.every((result) => result?.done)).toBe(true);
+  expect(unsubscribe).toHaveBeenCalled();
+});
+
+it("allows many consumers of changes without a listener warning", () => {
+  const emitWarning = vi.spyOn(process, "emitWarning").mockReturnValue();
+  onTestFinished(() => emitWarning.mockRestore());
+  const services = followedServices(webCatalogue([]), SOURCE);
+
+  for (let count = 0; count < 20; count += 1) services.changes();
+
+  expect(emitWarning).not.toHaveBeenCalled();
 });
