@@ -5,7 +5,11 @@ import { clientOf, POST } from "../support/client-fixtures.ts";
 describe("hedging", () => {
   /** Starts a call whose attempts end only when the test says so, and fails its first member. */
   async function stranded({ init = {}, retries = 3, status = "failed", size = 2 } = {}) {
-    const attempts: { respond(status: number): Response; fail(): void; init: RequestInit }[] = [];
+    const attempts: {
+      respond(status: number): Response;
+      fail(code?: string): void;
+      init: RequestInit;
+    }[] = [];
     const fetch = (_: string, sent: RequestInit) =>
       new Promise<Response>((resolve, reject) => {
         const respond = (code: number) => {
@@ -13,7 +17,8 @@ describe("hedging", () => {
           resolve(response);
           return response;
         };
-        attempts.push({ respond, fail: () => reject(new Error("broken")), init: sent });
+        const fail = (code?: string) => reject(Object.assign(new Error("broken"), { code }));
+        attempts.push({ respond, fail, init: sent });
       });
     const servers = Array.from({ length: size }, (_, index) => ({ port: index + 1 }));
     const client = clientOf(servers, { fetch, retries });
@@ -80,6 +85,20 @@ describe("hedging", () => {
       expect((await stranded(options)).attempts).toHaveLength(1);
     },
   );
+
+  it("does not hedge or repeat the retry of a refused POST", async () => {
+    const { client, call, attempts } = await stranded({ init: POST, size: 3 });
+    attempts[0]?.fail("ECONNREFUSED");
+    await nextTurn();
+    for (const name of ["web-2", "web-3"]) {
+      client.setStatus(name, "failed");
+      await nextTurn();
+      client.setStatus(name, "alive");
+    }
+    attempts[1]?.fail("ECONNRESET");
+    await expect(call).rejects.toThrow("broken");
+    expect(attempts).toHaveLength(2);
+  });
 
   it("hedges an idempotent function, and then stops watching the catalogue", async () => {
     const client = clientOf([{ port: 1 }, { port: 2 }]);

@@ -24,6 +24,18 @@ describe("redirects", () => {
     }
   });
 
+  it("does not mistake a port that a custom fetch has rewritten for a redirect", async () => {
+    const { port } = await serve();
+    const client = clientOf([{ port: 1 }, { port: 2 }], {
+      fetch: (url, init) =>
+        fetch(`http://127.0.0.1:${url.endsWith(":1/") ? DEAD.port : port}/`, init),
+    });
+
+    for (let count = 0; count < 30; count += 1) await (await client.fetch("/")).text();
+
+    expect(await client.nextPort()).toBe(2);
+  });
+
   it("does not blame the instance if the target hangs", async () => {
     const target = await frozen();
     const first = await redirectingTo(target);

@@ -1,7 +1,7 @@
 /** An HTTP request as an operation of the retry loop: how to send it, and when a retry is safe. */
 import type { AttemptOutcome, TaggedMember } from "../../internal.ts";
 import { concernsOtherServer, errorOutcome, neverConnected } from "./connection-errors.ts";
-import { methodOf, redirectInit, redirectLocation } from "./redirect.ts";
+import { followsRedirects, methodOf, redirectInit, redirectLocation } from "./redirect.ts";
 import { copyRequest } from "./request-copy.ts";
 import type { Operation } from "./retry-loop.ts";
 import type { Exchange } from "./running-attempt.ts";
@@ -11,6 +11,12 @@ const SAFE_METHODS = new Set(["GET", "HEAD", "OPTIONS"]);
 const TOO_MANY_REQUESTS = 429;
 
 type Fetch = (url: string, init: RequestInit) => Promise<Response>;
+
+/**
+ * The `fetch` functions that have been seen to send a request to another origin than they were
+ * given. An unexpected address in their errors is no evidence of a redirect.
+ */
+const rewritingFetches = /* @__PURE__ */ new WeakSet<Fetch>();
 
 interface HttpRequest {
   /** The custom `fetch`, if there is one. */
@@ -45,8 +51,7 @@ export function httpOperation(request: HttpRequest): Operation<TaggedMember, Res
   // A custom `fetch` may add credentials to whichever URL it is given, and `integrity` would be
   // checked against the redirect's own body. An idempotent request then leaves redirects to `fetch`.
   const isLeftToFetch = isIdempotent && (fetch !== globalThis.fetch || Boolean(init.integrity));
-  const redirectsManually =
-    (init.redirect ?? "follow") === "follow" && isReplayable && !isLeftToFetch;
+  const redirectsManually = followsRedirects(init) && isReplayable && !isLeftToFetch;
   const prepared = { fetch, init, upload, isIdempotent, redirectsManually };
   return {
     mayHedge: isIdempotent && isReplayable,
@@ -75,12 +80,13 @@ class HttpExchange implements Exchange<Response> {
   outcomeOf(settled: PromiseSettledResult<Response>, hasTimedOut: boolean): AttemptOutcome {
     if (settled.status === "fulfilled" && !hasTimedOut) return this.#responseOutcome(settled.value);
     const error: unknown = settled.status === "rejected" ? settled.reason : undefined;
-    const { init, upload, redirectsManually } = this.#request;
+    const { fetch, init, upload, redirectsManually } = this.#request;
     if (this.#redirect === "cross-origin") return "failed-elsewhere";
     if (hasTimedOut) return "timeout";
     if (upload?.caused(error)) return "cancelled";
-    const mayHaveMoved = this.#redirect !== undefined || !redirectsManually;
-    if (mayHaveMoved && concernsOtherServer(error, this.#url)) return "failed-elsewhere";
+    const mayHaveMoved = redirectsManually ? this.#redirect !== undefined : followsRedirects(init);
+    if (mayHaveMoved && !rewritingFetches.has(fetch) && concernsOtherServer(error, this.#url))
+      return "failed-elsewhere";
     if (this.#redirect !== undefined) return "error";
     const outcome = errorOutcome(error);
     return outcome === "error" && !isValid(init) ? "cancelled" : outcome;
@@ -105,13 +111,19 @@ class HttpExchange implements Exchange<Response> {
   }
 
   #responseOutcome(response: Response): AttemptOutcome {
+    const { fetch, redirectsManually } = this.#request;
+    if (!redirectsManually && !response.redirected && !this.#isOwnOrigin(response.url))
+      rewritingFetches.add(fetch);
     const isFailure = response.status >= 500 || response.status === TOO_MANY_REQUESTS;
     if (!isFailure) return "success";
     return response.redirected && !this.#isOwnOrigin(response.url) ? "failed-elsewhere" : "error";
   }
 
   #isOwnOrigin(url: string): boolean {
-    return new URL(url, this.#url).origin === new URL(this.#url).origin;
+    if (url === this.#url) return true;
+    return (
+      URL.canParse(url, this.#url) && new URL(url, this.#url).origin === new URL(this.#url).origin
+    );
   }
 
   /**

@@ -40,3 +40,8 @@ export function redirectInit(
 export function methodOf({ method = "GET" }: RequestInit): string {
   return method.toUpperCase();
 }
+
+/** Whether a request asks for redirects to be followed. */
+export function followsRedirects({ redirect }: RequestInit): boolean {
+  return (redirect ?? "follow") === "follow";
+}
