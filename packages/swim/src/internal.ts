@@ -8,6 +8,7 @@ export { parseJoinAddress } from "./calls/parse-join-address.ts";
 export {
   type ArgumentKind,
   argumentKinds,
+  checkAllOptions,
   checkArgument,
   checkOptions,
   payloadBytes,

@@ -6,6 +6,7 @@ export type { Payload } from "@x/swim";
 export {
   type ArgumentKind,
   argumentKinds,
+  checkAllOptions,
   checkArgument,
   checkOptions,
   payloadBytes,

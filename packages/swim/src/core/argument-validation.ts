@@ -3,7 +3,7 @@
  * invalid argument throws a `TypeError` that includes its name and value.
  */
 import { decodeName, encodeName } from "../wire/utf8.ts";
-import { warnOfMisspelling } from "./unknown-option.ts";
+import { printWarning, warnOfMisspelling } from "./unknown-option.ts";
 
 /** The payload types that a caller can send. Text is sent as UTF-8. */
 export type Payload = string | Uint8Array;
@@ -81,6 +81,33 @@ export function checkOptions(
     if (kind === undefined) warnOfMisspelling(call, options as object, Object.keys(kinds));
     else if (value !== undefined) checkArgument(name, value, kind);
   }
+}
+
+/**
+ * Like `checkOptions`, but warns about every unknown option instead of only about likely typos.
+ *
+ * @internal
+ * @param unsupported - matches the unknown options that are too dangerous to ignore.
+ * @throws {TypeError} if an option has the wrong type or is unsupported.
+ */
+export function checkAllOptions(
+  call: string,
+  options: object,
+  kinds: Readonly<Record<string, ArgumentKind>>,
+  unsupported?: RegExp,
+): void {
+  checkArgument(`argument "options" of ${call}`, options, argumentKinds.record);
+  const entries = Object.entries(options).filter(([, value]) => value !== undefined);
+  const known = entries.filter(([name]) => Object.hasOwn(kinds, name));
+  checkOptions(call, Object.fromEntries(known), kinds);
+  const unknown = entries.flatMap(([name]) => (Object.hasOwn(kinds, name) ? [] : name));
+  if (unknown.length === 0) return;
+  const advice = `Supported options: ${Object.keys(kinds).join(", ")}`;
+  const rejected = unknown.filter((name) => unsupported?.test(name));
+  if (rejected.length > 0) {
+    throw new TypeError(`${call} does not support ${rejected.join(", ")}. ${advice}`);
+  }
+  printWarning(`${call} ignores ${unknown.join(", ")}. ${advice}`, "UNKNOWN_OPTION");
 }
 
 /**

@@ -125,7 +125,8 @@ function warn(call: string, name: string, meant: string, effect?: string): void 
   );
 }
 
-function printWarning(message: string, code: string): void {
+/** Emits a process warning, or logs it to the console in a browser. @internal */
+export function printWarning(message: string, code: string): void {
   const { process, console } = globalThis as Platform;
   if (process?.emitWarning) process.emitWarning(message, { code });
   else console?.warn(message);

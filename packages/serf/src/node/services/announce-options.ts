@@ -1,9 +1,13 @@
 /** The options of `announceService`. */
 import type { Server } from "node:net";
 import { type CheckState, isCheckState } from "@x/services/internal";
-import { type ArgumentKind, argumentKinds, checkArgument } from "../../core/arguments.ts";
+import {
+  type ArgumentKind,
+  argumentKinds,
+  checkAllOptions,
+  checkArgument,
+} from "../../core/arguments.ts";
 import type { Tags } from "../../member.ts";
-import { checkAllOptions } from "./unknown-options.ts";
 
 /**
  * A service definition with the same fields as in an agent's configuration, plus health check and

@@ -10,11 +10,10 @@ import {
 } from "@x/services/node/internal";
 import { guardedCallback, onResolved, systemClock } from "@x/swim/internal";
 import type { Clock } from "@x/swim/node";
-import { argumentKinds } from "../../core/arguments.ts";
+import { argumentKinds, checkAllOptions } from "../../core/arguments.ts";
 import type { Member } from "../../member.ts";
 import { type HasMember, unwrapMember } from "../unwrap-member.ts";
 import type { LocalSerf, RunningSerf } from "../running-serf.ts";
-import { checkAllOptions } from "./unknown-options.ts";
 import { documentSourceOf, MemberNewsFeed } from "./member-update-feed.ts";
 
 type Followed = RunningSerf &

@@ -2,6 +2,7 @@
 import {
   type ArgumentKind,
   argumentKinds,
+  checkAllOptions,
   checkArgument,
   checkOptions,
 } from "@x/swim/core/internal";
@@ -217,7 +218,7 @@ export function serviceClient<Member extends TaggedMember>(
 }
 
 function checkClientOptions(options: ServiceClientOptions): void {
-  const kinds = {
+  checkAllOptions("serviceClient", options, {
     attemptTimeoutMs: KINDS.timeout,
     retries: KINDS.count,
     preferTag: argumentKinds.text,
@@ -225,18 +226,7 @@ function checkClientOptions(options: ServiceClientOptions): void {
     fetch: argumentKinds.callback,
     log: argumentKinds.record,
     clock: argumentKinds.record,
-  };
-  checkArgument('argument "options" of serviceClient', options, argumentKinds.record);
-  const unknown: string[] = [];
-  for (const [name, value] of Object.entries(options)) {
-    if (Object.hasOwn(kinds, name)) checkOptions("serviceClient", { [name]: value }, kinds);
-    else if (value !== undefined) unknown.push(name);
-  }
-  if (unknown.length === 0) return;
-  process.emitWarning(
-    `serviceClient ignores ${unknown.join(", ")}. Supported options: ${Object.keys(kinds).join(", ")}`,
-    { code: "UNKNOWN_OPTION" },
-  );
+  });
 }
 
 function warnOfMissingTag(services: FollowedServices, tag: string): void {
