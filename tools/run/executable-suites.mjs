@@ -23,6 +23,7 @@ const UNIT_TESTS = [
   "packages/serf/test/node/files-on-disk.test.ts",
   "packages/serf/test/node/replace-file.test.ts",
   "packages/serf/test/node/special-file.test.ts",
+  "packages/services/test/balancer/reused-connection.test.ts",
   "packages/swim/test/node/create-udp-socket.test.ts",
   "packages/swim/test/node/socket-transport.test.ts",
   "packages/swim/test/node/tcp-listener.test.ts",

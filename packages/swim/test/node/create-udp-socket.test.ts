@@ -4,6 +4,7 @@ import { once } from "node:events";
 import { freePort, until } from "@x/test-support";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { createUdpSocket } from "../../src/node/transport/create-udp-socket.ts";
+import { UdpSocket } from "../../src/node/transport/udp-socket.ts";
 
 const HOST = "127.0.0.1";
 
@@ -35,6 +36,19 @@ describe("a UDP socket", () => {
     expect(error).toBeNull();
     await until("both datagrams arrive", () => received.length >= 2);
     expect(received.toSorted()).toEqual(["callback", "no callback"]);
+  });
+
+  it("reaches a live peer after a dead one, even if it is closed at once", async () => {
+    const sender = await UdpSocket.bind({ bindAddress: HOST, bindPort: 0 });
+    const [live, deadPort] = [await boundSocket(), await freePort()];
+    onTestFinished(() => void live.close());
+    const received = once(live, "message");
+
+    for (const port of [deadPort, live.address().port])
+      sender.send({ address: HOST, port }, Buffer.from("last"));
+    await sender.close();
+
+    expect(String((await received)[0])).toBe("last");
   });
 
   it("reports an error that retries do not cure", async () => {

@@ -47,6 +47,10 @@ export function httpOperation(request: HttpRequest): Operation<TaggedMember, Res
   const upload = watchUpload(init.body);
   if (upload !== undefined) init.body = upload.body;
   const isIdempotent = request.idempotent ?? SAFE_METHODS.has(methodOf(init));
+  // Bun repeats a request that fails on a reused connection, unless it is a POST or PATCH. If it
+  // then cannot connect, the request appears never to have been sent. Use a new connection instead.
+  if (process.versions["bun"] && !isIdempotent && !["POST", "PATCH"].includes(methodOf(init)))
+    init.keepalive = false;
   const isReplayable = !isStream(init.body);
   // A custom `fetch` may add credentials to whichever URL it is given, and `integrity` would be
   // checked against the redirect's own body. An idempotent request then leaves redirects to `fetch`.

@@ -31,6 +31,7 @@ function retryFailedSends(socket: Socket): void {
   // Retries run one at a time. Otherwise, those to the dead peer would make the others fail again.
   // Bun calls back on the next tick, so the queue holds only the sends of one event loop turn.
   const queue: FailedSend[] = [];
+  let firstAttemptCount = 0;
 
   function retryFirst(retryCount: number): void {
     const [first] = queue;
@@ -49,11 +50,21 @@ function retryFailedSends(socket: Socket): void {
     }
   }
 
+  // Finish this turn's retries first, so that a datagram sent just before `close` is not lost.
+  const close = socket.close.bind(socket);
+  socket.close = (callback): Socket => {
+    if (firstAttemptCount + queue.length === 0) return close(callback);
+    setImmediate(close, callback);
+    return socket;
+  };
+
   socket.send = (...args: unknown[]): void => {
     const callback = typeof args.at(-1) === "function" ? (args.pop() as SendCallback) : undefined;
     send(...args, (error: Error | null, byteCount?: number) => {
+      firstAttemptCount -= 1;
       if (!error) callback?.(error, byteCount);
       else if (queue.push({ args, callback }) === 1) retryFirst(1);
     });
+    firstAttemptCount += 1;
   };
 }
