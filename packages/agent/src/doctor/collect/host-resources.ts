@@ -9,6 +9,7 @@ import type { CompleteAgentConfig } from "../../config/agent-config.ts";
 import { certificateDates } from "../../formats/certificate-dates.ts";
 import { type WriterProcess, writeAccessError } from "../../config/write-access.ts";
 import type { Examination, Host } from "../facts/examination.ts";
+import { isReadOnlyContainerMount } from "./container-mount.ts";
 
 /** An agent's operating system process and its configuration. */
 export interface AgentProcess extends Pick<Host, "pid" | "userId" | "isLinux"> {
@@ -21,6 +22,8 @@ export interface AgentProcess extends Pick<Host, "pid" | "userId" | "isLinux"> {
 
 /** Linux's default size limit for the neighbour (ARP) table. */
 const DEFAULT_NEIGHBOUR_LIMIT = 1_024;
+const MOUNTED_KEYRING_NOTE =
+  "Saving key changes: the keyring file is on a read-only mount of this container. Rotate keys at its source, such as the Secret, instead of with serf keys.";
 
 /**
  * Records the UDP drop counters, so that drops during the examination can be measured.
@@ -39,7 +42,9 @@ export async function watchHost(
     const unchecked: string[] = [];
     const read = <Fact>(what: string, fact: Promise<Fact>): Promise<Fact | undefined> =>
       fact.catch((error: Error) => void unchecked.push(`${what}: ${error.message}.`));
-    const unwritable = (await read("The agent's files", findUnwritable(agent))) ?? [];
+    const files = (await read("The agent's files", findUnwritable(agent))) ?? [];
+    const unwritable = files.filter((file) => !file.isMountedKeyring).map(({ error }) => error);
+    if (unwritable.length < files.length) unchecked.push(MOUNTED_KEYRING_NOTE);
     const certificate = await read("The certificate", readCertificate(agent));
     const host = { isLinux, pid, userId, unwritable, certificate, unchecked };
     if (!isLinux) return host;
@@ -59,13 +64,26 @@ export async function watchHost(
   };
 }
 
-async function findUnwritable({ config, pid, writer }: AgentProcess): Promise<Host["unwritable"]> {
+interface UnwritableFile {
+  readonly error: Host["unwritable"][number];
+  /** Whether the file is a keyring that is read-only by design, such as a Kubernetes Secret. */
+  readonly isMountedKeyring: boolean;
+}
+
+async function findUnwritable(agent: AgentProcess): Promise<readonly UnwritableFile[]> {
+  const { config, isLinux, pid, writer } = agent;
   const directory = writer === undefined ? "" : await readlink(`/proc/${pid}/cwd`);
   const paths = [config.snapshotPath, config.tagsFile, config.keyringFile].filter(Boolean);
   const errors = paths.map(async (given) => {
     const path = resolve(directory, given);
     const error = await writeAccessError(path, writer);
-    return error === undefined ? [] : [{ ...error, path }];
+    if (error === undefined) return [];
+    const isMountedKeyring =
+      isLinux &&
+      given === config.keyringFile &&
+      (error.kind === "denied" || error.kind === "read-only") &&
+      (await isReadOnlyContainerMount(`/proc/${pid}`, error.place));
+    return [{ error: { ...error, path }, isMountedKeyring }];
   });
   return (await Promise.all(errors)).flat();
 }
