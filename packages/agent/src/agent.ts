@@ -395,6 +395,7 @@ export class Agent {
           ...searchingSerf(this.#serf),
           resolve: (text, signal) => resolveJoinAddress(text, { defaultPort, signal }),
         },
+        ready: this.#serf.ready,
         log: agentLines(log),
         onOutcomes: (outcomes) => this.#readiness.replaceOutcomes("retry_join", outcomes),
         onExhausted,

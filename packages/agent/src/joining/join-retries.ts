@@ -47,6 +47,7 @@ export interface JoinRetriesOptions {
     },
   ) => Promise<number>;
   readonly member: SearchingMember;
+  readonly ready: Promise<void>;
   readonly log: (level: LogLevel, text: string) => void;
   /** Receives the latest join outcome for each seed address. */
   readonly onOutcomes: (outcomes: Outcomes) => void;
@@ -103,7 +104,7 @@ export class JoinRetries {
    * @param first - the `retry_join` entries to try immediately.
    */
   #start(first: readonly string[]): void {
-    const { join, log, member, onExhausted } = this.#options;
+    const { join, log, member, onExhausted, ready } = this.#options;
     const { replayOnJoin, retryIntervalMs, retryJoin, retryJoinOnce } = this.#config;
     const attempts: InitialJoinAttempts = {
       readList: (signal) =>
@@ -133,6 +134,7 @@ export class JoinRetries {
     const keepsPolling = retryJoin.length > 0 && !retryJoinOnce;
     this.#poller = new SeedPoller({
       member,
+      ready,
       attempts: first.length > 0 ? attempts : undefined,
       readList: keepsPolling ? (signal) => readJoinList(retryJoin, { signal }) : undefined,
       outcomes: this.#outcomes,

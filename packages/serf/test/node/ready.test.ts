@@ -106,6 +106,41 @@ describe("a member's readiness", () => {
     expect(again.isReady).toBe(false);
   });
 
+  it.each([0, 12_000, 30_000])(
+    "resets the join backoff on timeout, and finds a seed that is listed %i ms later",
+    async (delayMs) => {
+      await using network = createTestNetwork();
+      await network.start({ name: "web-1" });
+      const retryJoin = (): string[] =>
+        network.clock.nowMs() > 200_000 + delayMs ? ["web-1"] : [];
+      const options = { retryJoin, readyTimeoutMs: 200_000, onRetryJoin: () => undefined };
+      const serf = await network.start({ name: "web-2", ...options });
+
+      await network.advance(200_000 + delayMs + 5_100);
+
+      expect(serf.member("web-1")?.status).toBe("alive");
+    },
+  );
+
+  it.each([
+    ["in a pod", "10.96.0.1", true],
+    ["nowhere else", undefined, false],
+  ])(
+    "suggests publishNotReadyAddresses for an unresolved seed %s",
+    async (_, host, isSuggested) => {
+      vi.stubEnv("KUBERNETES_SERVICE_HOST", host);
+      const warn = vi.spyOn(process, "emitWarning").mockReturnValue();
+      onTestFinished(() => void vi.unstubAllEnvs().restoreAllMocks());
+      await using network = createTestNetwork();
+      await network.start({ name: "web-1", retryJoin: "web-gossip" });
+
+      await network.advance(5_000);
+
+      const texts = warn.mock.calls.map(([text]) => String(text));
+      expect(texts.map((text) => text.includes("publishNotReadyAddresses"))).toEqual([isSuggested]);
+    },
+  );
+
   it("is rejected if the member is closed first", async () => {
     const serf = await createTestNetwork().start({ name: "web-1", retryJoin: "web-2" });
 

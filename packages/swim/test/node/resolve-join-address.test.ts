@@ -2,7 +2,7 @@ import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { until } from "@x/test-support";
-import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from "vitest";
 import { SwimError } from "../../src/errors.ts";
 import {
   resolveJoinAddress,
@@ -160,7 +160,16 @@ describe("resolveJoinAddress", () => {
     expect(targets[0]?.endpoint.port).toBe(5);
   });
 
+  it("suggests publishNotReadyAddresses when the lookup fails in a pod", async () => {
+    vi.stubEnv("KUBERNETES_SERVICE_HOST", "10.96.0.1");
+    onTestFinished(() => void vi.unstubAllEnvs());
+
+    await expect(resolveWith({ rcode: 3 }, "web.prod.svc")).rejects.toThrow("publishNotReadyAddresses");
+  });
+
   it("includes each resolver's error when the lookup fails", async () => {
+    vi.stubEnv("KUBERNETES_SERVICE_HOST", undefined);
+    onTestFinished(() => void vi.unstubAllEnvs());
     const error: unknown = await resolveWith({ rcode: 2 }, "nope.test").catch(
       (reason: unknown) => reason,
     );

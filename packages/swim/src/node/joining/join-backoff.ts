@@ -53,32 +53,62 @@ const ATTEMPTS_BEFORE_BACKOFF = 10;
 const MAX_BACKOFF_FACTOR = 8;
 
 /**
- * Returns the delay after `failureCount` consecutive failures. The first ten delays equal the
- * interval. Later delays double up to eight times the interval, with ±25% jitter so that members do
- * not retry in lockstep.
+ * The delays between consecutive failures. The first ten delays equal the interval. Later delays
+ * double up to eight times the interval, with ±25% jitter so that members do not retry in lockstep.
  */
-export function retryWaitMs(
-  failureCount: number,
-  intervalMs: number,
-  random: () => number,
-): number {
-  if (failureCount <= ATTEMPTS_BEFORE_BACKOFF) return intervalMs;
-  const factor = Math.min(MAX_BACKOFF_FACTOR, 2 ** (failureCount - ATTEMPTS_BEFORE_BACKOFF));
-  return intervalMs * factor * (0.75 + random() * 0.5);
+export class JoinBackoff {
+  readonly #timing: RetryTiming;
+  #failureCount = 0;
+  #endLongWait: (() => void) | undefined;
+
+  constructor(timing: RetryTiming) {
+    this.#timing = timing;
+  }
+
+  /** Counts a failure, and returns the delay before the next attempt. */
+  nextDelayMs(): number {
+    const { intervalMs, random } = this.#timing;
+    this.#failureCount += 1;
+    const exponent = this.#failureCount - ATTEMPTS_BEFORE_BACKOFF;
+    if (exponent <= 0) return intervalMs;
+    return intervalMs * Math.min(MAX_BACKOFF_FACTOR, 2 ** exponent) * (0.75 + random() * 0.5);
+  }
+
+  /** Sleeps for `ms`, or until the signal aborts. */
+  async wait(ms: number, signal: AbortSignal): Promise<void> {
+    if (signal.aborted) return;
+    const waiting = new AbortController();
+    const end = (): void => waiting.abort();
+    this.#endLongWait = ms > this.#timing.intervalMs ? end : undefined;
+    signal.addEventListener("abort", end);
+    // `wait` may reject on abort. Ignore that, because the callers check their signal.
+    await this.#timing.wait(ms, waiting.signal).catch(() => undefined);
+    signal.removeEventListener("abort", end);
+  }
+
+  /** Returns to the fixed interval, and ends the current wait if it is longer than that. */
+  reset(): void {
+    this.#failureCount = 0;
+    this.#endLongWait?.();
+  }
 }
 
 /** Resolves to true once the member has joined, or to false if it gives up or the signal aborts. */
-export async function joinWithBackoff(options: JoinAttemptsOptions): Promise<boolean> {
-  const { hasCompany, intervalMs, maxAttempts, onStep, random, signal } = options;
+export async function joinWithBackoff(
+  options: JoinAttemptsOptions,
+  backoff: JoinBackoff = new JoinBackoff(options),
+): Promise<boolean> {
+  const { hasCompany, maxAttempts, onStep, signal } = options;
   const { isDone = hasCompany } = options;
   let failureCount = 0;
-  for (let attemptCount = 1; !signal.aborted; attemptCount += 1) {
-    const waitMs = retryWaitMs(attemptCount, intervalMs, random);
+  while (!signal.aborted) {
+    let waitMs: number;
     try {
       onStep?.({ kind: "started" });
       const count = await options.join();
       onStep?.({ kind: "answered", count });
       if (isDone()) return true;
+      waitMs = backoff.nextDelayMs();
       onStep?.({ kind: "only-itself", waitMs });
     } catch (error) {
       // An abort is not a failed attempt. It means that another join has succeeded or that the
@@ -89,10 +119,10 @@ export async function joinWithBackoff(options: JoinAttemptsOptions): Promise<boo
         onStep?.({ kind: "exhausted", hasCompany: hasCompany() });
         return hasCompany();
       }
+      waitMs = backoff.nextDelayMs();
       onStep?.({ kind: "failed", error, waitMs });
     }
-    // `wait` may reject on abort. Ignore that, because the loop condition checks the signal.
-    await options.wait(waitMs, signal).catch(() => undefined);
+    await backoff.wait(waitMs, signal);
   }
   return false;
 }

@@ -6,6 +6,7 @@
  * the only seed, or times out. The timeout allows the first member of a cluster to start.
  */
 import { durationText } from "../../formatting/duration.ts";
+import { podLookupAdvice } from "../lookup/pod-lookup-advice.ts";
 import type { Clock } from "../runtime/clock.ts";
 import type { LongTimer } from "../runtime/long-timer.ts";
 import type { AddressOutcome } from "./address-outcome.ts";
@@ -118,10 +119,11 @@ export class ReadinessGate {
       ...(moreCount > 0 ? [`${moreCount} more`] : []),
     ];
     const limit = timeoutMs === Infinity ? "indefinitely" : `for ${durationText(timeoutMs)}`;
+    const advice = this.#seeds.some(({ kind }) => kind === "unresolved") ? podLookupAdvice() : "";
     process.emitWarning(
       "this member is not ready, because it has not found another member " +
         `(${listed.join("; ") || "no seed has responded"}). It waits ${limit}: check retryJoin, ` +
-        "or lower readyTimeoutMs if it runs alone",
+        `or lower readyTimeoutMs if it runs alone${advice}`,
       { code: "NOT_READY" },
     );
   }

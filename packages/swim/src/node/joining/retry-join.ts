@@ -112,7 +112,7 @@ export function hasRetryJoin({ retryJoin = [] }: RetryJoinOptions): boolean {
 
 /** The startup options that seed polling uses. */
 export interface RetryJoinSetup extends RetryJoinOptions, SrvLookupOptions {
-  readonly wait: Pick<ReadinessGate, "noteSeeds">;
+  readonly wait: Pick<ReadinessGate, "noteSeeds" | "ready">;
   readonly memberLog?: { handleJoin(outcomes: readonly AddressOutcome[]): void } | undefined;
 }
 
@@ -133,6 +133,7 @@ export function startRetryJoin(
     currentList({ ...options, retryJoin }, signal);
   return new SeedPoller({
     member: { ...member, resolve: joinResolver(transport, options.dnsConfigPath) },
+    ready: options.wait.ready,
     attempts: { readList, join, maxAttempts: 0 },
     readList,
     onOutcomes(outcomes) {

@@ -21,8 +21,8 @@ import { type AddressOutcome, unresolvedOutcome } from "./address-outcome.ts";
 import {
   type AttemptStep,
   type RetryTiming,
+  JoinBackoff,
   joinWithBackoff,
-  retryWaitMs,
 } from "./join-backoff.ts";
 import type { SeedListInfo } from "./seed-groups.ts";
 import { SeedTracker } from "./seed-tracker.ts";
@@ -93,6 +93,11 @@ export interface InitialJoinAttempts {
 export interface SeedPollerOptions extends RetryTiming {
   readonly member: SearchingMember;
   /**
+   * The member's readiness, which resets the backoff. Some seed lists, such as a Kubernetes Service,
+   * contain only ready members, so peers appear in them just after the ready timeout has expired.
+   */
+  readonly ready: Promise<void>;
+  /**
    * The settings for the initial join. If `undefined`, the poller skips that join and starts with
    * periodic polling.
    */
@@ -129,6 +134,7 @@ function lookupController(): AbortController {
 /** Joins and polls the seeds in the background, from construction until `stop` is called. */
 export class SeedPoller {
   readonly #options: SeedPollerOptions;
+  readonly #backoff: JoinBackoff;
   readonly #running = lookupController();
   /** Cancels the initial join attempts. It is `undefined` once they have finished. */
   #attempting: AbortController | undefined;
@@ -137,6 +143,12 @@ export class SeedPoller {
   constructor(options: SeedPollerOptions) {
     this.#options = options;
     this.#outcomes = options.outcomes ?? [];
+    this.#backoff = new JoinBackoff(options);
+    // `ready` rejects only when the member has closed.
+    options.ready.then(
+      () => this.#backoff.reset(),
+      () => this.stop(),
+    );
     void this.#run();
   }
 
@@ -159,16 +171,16 @@ export class SeedPoller {
   }
 
   async #run(): Promise<void> {
-    const { attempts, intervalMs, member, random, readList, wait } = this.#options;
+    const { attempts, member, random, readList } = this.#options;
     const { signal } = this.#running;
     if (attempts !== undefined && !(await this.#makeAttempts(attempts))) return;
     if (readList === undefined) return;
     const seeds = new SeedTracker(member.endpoint, this.#outcomes);
-    for (let aloneRounds = 0; ; seeds.nextRound()) {
-      await wait(retryWaitMs(aloneRounds, intervalMs, random), signal);
+    for (; ; seeds.nextRound()) {
+      if (this.#hasPeers()) this.#backoff.reset();
+      await this.#backoff.wait(this.#backoff.nextDelayMs(), signal);
       if (signal.aborted) return;
       if (random() * member.liveCount() < POLLERS_PER_ROUND) await this.#poll(readList, seeds);
-      aloneRounds = this.#hasPeers() ? 0 : aloneRounds + 1;
     }
   }
 
@@ -189,13 +201,10 @@ export class SeedPoller {
       return attempts.join(list, { signal, listed, onOutcomes });
     };
     const hasCompany = (): boolean => this.#hasPeers();
-    const hasJoined = await joinWithBackoff({
-      ...this.#options,
-      ...attempts,
-      join,
-      hasCompany,
-      signal,
-    });
+    const hasJoined = await joinWithBackoff(
+      { ...this.#options, ...attempts, join, hasCompany, signal },
+      this.#backoff,
+    );
     this.#attempting = undefined;
     return hasJoined || signal.aborted;
   }

@@ -10,6 +10,7 @@ import { SwimError } from "../../errors.ts";
 import type { JoinTarget } from "../../exchange/join.ts";
 import type { Endpoint } from "../../core/protocol-core.ts";
 import { lookupHost, malformedIpv4Advice } from "./host-lookup.ts";
+import { podLookupAdvice } from "./pod-lookup-advice.ts";
 import { DEFAULT_DNS_CONFIG_PATH, readFirstNameServer } from "./resolv-conf.ts";
 import { queryAddresses } from "./dns-query.ts";
 import { errorCode, isError } from "../runtime/error-inspection.ts";
@@ -100,7 +101,7 @@ async function resolveHost(
   const serverSuffix = server === undefined ? "" : ` on ${endpointText(server)}`;
   throw new SwimError(
     "unresolved-address",
-    `lookup ${host}${serverSuffix}: ${lastMessage(errors)}`,
+    `lookup ${host}${serverSuffix}: ${lastMessage(errors)}${podLookupAdvice()}`,
     {
       cause: new AggregateError(errors, "all resolvers failed"),
     },
