@@ -62,6 +62,8 @@ export async function validateListeners(
   for (const { field, address } of listeners) {
     await findings.check("foreign", field, async () => {
       const text = config[field].trim();
+      // Without IPv6, the HTTP servers fall back from `::` to `0.0.0.0`.
+      if (address === "::" && (field === "httpAddress" || field === "consulAddress")) return;
       if (text === defaultAgentConfig[field] || (address && (await isBindable(address)))) return;
       throw new Error(
         `'${text}' is not an address of this machine, so the agent would not start here`,

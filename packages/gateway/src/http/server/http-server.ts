@@ -1,6 +1,5 @@
 /** Starts an HTTP or HTTPS server with limits for its clients. */
 import { joinHostPort } from "@x/agent/formats";
-import { once } from "node:events";
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
 import { type AddressInfo, isIP, type Server as Listener, type Socket } from "node:net";
 import type { Server as TlsServer } from "node:tls";
@@ -13,6 +12,7 @@ import type { HttpLimits } from "../http-limits.ts";
 import { checkCertificateDates, type HttpSecrets, type TlsIdentity } from "../http-secrets.ts";
 import { HttpProblem } from "../problem-details.ts";
 import { LINGER_MS, rawProblem, sendResponse } from "./send-response.ts";
+import { listenOn } from "./listen-on.ts";
 import { CertificateReloader } from "./certificate-reloader.ts";
 import { SET_TOKEN_HINT, type Tokens } from "../token-auth.ts";
 
@@ -115,7 +115,7 @@ export async function serveHttp(
   const tlsServer = tls && createTlsServer(server, tls, gate.limits);
   const listener: Listener = tlsServer ?? server;
   listener.on("connection", (socket) => connections.of(socket));
-  await once(listener.listen(listen.port, listen.host), "listening");
+  await listenOn(listener, listen);
   listener.on("error", (error) => gate.log.logError(error.message));
   const certificate =
     tls &&
