@@ -47,6 +47,8 @@ one=$(podman run --detach --network none "$image" agent -node=one -bind=127.0.0.
 until_true "the agent responds" podman exec "$one" serf members
 [ "$(podman exec "$one" id -u)" != 0 ] || fail "it does not run as root"
 echo "ok: it does not run as root"
+until_true "an arbitrary UID in group 0 can write the data directory" \
+  podman exec --user 12345:0 "$one" touch /var/lib/serf/written
 
 two=$(podman run --detach --network "container:$one" "$image" agent -node=two -bind=127.0.0.1:7947 \
   -rpc-addr=127.0.0.1:7374 -join=127.0.0.1:7946)
