@@ -6,9 +6,11 @@ metadata:
   labels:
     app.kubernetes.io/name: serf
 data:
+  # With the long ready_timeout, a pod that cannot join its peers stays unready and stops a rollout.
   agent.json: |
     {
       "retry_interval": "2s",
+      "ready_timeout": "8760h",
       "leave_on_terminate": true
     }
 ---
@@ -28,6 +30,19 @@ spec:
   ports:
     - { name: gossip-tcp, port: 7946, protocol: TCP }
     - { name: gossip-udp, port: 7946, protocol: UDP }
+    - { name: http, port: 8373, protocol: TCP }
+---
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata:
+  name: serf
+  labels:
+    app.kubernetes.io/name: serf
+spec:
+  maxUnavailable: 1
+  selector:
+    matchLabels:
+      app.kubernetes.io/name: serf
 ---
 apiVersion: apps/v1
 kind: StatefulSet
@@ -51,8 +66,8 @@ spec:
       automountServiceAccountToken: false
       # A service called serf would inject environment variables that begin with SERF_.
       enableServiceLinks: false
-      # A graceful leave takes about a second, and times out after 13 seconds.
-      terminationGracePeriodSeconds: 15
+      # A graceful leave takes at most 13 s, and event handlers then get up to 10 s.
+      terminationGracePeriodSeconds: 30
       securityContext:
         runAsNonRoot: true
         runAsUser: 65532
@@ -68,11 +83,22 @@ spec:
             - -node=$(POD_NAME)
             # The brackets are for IPv6, and do no harm with IPv4.
             - -advertise=[$(POD_IP)]:7946
-            - -http-addr=[$(POD_IP)]:8373
+            # All IPv4 and IPv6 addresses. `kubectl port-forward` connects to loopback.
+            - -http-addr=[::]:8373
+            - -http-name=serf
+            - -http-name=serf.$(POD_NAMESPACE)
+            - -http-name=serf.$(POD_NAMESPACE).svc
+            - -http-name=serf.$(POD_NAMESPACE).svc.cluster.local
+            - -http-name=$(POD_NAME).serf
+            - -http-name=$(POD_NAME).serf.$(POD_NAMESPACE)
+            - -http-name=$(POD_NAME).serf.$(POD_NAMESPACE).svc
+            - -http-name=$(POD_NAME).serf.$(POD_NAMESPACE).svc.cluster.local
             - -retry-join=serf.$(POD_NAMESPACE).svc
             # The label prevents a merge if a pod of another Serf cluster reuses one of these IPs.
             - -label=serf.$(POD_NAMESPACE)
             - -config-file=/etc/serf/config/agent.json
+            # Optional *.json entries of the Secret, such as the one that enables the read token.
+            - -config-dir=/etc/serf/secret
             - -keyring-file=/etc/serf/secret/keyring
             - -rpc-auth-file=/etc/serf/secret/token
           env:
@@ -97,6 +123,7 @@ spec:
             periodSeconds: 2
           resources:
             requests: { cpu: 50m, memory: 96Mi }
+            limits: { memory: 256Mi }
           securityContext:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true

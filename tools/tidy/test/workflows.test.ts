@@ -18,8 +18,8 @@ const { scripts } = JSON.parse(readFileSync(join(root, "package.json"), "utf8"))
  * because the format check already validates it.
  */
 describe("workflows", () => {
-  it("consist of the CI, nightly and release workflows", () => {
-    expect(names).toEqual(["ci.yml", "nightly.yml", "release.yml"]);
+  it("consist of the CI, Kubernetes, nightly and release workflows", () => {
+    expect(names).toEqual(["ci.yml", "kubernetes.yml", "nightly.yml", "release.yml"]);
   });
 
   it.each(names)("%s declares permissions, pins actions and uses only existing scripts", (name) => {
