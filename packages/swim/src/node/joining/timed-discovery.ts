@@ -12,22 +12,27 @@ export function timedDiscovery<Result>(
   clock: Clock,
 ): (signal: AbortSignal) => Promise<Result> {
   let timeoutMs = FIRST_TIMEOUT_MS;
+  // Calls share a controller until one times out. Work that outlives its call, such as a watch, is
+  // then still aborted with the member, and no listener accumulates.
+  const controllers = new WeakMap<AbortSignal, AbortController>();
   return async (signal) => {
-    const call = new AbortController();
-    const aborted = new Promise<never>((_, reject) =>
-      call.signal.addEventListener("abort", () => reject(call.signal.reason)),
-    );
+    const last = controllers.get(signal);
+    if (last === undefined)
+      signal.addEventListener("abort", () => controllers.get(signal)?.abort(signal.reason));
+    const call = last?.signal.aborted === false ? last : new AbortController();
+    controllers.set(signal, call);
+    let abort = (): void => {};
+    const aborted = new Promise<never>((_, reject) => (abort = () => reject(call.signal.reason)));
     const timer = clock.startTimer(() => {
       call.abort(new Error(`the function timed out after ${durationText(timeoutMs)}`));
       timeoutMs = Math.min(2 * timeoutMs, MAX_TIMEOUT_MS);
     }, timeoutMs);
-    const abort = (): void => call.abort(signal.reason);
-    signal.addEventListener("abort", abort);
+    call.signal.addEventListener("abort", abort);
     try {
       return await Promise.race([aborted, find(call.signal)]);
     } finally {
       timer.cancel();
-      signal.removeEventListener("abort", abort);
+      call.signal.removeEventListener("abort", abort);
     }
   };
 }

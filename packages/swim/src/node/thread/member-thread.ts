@@ -84,8 +84,8 @@ export class MemberThread {
   readonly #heartbeat: NodeJS.Timeout | undefined;
   /** The last value that `read` returned for each property. */
   readonly #lastValues = new Map<string, unknown>();
-  /** The calls of remote functions that are in progress, by request ID. */
-  readonly #remoteCalls = new Map<number, AbortController>();
+  /** Aborts the calls of remote functions, and any work that they have left running. */
+  #remoteCalls = new AbortController();
   #lastId = 0;
   #ending: Promise<unknown> | undefined;
 
@@ -191,7 +191,7 @@ export class MemberThread {
   #end(cause: Error | undefined): Promise<unknown> {
     if (this.#ending !== undefined) return this.#ending;
     clearInterval(this.#heartbeat);
-    for (const call of this.#remoteCalls.values()) call.abort();
+    this.#remoteCalls.abort();
     this.#results.port1.close();
     // Deno emits `exit` from within `terminate`, which must not be mistaken for a failure.
     this.#worker.off("exit", this.#handleExit);
@@ -217,8 +217,9 @@ export class MemberThread {
   #receive(message: WorkerMessage): void {
     if (message.kind === "warning") return process.emitWarning(message.message, message.options);
     if (message.kind === "abort") {
-      this.#remoteCalls.get(message.requestId)?.abort();
-      return void this.#remoteCalls.delete(message.requestId);
+      this.#remoteCalls.abort();
+      this.#remoteCalls = new AbortController();
+      return;
     }
     const call = this.#running.get(message.id);
     if (call === undefined) return;
@@ -241,10 +242,8 @@ export class MemberThread {
   }
 
   async #runRemoteFunction(requestId: number, remoteFunction: RemoteFunction): Promise<void> {
-    const call = new AbortController();
-    this.#remoteCalls.set(requestId, call);
-    const result = await resultOf(async () => structuredClone(await remoteFunction(call.signal)));
-    this.#remoteCalls.delete(requestId);
+    const { signal } = this.#remoteCalls;
+    const result = await resultOf(async () => structuredClone(await remoteFunction(signal)));
     this.#post({ kind: "answer", requestId, result });
   }
 

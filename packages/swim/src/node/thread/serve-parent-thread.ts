@@ -53,11 +53,13 @@ export function serveParentThread(root: object): void {
   const callParent = async (id: number, option: string, signal?: AbortSignal): Promise<unknown> => {
     const requestId = (lastRequestId += 1);
     postToParent({ kind: "question", id, option, requestId });
-    signal?.addEventListener("abort", () => {
-      pendingRequests.get(requestId)?.({ error: serializeError(signal.reason) });
-      postToParent({ kind: "abort", requestId });
-    });
+    const abort = (): void => {
+      pendingRequests.get(requestId)?.({ error: serializeError(signal?.reason) });
+      postToParent({ kind: "abort" });
+    };
+    signal?.addEventListener("abort", abort);
     const result = await new Promise<Result>((resolve) => pendingRequests.set(requestId, resolve));
+    signal?.removeEventListener("abort", abort);
     pendingRequests.delete(requestId);
     if ("error" in result) throw deserializeError(result.error, {});
     return result.value;

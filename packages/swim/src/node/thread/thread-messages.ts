@@ -96,7 +96,7 @@ export type WorkerMessage =
       readonly requestId: number;
     }
   /** Aborts the signal of the function call that a `question` has started. */
-  | { readonly kind: "abort"; readonly requestId: number }
+  | { readonly kind: "abort" }
   /** Sent in place of dropped callback messages. The count is stored at `Backlog.droppedCount`. */
   | { readonly kind: "dropped"; readonly id: number; readonly option: string }
   | { readonly kind: "warning"; readonly message: string; readonly options: object | undefined };
