@@ -19,6 +19,7 @@ const UNIT_TESTS = [
   "packages/gateway/test/dns/dns-server.test.ts",
   "packages/gateway/test/http/http-server.test.ts",
   "packages/gateway/test/http/secrets.test.ts",
+  "packages/gateway/test/templates/shell-command.test.ts",
   "packages/gateway/test/templates/template-runner.test.ts",
   "packages/serf/test/node/files-on-disk.test.ts",
   "packages/serf/test/node/replace-file.test.ts",

@@ -6,8 +6,15 @@
  *
  * @packageDocumentation
  */
-import { type ChildProcess, execFile, spawn, type SpawnOptions } from "node:child_process";
+import {
+  type ChildProcess,
+  execFile,
+  type IOType,
+  spawn,
+  type SpawnOptions,
+} from "node:child_process";
 import type { Socket } from "node:net";
+import type { Readable } from "node:stream";
 import { startLongTimer } from "@x/swim/internal";
 import { findDescendants } from "./process-tree.ts";
 
@@ -33,11 +40,15 @@ export interface ShellOptions extends Pick<SpawnOptions, "cwd" | "env" | "stdio"
    * Windows, so read standard error as well. Default `false`.
    */
   readonly mergesOutput?: boolean;
+  /** The index of the `stdio` entry that receives the merged output. Default 1. */
+  readonly outputIndex?: 1 | 3;
 }
 
 /** Options for {@link runShell}. @internal */
 export interface ShellRun extends Pick<ShellOptions, "env" | "mergesOutput"> {
   readonly input?: Uint8Array;
+  /** Whether `heldOutputs` must be usable as another process's input. Needs `mergesOutput`. */
+  readonly handsOverOutput?: boolean;
   /**
    * The number of output bytes to keep. If standard error is not merged into the output, it has a
    * separate limit of the same size.
@@ -109,7 +120,12 @@ export async function runShell(command: string, run: ShellRun): Promise<ShellOut
   const { env, input, mergesOutput = false, signal } = run;
   const output = new OutputBuffer(run);
   const errorOutput = new OutputBuffer(run);
+  // Bun can pass a child's additional pipes to another process, but not its standard output.
+  const isBunOnPosix = process.versions["bun"] !== undefined && process.platform !== "win32";
+  const outputIndex = run.handsOverOutput && isBunOnPosix ? 3 : 1;
+  const outputs: IOType[] = outputIndex === 3 ? ["ignore", "pipe", "pipe"] : ["pipe", "pipe"];
   let child: ChildProcess | undefined;
+  let stdout: Readable | undefined;
   let failure: string | undefined;
   let error: string | undefined;
   let inputError: string | undefined;
@@ -118,23 +134,25 @@ export async function runShell(command: string, run: ShellRun): Promise<ShellOut
     child = startShell(command, {
       env,
       mergesOutput,
+      outputIndex,
       // Give the command its own process group if it can time out or be aborted, so that its
       // children can be killed with it.
       hasOwnGroup: run.timeoutMs > 0 || signal !== undefined,
-      stdio: [input === undefined ? "ignore" : "pipe", "pipe", "pipe"],
+      stdio: [input === undefined ? "ignore" : "pipe", ...outputs],
     });
-    for (const source of [child, child.stdout, child.stderr]) {
+    stdout = child.stdio?.[outputIndex] as Readable | undefined;
+    for (const source of [child, stdout, child.stderr]) {
       source?.on("error", ({ message }: Error) => (error ??= message));
     }
-    child.stdout?.on("data", output.add);
+    stdout?.on("data", output.add);
     child.stderr?.on("data", (mergesOutput ? output : errorOutput).add);
     child.stdin?.on("error", ({ message }) => (inputError = message)).end(input);
-    failure = (await waitForExit(child, run, output)) ?? error;
+    failure = (await waitForExit(child, stdout, run, output)) ?? error;
     if (child.exitCode !== 0) failure ??= run.exitText(child, errorOutput.bytes().toString());
   } catch (thrown) {
     failure = (thrown as Error).message;
   }
-  const { exitCode = null, stdout, stderr } = child ?? {};
+  const { exitCode = null, stderr } = child ?? {};
   const heldOutputs = [stdout, stderr].filter((each): each is Socket => each?.readable === true);
   for (const held of heldOutputs) held.unref();
   return {
@@ -153,6 +171,7 @@ export async function runShell(command: string, run: ShellRun): Promise<ShellOut
  */
 function waitForExit(
   child: ChildProcess,
+  stdout: Readable | undefined,
   run: ShellRun,
   output: OutputBuffer,
 ): Promise<string | undefined> {
@@ -182,12 +201,17 @@ function waitForExit(
       resolve(stopReason);
     }
     signal?.addEventListener("abort", onAbort);
-    child.stdout?.on("data", () => {
+    stdout?.on("data", () => {
       if (run.whenFull !== "stop" || output.totalBytes <= run.limitBytes) return;
       stop(`printed more than ${run.limitBytes} bytes`);
     });
     // A command that fails to start emits `close` but not `exit`, so `close` must end the wait too.
-    child.once("close", end).once("exit", () => {
+    child.once("close", () => {
+      // Bun emits `close` without waiting for additional pipes.
+      if (child.pid !== undefined && stdout?.readable) stdout.once("close", end);
+      else end();
+    });
+    child.once("exit", () => {
       if (leftovers === "wait" || isInGrace()) return;
       if (leftovers === "leave") disarm();
       afterLastOutput(output, run.lastOutputMs ?? 1_000, end);
@@ -239,7 +263,7 @@ class OutputBuffer {
  */
 export function startShell(
   command: string,
-  { hasOwnGroup = false, mergesOutput = false, ...options }: ShellOptions = {},
+  { hasOwnGroup = false, mergesOutput = false, outputIndex = 1, ...options }: ShellOptions = {},
   system: ShellSystem = process,
 ): ChildProcess {
   if (system.platform === "win32") {
@@ -251,7 +275,8 @@ export function startShell(
       windowsHide: true,
     });
   }
-  const args = mergesOutput ? ['exec /bin/sh -c "$0" 2>&1', command] : [command];
+  const redirection = outputIndex === 3 ? ">&3 2>&1 3>&-" : "2>&1";
+  const args = mergesOutput ? [`exec /bin/sh -c "$0" ${redirection}`, command] : [command];
   return spawn("/bin/sh", ["-c", ...args], { ...options, detached: hasOwnGroup });
 }
 

@@ -1,5 +1,5 @@
 /** Runs the shell commands that validate and reload rendered files. */
-import { Socket } from "node:net";
+import type { Socket } from "node:net";
 import { runShell, startShell } from "@x/agent/shell/internal";
 
 export const COMMAND_TIMEOUT_MS = 30_000;
@@ -35,6 +35,7 @@ export async function runCommand(
 ): Promise<CommandOutcome> {
   const { failure, heldOutputs, output } = await runShell(command, {
     mergesOutput: true,
+    handsOverOutput: true,
     limitBytes: OUTPUT_LIMIT_BYTES,
     whenFull: "keep-first",
     timeoutMs: COMMAND_TIMEOUT_MS,
@@ -67,7 +68,7 @@ function keepReading(output: Socket, onOutput: (text: string) => void): void {
   const follow = (stream: Socket): void => {
     stream.on("data", (chunk: Buffer) => onOutput(chunk.toString().trimEnd()));
     stream.on("error", () => stream.destroy());
-    stream.unref().resume();
+    stream.resume().unref();
   };
   // Windows has no SIGPIPE, so it needs no relay process.
   if (process.platform === "win32") return follow(output);
@@ -78,7 +79,7 @@ function keepReading(output: Socket, onOutput: (text: string) => void): void {
   relay.once("error", () => follow(output));
   relay.once("spawn", () => {
     output.destroy();
-    if (relay.stdout instanceof Socket) follow(relay.stdout);
+    follow(relay.stdout as Socket);
   });
   relay.unref();
 }
