@@ -79,6 +79,8 @@ const excludedFiles = ["**/node_modules/**", "**/dist/**", "**/*.types.test.ts"]
   excludedKinds.map((kind) => `**/*.${kind}.test.ts`),
   otherPackages.map((directory) => `${directory}/**`),
   process.platform === "win32" ? needsPosix : [],
+  // The standalone binary has no compile cache, and CI counts skipped tests as failures.
+  process.env["SERF_OURS"] ? ["apps/cli/test/compile-cache.long.test.ts"] : [],
 );
 
 const SOURCE = /(\/(?:packages\/[^/]+|tools\/simulator))\/src\/(.+)\.ts$/;

@@ -8,8 +8,6 @@ import { condaProgram } from "../../../tools/interop/src/conda-programs.ts";
 import { ourProgram } from "../../../tools/interop/src/programs.ts";
 
 const { words } = ourProgram();
-// The standalone binary, which runs without a script argument, has no compile cache.
-const hasCache = words.length > 0;
 const NODES = [process.execPath, condaProgram("node") ?? []].flat();
 const DAY_S = 86_400;
 const NOBODY = 65_534;
@@ -54,7 +52,7 @@ async function runAgent(
   await once(agent, "exit");
 }
 
-describe.runIf(hasCache && process.platform !== "win32")("the compile cache", () => {
+describe.runIf(process.platform !== "win32")("the compile cache", () => {
   it("is in a directory that only its owner can access", () => {
     const home = emptyHome();
     const [file = ""] = filesAfterCommand(home);
