@@ -82,11 +82,13 @@ echo "ok: a stop leaves the cluster"
 # A root-owned keyring, as left behind by a service that ran as root.
 serf keygen | sed 's/.*/["&"]/' >/etc/serf/keyring
 socket=unix:/run/serf/serf.sock
+# The second agent lacks the key, so do not wait long for a cluster.
+echo '{"ready_timeout": "1s"}' >/etc/serf/ready.json
 echo "{\"keyring_file\": \"/etc/serf/keyring\", \"rpc_addr\": \"$socket\"}" >"$config"
 systemctl start serf
 until_true "it listens on a Unix socket" serf members -rpc-addr="$socket"
 until_true "it warns of a keyring that it cannot write" logs "Move the file to /var/lib/serf"
 
 apt-get purge --yes serf-ts >/dev/null
-[ "$(ls /var/lib/serf)" = hello ] || fail "a purge removes its files, and only those"
+[ "$(ls /var/lib/serf)" = hello ] || fail "a purge removes its files, and only those: $(ls /var/lib/serf)"
 echo "ok: a purge removes its files, and only those"
