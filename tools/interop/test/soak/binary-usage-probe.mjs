@@ -8,11 +8,15 @@ const { fullGC, heapStats } = process.getBuiltinModule("bun:jsc");
 const SAMPLE_COUNT = 4;
 
 process.on("disconnect", () => process.exit(1));
-process.on("message", ({ id, argument }) => void measure(id, argument));
+process.on("message", ({ id, command, argument }) => {
+  if (command === "measure") void measure(id, argument);
+});
 
 async function measure(id, snapshotPath) {
   const result = { bytes: Infinity, bufferBytes: Infinity, descriptors: Infinity };
   for (let sample = 0; sample < SAMPLE_COUNT; sample += 1) {
+    // Discard compiled code, which counts as heap, and would hide a leak when it expires.
+    globalThis.Bun.shrink();
     await nextTurn();
     fullGC();
     const { heapSize, extraMemorySize } = heapStats();

@@ -22,8 +22,7 @@ export type Consumer = "ui" | "dns" | "render" | "application";
 const HOST = "127.0.0.1";
 const SERF = ourProgram();
 const APPLICATION: Program = {
-  name: "ours",
-  executable: process.execPath,
+  ...SERF,
   words: [join(import.meta.dirname, "application.mjs")],
 };
 const ENCRYPT_KEY = "5K9OtfP7efFrNKe5WCQvXvnaXJ5cWP0SvXiwe0kkjM4=";

@@ -32,8 +32,6 @@ const NODE_FLAGS = [
 ];
 const BINARY_VARIABLES = {
   BUN_OPTIONS: `--preload=${new URL("binary-usage-probe.mjs", import.meta.url).href}`,
-  // JavaScriptCore counts compiled code as part of the heap.
-  BUN_JSC_useJIT: "0",
 };
 const OUTPUT_LIMIT = 4_000;
 
@@ -50,8 +48,10 @@ export class MeasuredProcess {
     this.name = name;
     const isNode = program.executable === process.execPath;
     const flags = isNode ? NODE_FLAGS : [];
+    // With this variable, the binary runs a script instead of `serf`.
+    const script = program.words.length > 0 && { BUN_BE_BUN: "1" };
     const child = spawn(program.executable, [...flags, ...program.words, ...words], {
-      env: cleanEnvironment(isNode ? {} : BINARY_VARIABLES),
+      env: cleanEnvironment(isNode ? {} : { ...BINARY_VARIABLES, ...script }),
       stdio: ["pipe", "pipe", "pipe", "ipc"],
     });
     this.#child = child;
