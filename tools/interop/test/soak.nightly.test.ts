@@ -18,12 +18,14 @@ import { Deployment } from "./soak/deployment.ts";
 import type { Usage } from "./soak/measured-process.ts";
 import { libraryCall, type Operation, OPERATIONS } from "./soak/operations.ts";
 
+/** Without a leak, the standalone binary's heap still varies by up to 370 KB in either direction. */
+const NOISE_FACTOR = process.env["SERF_OURS"] ? 2 : 1;
 /**
  * How much a process may grow without being reported as leaking. Even a process without a leak
  * grows a little, because hash tables are resized, log buffers fill, and rare code paths run for
  * the first time.
  */
-const TOLERANCE = { bytes: 192 * 1_024, descriptors: 4 };
+const TOLERANCE = { bytes: NOISE_FACTOR * 192 * 1_024, descriptors: 4 };
 /**
  * How long to wait before a measurement if the operation sets no `retentionMs`. This leaves time
  * for delayed writes of state files to finish, and for briefly cached responses to expire.
@@ -116,7 +118,7 @@ describe.concurrent("long-running processes", { timeout: 1_800_000 }, () => {
   }
 
   it("are reported if they retain one small object per operation", async ({ expect }) => {
-    const leaks = await findLeaks(libraryCall("deliberate leak", "leak", 1_000));
+    const leaks = await findLeaks(libraryCall("deliberate leak", "leak", NOISE_FACTOR * 1_000));
 
     expect(leaks.map(({ name }) => name)).toEqual(["application"]);
   });
