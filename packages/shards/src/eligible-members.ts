@@ -30,6 +30,16 @@ export interface Selection<Member> {
   readonly minMembers?: number;
 }
 
+/** Whether the local member is eligible, apart from `minMembers`. */
+export function isLocalEligible<Member extends ListedMember>(
+  local: Member,
+  selection: Selection<Member>,
+): boolean {
+  // `@x/swim` has no `status`, and its `localMember` remains after it has left the member list.
+  if ("state" in local && local.state === "left") return false;
+  return eligibleMembers([local], { ...selection, minMembers: 1 }).length > 0;
+}
+
 /**
  * Returns the names of the eligible members. Members that are only suspected of having failed stay
  * eligible, because `@x/swim` still lists them and `@x/serf` reports them as alive.

@@ -3,7 +3,12 @@ import type { LocalSerf } from "@x/serf/node";
 import { argumentKinds, checkOptions } from "@x/swim/core/internal";
 import { type LongTimer, onResolved, systemClock } from "@x/swim/internal";
 import type { Clock } from "@x/swim/node";
-import { eligibleMembers, type ListedMember, type Selection } from "./eligible-members.ts";
+import {
+  eligibleMembers,
+  isLocalEligible,
+  type ListedMember,
+  type Selection,
+} from "./eligible-members.ts";
 import { Handover } from "./handover.ts";
 import { followMemberChanges } from "./member-changes.ts";
 import { PauseGuard } from "./pause-guard.ts";
@@ -93,8 +98,11 @@ export function followShards<Member extends ListedMember>(
   const { signal } = shards;
   let debounceTimer: LongTimer | undefined;
   let maxWaitTimer: LongTimer | undefined;
+  let resignTimer: LongTimer | undefined;
 
   const stopTimers = (): void => {
+    resignTimer?.cancel();
+    resignTimer = undefined;
     debounceTimer?.cancel();
     maxWaitTimer?.cancel();
     maxWaitTimer = undefined;
@@ -107,8 +115,18 @@ export function followShards<Member extends ListedMember>(
     const eligible = eligibleMembers(member.members, options);
     handover.observe(eligible);
     shards.update(eligible);
+    shards.recheck();
+  };
+  // Tasks stop without debouncing, so that they have the successor's debounce period to finish. The
+  // keys stay until `update`, because peers keep sending requests for them during that period.
+  const resignIfIneligible = (): void => {
+    resignTimer = undefined;
+    if (isLocalEligible(member.localMember, options)) return;
+    handover.resign();
+    shards.recheck();
   };
   const updateSoon = (): void => {
+    resignTimer ??= clock.startTimer(resignIfIneligible, 0);
     debounceTimer?.cancel();
     debounceTimer = clock.startTimer(update, settleMs);
     maxWaitTimer ??= clock.startTimer(update, MAX_DEBOUNCE_FACTOR * settleMs);

@@ -13,6 +13,7 @@ export class Handover {
   readonly #clock: Clock;
   readonly #periodMs: number;
   #eligible: readonly string[] = [];
+  #isEligible = false;
   #previous = new Ownership([]);
   #endMs = -Infinity;
 
@@ -25,15 +26,26 @@ export class Handover {
 
   /** Records the members that are eligible now. */
   observe(eligible: readonly string[]): void {
-    if (eligible.includes(this.#name) && !this.#eligible.includes(this.#name)) {
+    const wasEligible = this.#isEligible;
+    this.#isEligible = eligible.includes(this.#name);
+    if (this.#isEligible && !wasEligible) {
       this.#previous = new Ownership(eligible.filter((name) => name !== this.#name));
       this.#endMs = this.#clock.nowMs() + this.#periodMs;
     }
     this.#eligible = eligible;
   }
 
-  /** Returns how long the key's task must still wait, which is 0 if its previous owner is gone. */
+  /** Records that the local member is no longer eligible, so its return starts a new handover. */
+  resign(): void {
+    this.#isEligible = false;
+  }
+
+  /**
+   * Returns how long the key's task must still wait: 0 if its previous owner is gone, and `Infinity`
+   * while the local member is not eligible.
+   */
   remainingMs(key: string): number {
+    if (!this.#isEligible) return Infinity;
     const remainingMs = this.#endMs - this.#clock.nowMs();
     const previous = remainingMs > 0 ? this.#previous.owner(key) : undefined;
     return previous !== undefined && this.#eligible.includes(previous) ? remainingMs : 0;

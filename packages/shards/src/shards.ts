@@ -33,7 +33,7 @@ export interface Followed {
   /** How many milliseconds this member's view of the cluster may lag behind a peer's view. */
   readonly lagMs: number;
   readonly guard?: Pick<PauseGuard, "check" | "isHolding">;
-  /** Returns how long a key's previous owner may still be running its task. */
+  /** Returns how long a key's task must wait, or `Infinity` if this member must not run it. */
   readonly handoverMs?: (key: string) => number;
 }
 
@@ -153,6 +153,11 @@ export class Shards implements Disposable {
     if (this.signal.aborted || hasSameMembers(next, this.#ownership)) return;
     this.#lastChange = { before: this.#ownership, atMs: this.#followed?.clock.nowMs() ?? 0 };
     this.#ownership = next;
+    this.recheck();
+  }
+
+  /** Re-evaluates every pending wait. Call it when `handoverMs` has changed. @internal */
+  recheck(): void {
     for (const listener of this.#listeners) listener();
   }
 
@@ -168,7 +173,8 @@ export class Shards implements Disposable {
 
   /**
    * Runs a task each time this member becomes the owner of a key. The task's signal aborts when
-   * ownership is lost. A new task starts only after the previous task has finished.
+   * ownership is lost, or as soon as this member stops being eligible. A new task starts only after
+   * the previous task has finished.
    *
    * If the key's previous owner is still alive and eligible, as after this member's join, the task
    * first waits for that owner to notice the change. The wait is 1.25 s with the default `settleMs`.
@@ -185,19 +191,19 @@ export class Shards implements Disposable {
     checkArgument("task", task, argumentKinds.callback);
     checkOptions("whileOwner", options, { signal: argumentKinds.signal });
     const { signal } = options;
-    const isMine = (): boolean => this.isMine(key);
     const handoverMs = (): number => this.#followed?.handoverMs?.(key) ?? 0;
+    const mayRun = (): boolean => this.isMine(key) && handoverMs() < Infinity;
     for (;;) {
-      await this.#until(isMine, signal);
+      await this.#until(mayRun, signal);
       signal?.throwIfAborted();
       if (this.signal.aborted) return;
-      if (!isMine()) continue;
+      if (!mayRun()) continue;
       if (handoverMs() > 0) {
         await this.#untilWithin(() => handoverMs() === 0, Math.ceil(handoverMs()), signal);
         continue;
       }
       const run = new AbortController();
-      const lost = this.#until(() => !isMine(), signal, run);
+      const lost = this.#until(() => !mayRun(), signal, run);
       try {
         await task(run.signal);
         await lost;
@@ -215,7 +221,7 @@ export class Shards implements Disposable {
   close(): void {
     this.#ownership = NOBODY;
     this.#closing.abort();
-    for (const listener of this.#listeners) listener();
+    this.recheck();
   }
 
   [Symbol.dispose](): void {

@@ -178,6 +178,49 @@ describe("whileOwner", () => {
 
     expect(running).toHaveLength(KEYS.length);
   });
+
+  it.each([50, 240, 260, 5_000])(
+    "aborts its tasks before it releases their keys, and restarts them after a %i ms drain",
+    async (drainMs) => {
+      await using network = createTestNetwork({ latencyMs: 5 });
+      const [first, second] = await network.startCluster([FIRST, "web-2"]);
+      const [shards, mine, theirs] = [followShards(first), [] as string[], [] as string[]];
+      let overlapCount = 0;
+      const count = () => (overlapCount += mine.filter((key) => theirs.includes(key)).length);
+      work(shards, mine, count);
+      // This peer reacts sooner, as if its debounce period were about to reach its limit.
+      work(followShards(second, { settleMs: 20 }), theirs, count);
+      await network.advance(5_000);
+      const owned = new Set(mine);
+
+      void first.updateTags(startDrain());
+      await network.advance(1);
+      expect([mine, new Set(KEYS.filter((key) => shards.isMine(key)))]).toEqual([[], owned]);
+      await network.advance(drainMs);
+      void first.updateTags(endDrain());
+      await network.advance(5_000);
+
+      expect([overlapCount, new Set(mine), owned.size > 0]).toEqual([0, owned, true]);
+    },
+  );
+
+  it.each([
+    ["Serf", createTestNetwork],
+    ["SWIM", createSwimNetwork],
+  ])("aborts its tasks as soon as a %s member starts to leave", async (_, createNetwork) => {
+    await using network = createNetwork({ latencyMs: 5 });
+    const [first] = await network.startCluster([FIRST, "web-2"]);
+    const running: string[] = [];
+    work(followShards<{ name: string }>(first), running);
+    await network.advance(5_000);
+    expect(running).not.toEqual([]);
+
+    const left = first.leave();
+    await network.advance(1);
+
+    expect(running).toEqual([]);
+    await network.until<unknown>(left);
+  });
 });
 
 describe("followShards with SWIM", () => {
