@@ -22,6 +22,7 @@ it("queues at most 8 MiB of events for a slow script", () => {
 
   expect(lines).toEqual([
     "Script 'true' is too slow, dropping events for it (128 are waiting)",
+    "Script 'true' is still running: the agent is shutting down without it",
     "Script 'true' will miss 128 queued events: the agent is shutting down",
   ]);
 });

@@ -164,7 +164,9 @@ describe("resolveJoinAddress", () => {
     vi.stubEnv("KUBERNETES_SERVICE_HOST", "10.96.0.1");
     onTestFinished(() => void vi.unstubAllEnvs());
 
-    await expect(resolveWith({ rcode: 3 }, "web.prod.svc")).rejects.toThrow("publishNotReadyAddresses");
+    await expect(resolveWith({ rcode: 3 }, "web.prod.svc")).rejects.toThrow(
+      "publishNotReadyAddresses",
+    );
   });
 
   it("includes each resolver's error when the lookup fails", async () => {
