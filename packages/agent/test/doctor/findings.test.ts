@@ -477,6 +477,21 @@ describe("join diagnosis", () => {
     ]);
   });
 
+  it("does not advise changing a keyring on a container's read-only mount", () => {
+    const host = {
+      isLinux: true,
+      pid: 1,
+      userId: 1,
+      unwritable: [],
+      unchecked: [],
+      isKeyringMounted: true,
+    };
+
+    expect(brief({ paths: [], joinAttempts: [attempt("wrong-key")], host })).toEqual([
+      "other-key a: serf keys -list",
+    ]);
+  });
+
   it("advises removing the retired key from a keyring, on either side of a missed rotation", () => {
     const settings = { bind: "", advertise: "", keyringFile: "/etc/serf/keyring" };
     const rejected = { paths: [], joinAttempts: [attempt("wrong-key")] };

@@ -44,9 +44,10 @@ export async function watchHost(
       fact.catch((error: Error) => void unchecked.push(`${what}: ${error.message}.`));
     const files = (await read("The agent's files", findUnwritable(agent))) ?? [];
     const unwritable = files.filter((file) => !file.isMountedKeyring).map(({ error }) => error);
-    if (unwritable.length < files.length) unchecked.push(MOUNTED_KEYRING_NOTE);
+    const isKeyringMounted = unwritable.length < files.length;
+    if (isKeyringMounted) unchecked.push(MOUNTED_KEYRING_NOTE);
     const certificate = await read("The certificate", readCertificate(agent));
-    const host = { isLinux, pid, userId, unwritable, certificate, unchecked };
+    const host = { isLinux, pid, userId, unwritable, isKeyringMounted, certificate, unchecked };
     if (!isLinux) return host;
     const drops = (await read("Packets dropped by the kernel", readUdpDrops(pid)))?.get(self.port);
     const name = `net.${self.address.includes(":") ? "ipv6" : "ipv4"}.neigh.default.gc_thresh3`;

@@ -94,6 +94,8 @@ export interface Host {
   readonly pid: number;
   readonly userId: number;
   readonly unwritable: readonly (WriteAccessError & { readonly path: string })[];
+  /** Whether the keyring file is on a read-only mount of a container. */
+  readonly isKeyringMounted?: boolean;
   /** The certificate in `http_cert_file`. */
   readonly certificate?: (CertificateDates & { readonly path: string }) | undefined;
   readonly openFiles?: { readonly count: number; readonly limit: number } | undefined;

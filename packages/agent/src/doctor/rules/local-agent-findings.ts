@@ -110,6 +110,11 @@ function rejectionFinding(examination: Examination, serf: AgentCommand): Finding
       ? "This agent does not have the encryption key of the cluster."
       : "The cluster is encrypted, and this agent has no key.";
     const evidence = `This agent cannot decrypt the responses from ${names}.`;
+    if (examination.host?.isKeyringMounted) {
+      const next =
+        "on a member of the cluster. Put its keys in the source of the keyring file, such as the Secret, and restart this container";
+      return { kind: "other-key", member, problem, evidence, fix: remedy("serf keys -list", next) };
+    }
     const command = settings?.keyringFile ? installKey(serf) : restartWith("-encrypt=KEY");
     const cleanup = settings?.keyringFile ? `. ${removeOldKeyAdvice(serf)}` : "";
     const comment = `here. To get the KEY, run 'serf keys -list' on a member of the cluster${cleanup}`;
