@@ -9,7 +9,8 @@ import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 
 const root = fileURLToPath(new URL("../../../", import.meta.url));
-const BASH_FLAGS = ["-euo", "pipefail", "-c"];
+// Without `--norc`, bash may read its startup files if its standard input is a socket.
+const BASH_FLAGS = ["--norc", "-euo", "pipefail", "-c"];
 const SCRIPT_TIMEOUT_S = 400;
 
 /** Returns the first shell block in a section of the manual. */
