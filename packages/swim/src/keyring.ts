@@ -67,8 +67,12 @@ export class Keyring {
       }
       return keyring;
     }
-    keyring.add(primary);
-    for (const key of keys) keyring.add(key);
+    const distinct = new Map<string, Uint8Array>();
+    for (const key of [primary, ...keys]) {
+      checkKeySize(key);
+      distinct.set(key.join(), Uint8Array.from(key));
+    }
+    keyring.#keys = [...distinct.values()];
     return keyring;
   }
 

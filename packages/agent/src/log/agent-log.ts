@@ -8,6 +8,7 @@
  * Source: agent specification §3 (gated output), §4; RPC specification §7 (ring buffer of recent
  * lines).
  */
+import { shortened } from "@x/swim/formatting/internal";
 import { formatLogJson, formatLogLine, type LogComponent, type LogRecord } from "./log-line.ts";
 import { isLevelEnabled, type LogLevel } from "./log-level.ts";
 import { type LogEntry, LogRing } from "./log-ring-buffer.ts";
@@ -39,6 +40,9 @@ export interface AgentLogOptions {
  * The maximum number of lines buffered during startup. Beyond that, the oldest lines are dropped.
  */
 export const GATED_LINE_LIMIT = 10_000;
+
+/** The maximum length of a message, which may quote a client's request. */
+const MESSAGE_LENGTH_LIMIT = 32_768;
 
 /** The log of one agent. */
 export class AgentLog {
@@ -123,7 +127,9 @@ class LazyRecord implements LogRecord, LogEntry {
     this.time = time;
     this.level = level;
     this.component = component;
-    this.#text = text;
+    // Copy a truncated message, because a substring keeps the whole string in memory.
+    const isTooLong = typeof text === "string" && text.length > MESSAGE_LENGTH_LIMIT;
+    this.#text = isTooLong ? structuredClone(shortened(text, MESSAGE_LENGTH_LIMIT)) : text;
   }
 
   get text(): string {

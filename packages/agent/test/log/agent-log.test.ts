@@ -17,6 +17,16 @@ function terminalLog(format: "text" | "json" = "text"): { log: AgentLog; shown: 
 }
 
 describe("AgentLog (agent specification §3, §4)", () => {
+  it("truncates a very long message, and gives its length", () => {
+    const { log } = terminalLog();
+
+    log.log("INFO", "agent", "x".repeat(1_000_000));
+
+    const [entry] = log.ring.entries();
+    expect(entry?.line.length).toBeLessThan(40_000);
+    expect(entry?.line).toContain("1000000");
+  });
+
   it("formats a line only if it is read", () => {
     const { log } = terminalLog();
     let formatCount = 0;

@@ -64,6 +64,26 @@ export const texts: z.ZodType<Record<string, string>, Record<string, string>> = 
   z.string(),
 );
 
+/** A list of strings in a request, with the same limit as over RPC. */
+export const requestList: z.ZodArray<z.ZodString> = z.array(z.string()).max(16_384);
+
+/**
+ * A map of strings in a request. It is validated in place, because `z.record` drops a key named
+ * `__proto__`, which is a valid tag name.
+ */
+export const requestTexts: typeof texts = z
+  .any()
+  .superRefine((given: unknown, context) => {
+    if (typeof given !== "object" || given === null || Array.isArray(given)) {
+      return context.addIssue({ code: "invalid_type", expected: "record" });
+    }
+    for (const [key, input] of Object.entries(given)) {
+      if (typeof input === "string") continue;
+      context.addIssue({ code: "invalid_type", expected: "string", input, path: [key] });
+    }
+  })
+  .meta({ type: "object", additionalProperties: { type: "string" } });
+
 /** A member, as in `serf members -format=json`. */
 export const memberSchema: z.ZodType = z.object({
   name: z.string(),

@@ -199,6 +199,23 @@ describe("write requests", () => {
     expect(agent.calls).toEqual([call]);
   });
 
+  it("keeps a tag named __proto__, and validates its value", async () => {
+    const tags = { ["__proto__"]: "x" };
+
+    await api.ask("PATCH", "/v1/tags", { set: tags });
+    const invalid = await api.ask("POST", "/v1/queries", { name: "q", tags: { ["__proto__"]: 1 } });
+
+    expect(JSON.stringify(agent.calls)).toContain('"set":{"__proto__":"x"}');
+    expect(invalid.text).toContain("body.tags.__proto__: Invalid input: expected string");
+  });
+
+  it("rejects a filter with too many names", async () => {
+    const nodes = Array.from({ length: 16_385 }, () => "");
+
+    expect((await api.ask("POST", "/v1/queries", { name: "q", nodes })).status).toBe(400);
+    expect(agent.calls).toEqual([]);
+  });
+
   it("joins each address separately, and reports the reason for each failure", async () => {
     const some = await api.ask("POST", "/v1/join", {
       addresses: ["good:1", "bad:2"],

@@ -44,6 +44,14 @@ const WAITING_LIMIT = 64;
  */
 const KEY_LIST_BYTES_LIMIT = 65_536;
 
+/**
+ * The number of keys at which installing another one fails. Every key is tried on each packet that
+ * cannot be decrypted, and all keys must fit in a list.
+ *
+ * Deviation: HashiCorp Serf has no limit.
+ */
+const KEY_LIMIT = 1_024;
+
 const NO_KEY = new Uint8Array(0);
 
 /** HashiCorp Serf's error message for each keyring error code. Source: RPC specification, keys. */
@@ -176,6 +184,9 @@ function applyKeyOperation(
   operation: Exclude<KeyOperation, "list">,
   key: Uint8Array,
 ): string | undefined {
+  if (operation === "install" && ring.keys.length >= KEY_LIMIT && !ring.has(key)) {
+    return `the keyring is limited to ${KEY_LIMIT} keys: remove unused keys first`;
+  }
   try {
     if (operation === "install") ring.add(key);
     else if (operation === "use") ring.use(key);

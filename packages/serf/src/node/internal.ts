@@ -5,7 +5,13 @@
  * @packageDocumentation
  */
 export { errnoText } from "./errno-text.ts";
-export { JsonError, type JsonValue, readFirstJson, readJson } from "./json-reader.ts";
+export {
+  JsonError,
+  type JsonValue,
+  readFirstJson,
+  readJson,
+  readLimitedJson,
+} from "./json-reader.ts";
 export { parseKeyringFile } from "./keyring-file.ts";
 export { readTextFile } from "./read-text-file.ts";
 export { removeFile, replaceFile } from "./replace-file.ts";

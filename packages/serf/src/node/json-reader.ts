@@ -39,7 +39,12 @@ const UNESCAPED_CHARACTERS = /[^"\\\u0000-\u001f]*/y;
  *   and column.
  */
 export function readJson(text: string): JsonValue {
-  const reader = new JsonReader(text, "unexpected end of JSON input");
+  return readLimitedJson(text, Infinity);
+}
+
+/** Like `readJson`, but also throws if an array or object has more than `entryLimit` entries. */
+export function readLimitedJson(text: string, entryLimit: number): JsonValue {
+  const reader = new JsonReader(text, "unexpected end of JSON input", entryLimit);
   const value = reader.readValue();
   if (!reader.skipToEnd()) throw reader.unexpected("after top-level value");
   return value;
@@ -56,7 +61,7 @@ export function readJson(text: string): JsonValue {
  * readFirstJson('{"a": 1} and the rest'); // => { a: 1 }
  */
 export function readFirstJson(text: string, onRepeatedKey?: (key: string) => void): JsonValue {
-  const reader = new JsonReader(text, "unexpected EOF", onRepeatedKey);
+  const reader = new JsonReader(text, "unexpected EOF", Infinity, onRepeatedKey);
   if (reader.skipToEnd()) throw new JsonError("EOF");
   return reader.readValue();
 }
@@ -64,13 +69,20 @@ export function readFirstJson(text: string, onRepeatedKey?: (key: string) => voi
 class JsonReader {
   readonly #text: string;
   readonly #truncatedMessage: string;
+  readonly #entryLimit: number;
   readonly #onRepeatedKey: ((key: string) => void) | undefined;
   #position = 0;
 
   /** @param truncatedMessage - the error message for truncated input. */
-  constructor(text: string, truncatedMessage: string, onRepeatedKey?: (key: string) => void) {
+  constructor(
+    text: string,
+    truncatedMessage: string,
+    entryLimit: number,
+    onRepeatedKey?: (key: string) => void,
+  ) {
     this.#text = text.startsWith("\ufeff") ? text.slice(1) : text;
     this.#truncatedMessage = truncatedMessage;
+    this.#entryLimit = entryLimit;
     this.#onRepeatedKey = onRepeatedKey;
   }
 
@@ -109,6 +121,7 @@ class JsonReader {
   #skipObject(depth: number): void {
     if (this.#takeAfterSpace("}")) return;
     const keys = new Set<string>();
+    let count = 0;
     do {
       const key = this.#readKey();
       if (keys.has(key)) this.#onRepeatedKey?.(key);
@@ -116,7 +129,7 @@ class JsonReader {
       this.#take(SPACE);
       this.#expect(":", "after object key");
       this.#skipValue(depth + 1);
-    } while (this.#takeAfterSpace(","));
+    } while (this.#hasEntryAfter((count += 1)));
     this.#expect("}", "after object key:value pair");
   }
 
@@ -130,9 +143,17 @@ class JsonReader {
 
   #skipArray(depth: number): void {
     if (this.#takeAfterSpace("]")) return;
+    let count = 0;
     do this.#skipValue(depth + 1);
-    while (this.#takeAfterSpace(","));
+    while (this.#hasEntryAfter((count += 1)));
     this.#expect("]", "after array element");
+  }
+
+  /** Consumes the comma that follows the first `count` entries, if there is one. */
+  #hasEntryAfter(count: number): boolean {
+    if (!this.#takeAfterSpace(",")) return false;
+    if (count < this.#entryLimit) return true;
+    throw this.#syntaxError(`more than ${this.#entryLimit} entries in an array or object`);
   }
 
   #skipString(): void {

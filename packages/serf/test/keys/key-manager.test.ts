@@ -68,6 +68,21 @@ class KeyHarness {
 }
 
 describe("KeyManager (Serf specification §12)", () => {
+  it("refuses to install a key in a full keyring", () => {
+    const harness = new KeyHarness();
+    for (let index = 1; index < 1_024; index += 1) {
+      harness.keyring.add(new Uint8Array(Uint32Array.of(index, 0, 0, 0).buffer));
+    }
+
+    harness.keys.install(TEXT, {}, 0, harness.settled);
+    harness.parts.advance(0);
+
+    expect(harness.keyring.has(OTHER)).toBe(false);
+    expect(harness.parts.reported("key-operation")).toMatchObject([
+      { failure: expect.stringContaining("limited to 1024 keys") },
+    ]);
+  });
+
   it("installs a key on every member, and completes when all have responded", () => {
     const harness = new KeyHarness();
 

@@ -279,7 +279,7 @@ function readHttp(fields: FieldReader, defaults: CheckDefaults): HttpProbe | und
   const isAbsoluteUrl = (text: string): boolean =>
     /^https?:\/\//i.test(text) && URL.canParse(withHost(text, "localhost"));
   if (url?.startsWith("/") === false && !isAbsoluteUrl(url)) {
-    const advice = /\[[^\]]*%/.test(url)
+    const advice = /\[[^[\]]*%/.test(url)
       ? "an IPv6 address in a URL cannot have a zone; use a tcp or script check"
       : "it must start with http://, https:// or /";
     fields.addError(`'http' is not a valid URL: ${advice}`);

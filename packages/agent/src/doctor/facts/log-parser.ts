@@ -134,7 +134,8 @@ export function loggedJoinAttempts(log: readonly LogLine[]): readonly AddressOut
   const last = log.findLast(({ text }) =>
     /^\[(?:WARN|INFO)\] agent: Join (?:failed|completed)/.test(text),
   );
-  const failures = last?.text.matchAll(/^\s*\* (Failed to (?:join|resolve) (\S+): (.*))$/gm) ?? [];
+  const failures =
+    last?.text.matchAll(/^[ \t]*\* (Failed to (?:join|resolve) (\S+): (.*))$/gm) ?? [];
   return [...failures].map(([, failure = "", text = "", message = ""]) => {
     const kind = FAILURE_KINDS.find(([pattern]) => pattern.test(failure))?.[1] ?? "failed";
     return { text, address: "", kind, message };

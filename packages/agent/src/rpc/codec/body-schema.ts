@@ -9,6 +9,7 @@ import {
   signed64,
   unsigned64,
 } from "@x/swim/wire/internal";
+import { REQUEST_LIST_LIMIT } from "./frame-codec.ts";
 import { bin, nullable, str, textMap } from "./rpc-values.ts";
 
 /** Maps each schema type name to its TypeScript type. */
@@ -136,9 +137,16 @@ const codecs: { readonly [Type in keyof Types]: Format<Types[Type]> } = {
   missingMembers: listOf(recordOf(missingMemberFields, primitiveCodecs)),
 };
 
+/** The codecs for requests, which limit every list and map. */
+export const requestCodecs: typeof codecs = {
+  ...codecs,
+  texts: list(str, REQUEST_LIST_LIMIT, "entries"),
+  textMap: textMap(str, REQUEST_LIST_LIMIT),
+};
+
 /**
- * Builds an array codec. It needs no limit on the number of items, because `frame-codec.ts` limits
- * the size of the whole value.
+ * Builds an array codec for a response. It needs no limit on the number of items, because
+ * `frame-codec.ts` limits the size of the whole value.
  */
 function listOf<Item>(item: Format<Item>): Format<readonly Item[]> {
   return list(item, Infinity, "items");
@@ -154,7 +162,7 @@ function recordOf<Named extends Fields>(
 }
 
 /** Builds the codec for a schema, or returns `null` if there is no body. */
-export function codecOf(body: BodySchema): Format<unknown> | null {
-  if (typeof body === "string") return codecs[body];
-  return body === null ? null : recordOf(body, codecs);
+export function codecOf(body: BodySchema, types: typeof codecs = codecs): Format<unknown> | null {
+  if (typeof body === "string") return types[body];
+  return body === null ? null : recordOf(body, types);
 }

@@ -18,6 +18,9 @@ export interface FrameLimits {
 /** The size limit for a request: 1 MiB. Source: RPC specification §15. */
 export const requestLimits: FrameLimits = { valueBytesLimit: 1 << 20 };
 
+/** The maximum number of entries in a list or map of a request. */
+export const REQUEST_LIST_LIMIT = 16_384;
+
 /**
  * The size limit for a response: 64 MiB, because a large cluster's member list is a single value.
  */

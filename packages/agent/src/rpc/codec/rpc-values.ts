@@ -8,6 +8,7 @@
  * Source: RPC specification §2.
  */
 import {
+  checkedCount,
   encodeName,
   type Format,
   MsgpackReader,
@@ -81,11 +82,15 @@ export function nullable<T>(format: Format<T>): Format<T | null> {
 }
 
 /** A map with string keys. Keys are sorted so that the encoding is deterministic. */
-export function textMap<T>(item: Format<T>): Format<Readonly<Record<string, T>>> {
+export function textMap<T>(
+  item: Format<T>,
+  limit: number = Infinity,
+): Format<Readonly<Record<string, T>>> {
   return {
     read(reader) {
       const entries: [string, T][] = [];
-      for (let left = reader.readMapHeader(); left > 0; left -= 1) {
+      const count = checkedCount(reader.readMapHeader(), limit, "entries");
+      while (entries.length < count) {
         entries.push([reader.readString(), item.read(reader)]);
       }
       // Unlike assignment, `fromEntries` treats `__proto__` as an ordinary key.

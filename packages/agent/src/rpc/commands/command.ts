@@ -7,7 +7,7 @@
  * Source: RPC specification §5 to §8.
  */
 import { type Format, MsgpackFields, MsgpackReader } from "@x/swim/wire/internal";
-import { codecOf, type BodySchema, type ValueOf } from "../codec/body-schema.ts";
+import { codecOf, requestCodecs, type BodySchema, type ValueOf } from "../codec/body-schema.ts";
 import { decodeValue } from "../codec/rpc-values.ts";
 import { calls, type CallWith, type Permission } from "./calls.ts";
 
@@ -168,7 +168,7 @@ interface CommandCodecs<C extends CommandName> {
 export const commandCodecs: { readonly [C in CommandName]: CommandCodecs<C> } = Object.fromEntries(
   Object.entries(commands).map(([name, { request, response }]) => [
     name,
-    { request: codecOf(request), response: codecOf(response) },
+    { request: codecOf(request, requestCodecs), response: codecOf(response) },
   ]),
 ) as never;
 

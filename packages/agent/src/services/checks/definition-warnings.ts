@@ -14,7 +14,7 @@ const MYSQL_PORT = 3306;
  * without a slash does not match, because it may be a shell built-in.
  */
 const PROGRAM_PATH =
-  /^(?:'([^']*\/[^']*)'|"([^"$`]*\/[^"$`]*)"|([\w.+-]*\/[\w./+-]+))(?=[\s;|&]|$)/;
+  /^(?:'([^'/]*\/[^']*)'|"([^"$`/]*\/[^"$`]*)"|([\w.+-]*\/[\w./+-]+))(?=[\s;|&]|$)/;
 
 /**
  * The health checks to inspect for mistakes. `fields` identifies their instance, and is `undefined`

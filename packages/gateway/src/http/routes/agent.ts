@@ -5,7 +5,7 @@ import * as z from "zod";
 import { jsonResponse } from "../request-response.ts";
 import { HttpProblem } from "../problem-details.ts";
 import { type Route, route } from "../route.ts";
-import { texts } from "../schemas.ts";
+import { requestList, requestTexts, texts } from "../schemas.ts";
 
 /**
  * The maximum number of addresses in a join request. The agent contacts all of them concurrently.
@@ -74,8 +74,8 @@ function joinErrorMessage(error: unknown): string {
   if (!(error instanceof RpcError) || error.code !== "remote") throw error;
   return error.message
     .replace(/^\d+ errors? occurred:\s*/, "")
-    .split(/\s*\n\s*\*?\s*/)
-    .map((line) => line.replace(/^\* /, ""))
+    .split("\n")
+    .map((line) => line.trim().replace(/^\*\s*/, ""))
     .filter((line) => line !== "")
     .join(", ");
 }
@@ -114,11 +114,8 @@ const tagsRoute = route({
   needs: "change",
   summary: "Change the tags of the agent's own member",
   body: z.strictObject({
-    set: texts.default({}),
-    delete: z
-      .array(z.string())
-      .default([])
-      .describe("Tags to delete; a tag that is also in `set` is kept"),
+    set: requestTexts.default({}),
+    delete: requestList.default([]).describe("Tags to delete; a tag that is also in `set` is kept"),
   }),
   replies: { 204: { description: "The change was sent to the cluster" } },
   async answer({ agent, body }) {

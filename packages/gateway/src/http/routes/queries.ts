@@ -12,7 +12,8 @@ import {
   ONE_PAYLOAD,
   payloadBytes,
   payloadShape,
-  texts,
+  requestList,
+  requestTexts,
 } from "../schemas.ts";
 import type { HeldSource } from "../stream-limiter.ts";
 
@@ -20,8 +21,10 @@ const querySchema = z
   .strictObject({
     name: z.string().min(1),
     ...payloadShape,
-    nodes: z.array(z.string()).default([]).describe("Query only these members"),
-    tags: texts.default({}).describe("Query only members whose tags match these RE2 expressions"),
+    nodes: requestList.default([]).describe("Query only these members"),
+    tags: requestTexts
+      .default({})
+      .describe("Query only members whose tags match these RE2 expressions"),
     timeout: durationSchema
       .optional()
       .describe("A duration such as 5s; the default depends on the cluster size"),

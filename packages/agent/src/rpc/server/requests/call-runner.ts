@@ -2,8 +2,9 @@
  * Executes the RPC commands that this project adds to HashiCorp Serf's protocol. They are declared
  * in `calls.ts`.
  */
-import { JsonError, readJson } from "@x/serf/node/internal";
+import { JsonError, readLimitedJson } from "@x/serf/node/internal";
 import { ServiceError, type ServiceInput } from "@x/services/internal";
+import { REQUEST_LIST_LIMIT } from "../../codec/frame-codec.ts";
 import { membersJson } from "../../../formats/json.ts";
 import { type CallHost, type CallName, callOf } from "../../commands/calls.ts";
 import type { Access } from "./services-token-access.ts";
@@ -39,7 +40,7 @@ export function runCall(
 
 function readEntries(json: string): readonly ServiceInput[] {
   try {
-    return [readJson(json)].flat() as readonly ServiceInput[];
+    return [readLimitedJson(json, REQUEST_LIST_LIMIT)].flat() as readonly ServiceInput[];
   } catch (error) {
     if (!(error instanceof JsonError)) throw error;
     throw new ServiceError("refused", `the definitions are not valid JSON: ${error.message}`);

@@ -181,7 +181,7 @@ function toOutcome(command: CommandName, result: CommandResult): RequestOutcome 
  * included, because clients read one even after an error. `Unsupported command` is the exception
  * and has no body.
  */
-function toFailure(command: CommandName, error: unknown): RequestOutcome {
+export function toFailure(command: CommandName, error: unknown): RequestOutcome {
   const codec = commandCodecs[command].response as Format<unknown> | null;
   const text = toErrorText(error);
   return codec === null || text === UNSUPPORTED_COMMAND

@@ -25,7 +25,7 @@ import {
 } from "../../commands/command.ts";
 import type { CommandName, QueryRequest, Request, RequestHeader } from "../../commands/command.ts";
 import { FrameSplitter, requestLimits } from "../../codec/frame-codec.ts";
-import { checkServicesToken } from "../requests/request-runner.ts";
+import { checkServicesToken, toFailure } from "../requests/request-runner.ts";
 import type { Access } from "../requests/services-token-access.ts";
 import type { Authenticator } from "./authenticator.ts";
 import type { ConnectionDirective } from "./connection-directive.ts";
@@ -272,9 +272,21 @@ export class RpcConnection {
       this.#handleHeader(value, nowMs);
       return;
     }
-    const request = command === "refused" ? undefined : decodeRequest(command, value);
+    const request = command === "refused" ? undefined : this.#decodeBody(command, value);
     this.#bodyOf = undefined;
     if (request !== undefined) this.#handleRequest(request, nowMs);
+  }
+
+  /** Decodes a request. If one of its lists is too long, responds with an error instead. */
+  #decodeBody(command: CommandName, value: Uint8Array): Request | undefined {
+    try {
+      return decodeRequest(command, value);
+    } catch (error) {
+      if (!(error instanceof WireError) || error.code !== "too-many") throw error;
+      const failure = toFailure(command, `The request is too large: ${error.message}`);
+      this.#outbox.addReply(this.#header.Seq, failure.error, failure.body);
+      return undefined;
+    }
   }
 
   #handleHeader(value: Uint8Array, nowMs: number): void {

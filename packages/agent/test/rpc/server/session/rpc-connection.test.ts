@@ -620,3 +620,31 @@ describe("RpcConnection queries (RPC specification §8)", () => {
     expect(bench.takeErrors()).toEqual([""]);
   });
 });
+
+describe("RpcConnection with long lists", () => {
+  const names = (length: number) => Array.from({ length }, (_, index) => `member-${index}`);
+  const tags = (length: number) => Object.fromEntries(names(length).map((name) => [name, ""]));
+
+  it.each([
+    ["join", "Existing", names],
+    ["tags", "Tags", tags],
+    ["tags", "DeleteTags", names],
+    ["query", "FilterNodes", names],
+    ["query", "FilterTags", tags],
+    ["members-filtered", "Tags", tags],
+  ])("rejects %s with too many %s, and then accepts 10,000", (Command, field, entries) => {
+    const bench = new ConnectionHarness().shake();
+
+    bench.send({ Command, Seq: 1 }, { [field]: entries(16_385) });
+    expect(bench.takeActions()).toEqual([]);
+    expect(bench.takeValues()[0]).toEqual({
+      Seq: 1,
+      Error: "The request is too large: 16385 entries exceed the limit of 16384",
+    });
+
+    bench.send({ Command, Seq: 2 }, { [field]: entries(10_000) });
+    expect(bench.takeActions().map(({ kind }) => kind)).toEqual([
+      Command === "query" ? "query" : "run",
+    ]);
+  });
+});
