@@ -36,9 +36,6 @@ const status = run(
     // Precompiled bytecode halves the startup time. It requires the CommonJS format.
     "--bytecode",
     "--format=cjs",
-    // Delay JIT optimisation, as apps/agent/src/v8-tuning.ts does on Node. With this value, an idle
-    // agent's code is never optimised, while a busy agent's code is optimised within a second.
-    "--compile-jit-policy=20",
     // Do not let a .env or bunfig.toml file in the working directory change the configuration.
     "--no-compile-autoload-dotenv",
     "--no-compile-autoload-bunfig",

@@ -14,7 +14,6 @@ import { agentFlags, flagAdvice } from "@x/agent/flags/internal";
 import { FullNode, SettingError } from "@x/gateway/node/internal";
 import type { AgentWorld } from "./agent-world.ts";
 import { banner } from "./banner.ts";
-import { tuneV8 } from "./v8-tuning.ts";
 import { unwritableFileWarnings } from "./unwritable-file-warnings.ts";
 import { startSampling, sampleProcess } from "./process-gauges.ts";
 import { logFormatFromArgs, ProgramOutput } from "./program-output.ts";
@@ -171,12 +170,9 @@ class AgentProgram {
       this.#world.onFault?.((text) => logLimited("ERR", text)),
       startSampling(metrics, (text) => logLimited("WARN", text)),
     );
-    // Tune V8 and initialise encryption in a later event loop iteration, so that this work does not
-    // delay clients that are already waiting for the RPC server.
-    setImmediate(() => {
-      tuneV8();
-      agent.prepareEncryption();
-    });
+    // Initialise encryption in a later event loop iteration, so that this work does not delay
+    // clients that are already waiting for the RPC server.
+    setImmediate(() => agent.prepareEncryption());
     // Joining can be slow, so a stop must be able to interrupt it.
     const joined = await Promise.race([this.#join(node), signals.stopped]);
     if (joined === false || joined === "SIGINT" || joined === "SIGTERM") return 1;
