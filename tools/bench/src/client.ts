@@ -2,6 +2,7 @@
 import { type CallRecord, FAULTS, runFault } from "./client/failover.ts";
 import { throughputRatios } from "./client/throughput.ts";
 import { machine, formatNumber, table, today, writeBlocks } from "./update-docs.ts";
+import { requireIdleMachine } from "./run-conditions.ts";
 import { summarize } from "./statistics.ts";
 
 const RUN_COUNT = 5;
@@ -35,6 +36,7 @@ async function throughput(): Promise<string[][]> {
 const wanted = process.argv.slice(2);
 for (const [name, measure] of Object.entries({ throughput, failover })) {
   if (wanted.length > 0 && !wanted.includes(name)) continue;
+  await requireIdleMachine();
   const block = `${table(await measure())}\n\nMeasured on ${today()} on ${machine()}.`;
   console.log(block);
   await writeBlocks("docs/bench/client.md", { [name]: block });

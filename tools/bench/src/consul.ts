@@ -15,6 +15,7 @@ import {
 } from "../../interop/src/consul-api.ts";
 import { condaProgram } from "../../interop/src/conda-programs.ts";
 import { machine, formatNumber, table, today, writeBlocks } from "./update-docs.ts";
+import { requireIdleMachine } from "./run-conditions.ts";
 import { summarize } from "./statistics.ts";
 
 const { values: options } = parseArgs({
@@ -103,6 +104,7 @@ async function wokenCount(cluster: Cluster): Promise<number> {
 
 const consul = condaProgram("consul");
 if (consul === undefined) process.exit(1);
+if (options.write) await requireIdleMachine();
 const lab = new ConsulLab();
 try {
   const apis = [

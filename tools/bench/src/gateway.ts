@@ -15,6 +15,7 @@ import { wait } from "./measure/measurement.ts";
 import { memberRequest, RawRpc } from "./measure/raw-rpc.ts";
 import { machine, formatNumber, table, today, writeBlocks } from "./update-docs.ts";
 import { residentMib } from "./resource-usage.ts";
+import { requireIdleMachine } from "./run-conditions.ts";
 import { summarize } from "./statistics.ts";
 
 const ROUND_COUNT = 5;
@@ -33,6 +34,7 @@ type Rate = () => number | Promise<number>;
 
 const program = installedProgram();
 useNodeDefaults();
+await requireIdleMachine();
 const queryFile = join(temporaryFolder(), "questions");
 writeFileSync(queryFile, "own.node.serf A\n");
 const [httpPort, dnsPort] = [await freePort(), await freePort()];

@@ -9,6 +9,7 @@ import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { machine, root, formatNumber, table, today, writeBlocks } from "./update-docs.ts";
+import { requireIdleMachine } from "./run-conditions.ts";
 import { summarize } from "./statistics.ts";
 
 interface Comparison {
@@ -130,6 +131,7 @@ function ourMicroseconds(report: BenchReport, { ours, batch = 1 }: Comparison): 
 }
 
 const ROUND_COUNT = 3;
+await requireIdleMachine();
 const rounds = Array.from({ length: ROUND_COUNT }, () => ({
   ours: measureOurs(),
   go: measureGo(),

@@ -14,15 +14,17 @@ import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
 import { type Program, referenceProgram } from "../../interop/src/programs.ts";
 import type { Programs } from "./run-interleaved.ts";
-import { currentConditions } from "./run-conditions.ts";
+import { currentConditions, requireIdleMachine } from "./run-conditions.ts";
 import { installedProgram, standaloneProgram, useNodeDefaults } from "./install-package.ts";
 import { measureIsolated } from "./run-in-namespace.ts";
 import { detectionMeasurements } from "./measure/detection.ts";
-import type { Measurement } from "./measure/measurement.ts";
+import { type Measurement, subjectsOf } from "./measure/measurement.ts";
 import { measurements, secondsOf } from "./measurements.ts";
+import type { FigureName } from "./metric-definitions.ts";
+import { busyPercent } from "./resource-usage.ts";
 import { machine, root } from "./update-docs.ts";
 import { pagesOf, writePages } from "./report.ts";
-import { readAllResults, readResults, type Results, writeResults } from "./results.ts";
+import { readAllResults, readResults, type Results, type Values, writeResults } from "./results.ts";
 
 /**
  * Git pathspecs for our agent's source code. Results are valid for a commit only if these files are
@@ -68,7 +70,9 @@ async function measureAll(): Promise<Results> {
     const startMs = performance.now();
     try {
       const limitMs = 1_000 * (2 * estimateS + TIMEOUT_MARGIN_S);
-      const values = await measureIsolated({ name, programs, isShort }, limitMs);
+      if (!isShort) await requireIdleMachine();
+      const values = await measureSubjects(measurement, programs, limitMs);
+      if (!isShort) await requireIdleMachine();
       all = { ...all, values: { ...all.values, ...values } };
       if (!isShort) writeResults(suite, all);
       const tookS = Math.round((performance.now() - startMs) / 1_000);
@@ -82,6 +86,26 @@ async function measureAll(): Promise<Results> {
   return all;
 }
 
+async function measureSubjects(
+  measurement: Measurement,
+  programs: Programs,
+  limitMs: number,
+): Promise<Values> {
+  const { isConcurrent, name } = measurement;
+  const groups = isConcurrent
+    ? subjectsOf(measurement).map((subject) => ({ [subject]: programs[subject] }))
+    : [programs];
+  const jobs = groups.map((group) => measureIsolated({ name, programs: group, isShort }, limitMs));
+  const values: Values = {};
+  for (const job of await Promise.allSettled(jobs)) {
+    if (job.status === "rejected") throw job.reason;
+    for (const [figure, samples] of Object.entries(job.value)) {
+      Object.assign((values[figure as FigureName] ??= {}), samples);
+    }
+  }
+  return values;
+}
+
 function chosenMeasurements(): readonly Measurement[] {
   const all = suite === "detection" ? detectionMeasurements : measurements;
   const known = all.map(({ name }) => name);
@@ -91,7 +115,8 @@ function chosenMeasurements(): readonly Measurement[] {
 }
 
 async function newResults(reference: Program): Promise<Results> {
-  if (!isShort && !isSourceUnchangedSince("HEAD"))
+  if (isShort) return { ...(await currentConditions(reference, busyPercent)), values: {} };
+  if (!isSourceUnchangedSince("HEAD"))
     fail("Commit your changes first: the results record the commit.");
   return { ...(await currentConditions(reference)), values: {} };
 }

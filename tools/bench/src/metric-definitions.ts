@@ -63,6 +63,10 @@ const FIGURES = {
   },
   "service-500": { ...services, title: "Service returning HTTP 500 removed from DNS" },
   "service-hangs": { ...services, title: "Hung service removed from DNS" },
+  "service-hangs-strict": {
+    ...services,
+    title: "Hung service removed from DNS (tuned: `fall` 1, as in Consul)",
+  },
   "machine-killed": { ...services, title: "Dead machine removed from DNS" },
   "machine-killed-traefik": { ...services, title: "Dead machine removed from Traefik" },
   "seed-killed": {
@@ -116,6 +120,7 @@ export const headline: readonly FigureName[] = [
   "machine-killed",
   "service-killed",
   "service-hangs",
+  "service-hangs-strict",
   "seed-killed",
   "cpu-at-rest",
   "cpu-at-10",

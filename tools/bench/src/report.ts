@@ -57,7 +57,7 @@ export function pagesOf(all: AllResults): Readonly<Record<string, Blocks>> {
   const values = valuesOf(all);
   return {
     "docs/bench/cluster.md": {
-      setup: setup(all.cluster),
+      setup: conditionsText(all.cluster),
       summary: summary(values),
       dissemination: comparison(values, "dissemination"),
       detection: `${comparison(values, "detection")}\n\n${detectionSetup(all.detection)}`,
@@ -119,17 +119,23 @@ export function verdictOf(
   return { kind, text: `${factor.toFixed(factor < 10 ? 1 : 0)} × ${kind}` };
 }
 
-function setup({ busyPercent, consul, date, machine, niceness = 0, reference }: Results): string {
+/** Describes the conditions of a run. */
+export function conditionsText({
+  busyPercent,
+  consul,
+  date,
+  machine,
+  reference,
+}: Omit<Results, "values">): string {
   const peers = `${REFERENCE} ${reference}${consul === undefined ? "" : ` and Consul ${consul}`}`;
-  const priority = niceness === 0 ? "" : `, and the benchmark ran under \`nice -n ${niceness}\``;
   return (
     `Measured on ${date} against ${peers}, on ${machine}. ` +
-    `Other processes were using ${busyPercent} % of the CPU at the start${priority}.`
+    `Other processes were using ${busyPercent} % of the CPU at the start.`
   );
 }
 
 function detectionSetup(results: Results): string {
-  return `Each result is the median and range of at least ${runCount(results)} runs. ${setup(results)}`;
+  return `Each result is the median and range of at least ${runCount(results)} runs. ${conditionsText(results)}`;
 }
 
 /** Returns the smallest number of samples that any metric has for any subject in these results. */

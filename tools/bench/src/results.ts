@@ -30,8 +30,6 @@ export interface Results {
   readonly machine: string;
   /** CPU usage of other processes just before the run. */
   readonly busyPercent: number;
-  /** The `nice` value that the benchmark ran with. Default 0. */
-  readonly niceness?: number;
   /** The version of HashiCorp Serf. */
   readonly reference: string;
   /** The version of Consul, if it was measured. */

@@ -4,19 +4,46 @@
  */
 import { execFileSync, spawnSync } from "node:child_process";
 import { realpathSync } from "node:fs";
-import { getPriority } from "node:os";
+import { condaProgram } from "../../interop/src/conda-programs.ts";
 import type { Program } from "../../interop/src/programs.ts";
 import { machine, root, today } from "./update-docs.ts";
 import { busyPercent } from "./resource-usage.ts";
 import type { Results } from "./results.ts";
 
-export async function currentConditions(reference: Program): Promise<Omit<Results, "values">> {
+/** The highest CPU usage of other processes at which a machine counts as idle. */
+export const BUSY_PERCENT_LIMIT = 5;
+/** How often the CPU usage is sampled, so that a brief spike does not end a long run. */
+const SAMPLE_LIMIT = 5;
+
+/**
+ * Returns the machine's CPU usage in percent. Call it before measuring results for the docs.
+ *
+ * @throws {Error} if the machine is busy.
+ */
+export async function requireIdleMachine(sample = busyPercent): Promise<number> {
+  for (let count = 1; ; count += 1) {
+    const percent = await sample();
+    if (percent <= BUSY_PERCENT_LIMIT) return percent;
+    if (count === SAMPLE_LIMIT) {
+      throw new Error(`other processes use ${percent} % of the CPU: publish from an idle machine`);
+    }
+  }
+}
+
+export function consulVersion(): string {
+  return /\d\S*/.exec(outputOf(condaProgram("consul") ?? "consul", "version"))?.[0] ?? "unknown";
+}
+
+/** @param measureLoad - returns the CPU usage. By default, it throws if the machine is busy. */
+export async function currentConditions(
+  reference: Program,
+  measureLoad: () => Promise<number> = requireIdleMachine,
+): Promise<Omit<Results, "values">> {
   return {
     commit: outputOf("git", "rev-parse", "--short=8", "HEAD"),
     date: today(),
     machine: machine(),
-    busyPercent: await busyPercent(),
-    niceness: getPriority(),
+    busyPercent: await measureLoad(),
     reference: referenceVersion(reference),
   };
 }

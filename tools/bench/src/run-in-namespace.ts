@@ -4,12 +4,33 @@
  * The network namespace limits the traffic counters to the measured agents. The PID namespace
  * ensures that no agent outlives the measurement, even after a crash or timeout.
  */
-import { spawn } from "node:child_process";
+import { spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
 import { text } from "node:stream/consumers";
 import { fileURLToPath } from "node:url";
 import type { Programs } from "./run-interleaved.ts";
 import type { Values } from "./results.ts";
+
+/** The arguments of `unshare` that precede the command. */
+const UNSHARE_ARGS = [
+  process.getuid?.() === 0 ? [] : ["--map-root-user"],
+  ["--net", "--pid", "--mount-proc", "--kill-child"],
+  ["sh", "-c", 'ip link set lo up && exec "$0" "$@"'],
+].flat();
+
+/** Runs this script again in new namespaces, and exits. Returns only in that second process. */
+export function restartInNamespaces(): void {
+  if (process.env["SERF_BENCH_INSIDE"] !== undefined) {
+    // The first process of a PID namespace ignores every signal for which it has no handler.
+    process.once("SIGINT", () => process.exit(1));
+    return;
+  }
+  const args = [...UNSHARE_ARGS, process.execPath, ...process.execArgv, ...process.argv.slice(1)];
+  const env = { ...process.env, SERF_BENCH_INSIDE: "yes" };
+  const { status, error } = spawnSync("unshare", args, { stdio: "inherit", env });
+  if (error) throw error;
+  process.exit(status ?? 1);
+}
 
 /** The measurement for the child process to run. */
 export interface Job {
@@ -24,12 +45,9 @@ export interface Job {
  * @throws {Error} if the measurement fails, or takes longer than `limitMs`.
  */
 export async function measureIsolated(job: Job, limitMs: number): Promise<Values> {
-  const user = process.getuid?.() === 0 ? [] : ["--map-root-user"];
-  const namespaces = [...user, "--net", "--pid", "--mount-proc", "--kill-child"];
-  const loopback = ["sh", "-c", 'ip link set lo up && exec "$0" "$@"'];
   const script = fileURLToPath(new URL("isolated-main.ts", import.meta.url));
   const node = [process.execPath, "--conditions=@x/source", "--import=tsx", script];
-  const args = [...namespaces, ...loopback, ...node, JSON.stringify(job)];
+  const args = [...UNSHARE_ARGS, ...node, JSON.stringify(job)];
   const child = spawn("unshare", args, {
     cwd: fileURLToPath(new URL(".", import.meta.url)),
     stdio: ["ignore", "pipe", "inherit"],

@@ -1,7 +1,7 @@
 /** Runs a measurement, alternating between the programs under comparison. */
 import type { Program } from "../../interop/src/programs.ts";
 import type { FigureName } from "./metric-definitions.ts";
-import type { Measurement } from "./measure/measurement.ts";
+import { type Measurement, subjectsOf } from "./measure/measurement.ts";
 import type { Subject, Values } from "./results.ts";
 
 /** The program to run for each subject. Subjects without an entry are skipped. */
@@ -18,7 +18,7 @@ export async function runInterleaved(
   programs: Programs,
   isShort: boolean,
 ): Promise<Values> {
-  const { subjects = ["ours", "reference"] } = measurement;
+  const subjects = subjectsOf(measurement);
   const scaled = (amount: number): number => (isShort ? Math.ceil(amount / 10) : amount);
   const values: Values = {};
   for (let run = 0; run < (isShort ? 1 : measurement.runs); run += 1) {

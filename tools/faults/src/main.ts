@@ -23,12 +23,15 @@ import { mkdirSync, mkdtempSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
-import { currentConditions } from "../../bench/src/run-conditions.ts";
+import {
+  consulVersion,
+  currentConditions,
+  requireIdleMachine,
+} from "../../bench/src/run-conditions.ts";
 import { DETECTION_RUNS_MIN, sectionRows } from "../../bench/src/metric-definitions.ts";
 import { machine, today, writeBlocks } from "../../bench/src/update-docs.ts";
 import { serviceDetectionTable, writePages } from "../../bench/src/report.ts";
 import { writeResults as writeBenchResults } from "../../bench/src/results.ts";
-import { condaProgram } from "../../interop/src/conda-programs.ts";
 import { ourProgram, type Program, referenceProgram } from "../../interop/src/programs.ts";
 import { SeededRandom } from "../../simulator/src/seeded-random.ts";
 import { FaultCluster, pause } from "./cluster.ts";
@@ -99,6 +102,7 @@ if (
 }
 // Read Consul's version before measuring, so that `--write` fails early if Consul is not installed.
 const consul = options.write ? consulVersion() : undefined;
+if (options.write) await requireIdleMachine();
 const ours = ourProgram();
 const reference = referenceProgram();
 let results = earlierResults();
@@ -146,15 +150,9 @@ async function reportDetection(): Promise<void> {
   });
   console.log(`${serviceDetectionTable(values)}\n`);
   if (!conditions) return;
+  await requireIdleMachine();
   writeBenchResults("fault-injection", { ...conditions, values });
   await writePages();
-}
-
-function consulVersion(): string {
-  const output = execFileSync(condaProgram("consul") ?? "consul", ["version"], {
-    encoding: "utf8",
-  });
-  return /\d\S*/.exec(output)?.[0] ?? "unknown";
 }
 
 /** Filters a table's rows according to `--table` and `--only`. */

@@ -29,6 +29,11 @@ export interface Measurement {
   readonly runSeconds: number;
   /** The agent variants to compare. Defaults to our npm package and HashiCorp Serf. */
   readonly subjects?: readonly Subject[];
+  /**
+   * Whether to measure all subjects at the same time, each in its own namespace. This suits
+   * measurements that mostly wait.
+   */
+  readonly isConcurrent?: true;
   measure(turn: Turn): Promise<Figures>;
 }
 
@@ -37,6 +42,10 @@ export interface Measurement {
  * calls.
  */
 export const waitTimeoutMs = 60_000;
+
+export function subjectsOf({ subjects }: Measurement): readonly Subject[] {
+  return subjects ?? ["ours", "reference"];
+}
 
 export function wait(ms: number): Promise<void> {
   return new Promise((resolve) => setTimeout(resolve, ms));

@@ -10,40 +10,57 @@ const MEMBER_COUNT = 16;
  * so that each window includes one push/pull per member.
  */
 const WINDOW_MS = 30_000;
-/**
- * The wait before the first measurement. It spans two push/pull intervals, because HashiCorp Serf
- * can take that long to start its periodic push/pulls.
- */
-const SETTLE_MS = 2 * WINDOW_MS;
+const WINDOW_COUNT = 3;
+/** How long the cluster handles 10 events per second before it is measured, for JIT warm-up. */
+const WARM_UP_MS = 300_000;
+/** The wait before idle costs are measured. Our agents send digests for a minute after an event. */
+const SETTLE_MS = 60_000;
+/** The clusters run concurrently, but are measured under load in alternate slots of this length. */
+const SLOT_MS = WINDOW_MS + 2_000;
 /** How long event latency is measured at each event rate. */
 const TIMED_MS = 6_000;
 
 export const runningCost: Measurement = {
   name: "running-cost",
-  runs: 2,
-  runSeconds: 2 * (6 + (SETTLE_MS + 3 * WINDOW_MS + 2 * TIMED_MS) / 1_000),
-  measure: ({ program, scaled }) =>
+  runs: 1,
+  runSeconds: (WARM_UP_MS + SETTLE_MS + (4 * WINDOW_COUNT + 3) * SLOT_MS) / 1_000,
+  isConcurrent: true,
+  measure: ({ program, scaled, subject }) =>
     BenchCluster.during({ program, memberCount: MEMBER_COUNT }, async (cluster) => {
-      const windowMs = scaled(WINDOW_MS);
-      const sending = (perSecond: number): Promise<unknown> =>
-        callAtFixedRate(perSecond, windowMs, (index) =>
-          sendEvent(cluster, index, `at-${perSecond}-${index}`),
+      let eventCount = 0;
+      const send = (perSecond: number, durationMs = WINDOW_MS): Promise<unknown> =>
+        callAtFixedRate(perSecond, scaled(durationMs), (index) =>
+          sendEvent(cluster, index, `event-${(eventCount += 1)}`),
         );
-      await wait(scaled(SETTLE_MS));
-      const atRest = await costOf(cluster, () => wait(windowMs));
-      const at1 = await costOf(cluster, () => sending(1));
-      const at10 = await costOf(cluster, () => sending(10));
+      const untilOwnSlot = (): Promise<void> => {
+        const slotMs = scaled(SLOT_MS);
+        return wait(2 * slotMs - ((Date.now() + (subject === "ours" ? 0 : slotMs)) % (2 * slotMs)));
+      };
+      const windows = async (during: () => Promise<unknown>, before?: () => Promise<void>) => {
+        const costs = [];
+        while (costs.length < WINDOW_COUNT) {
+          await before?.();
+          costs.push(await costOf(cluster, during));
+        }
+        return costs;
+      };
+      await send(10, WARM_UP_MS);
+      const at10 = await windows(() => send(10), untilOwnSlot);
       const memory = cluster.members.map(({ agent }) => residentMib(agent.pid));
+      await wait(scaled(SETTLE_MS));
+      const atRest = await windows(() => wait(scaled(WINDOW_MS)));
+      const at1 = await windows(() => send(1));
       // Subscribe after measuring resource usage, because event streams add load to the agents.
       const timeEvent = await startEventClock(cluster);
+      await untilOwnSlot();
       return {
-        "cpu-at-rest": [atRest.cpuMs],
-        "cpu-at-10": [at10.cpuMs],
+        "cpu-at-rest": atRest.map((cost) => cost.cpuMs),
+        "cpu-at-10": at10.map((cost) => cost.cpuMs),
         "memory-at-10": memory,
-        "datagrams-at-rest": [atRest.datagrams],
-        "datagrams-at-1": [at1.datagrams],
-        "datagrams-at-10": [at10.datagrams],
-        "bytes-at-10": [at10.octets / 1_000],
+        "datagrams-at-rest": atRest.map((cost) => cost.datagrams),
+        "datagrams-at-1": at1.map((cost) => cost.datagrams),
+        "datagrams-at-10": at10.map((cost) => cost.datagrams),
+        "bytes-at-10": at10.map((cost) => cost.octets / 1_000),
         "event-at-10": await callAtFixedRate(10, scaled(TIMED_MS), timeEvent),
         "event-at-50": await callAtFixedRate(50, scaled(TIMED_MS), timeEvent),
       };

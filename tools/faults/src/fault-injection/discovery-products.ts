@@ -2,9 +2,9 @@
  * Adapters for the service discovery products under comparison: our agent, HashiCorp Serf with
  * `serf check`, and Consul.
  *
- * Each web server is registered as two services, both checked every second. `web` has an HTTP check
- * with the product's default thresholds. `quick` has a TCP check that turns critical on the first
- * failure.
+ * Each web server is registered as three services, all checked every second. `web` has an HTTP check
+ * with the product's default thresholds. `quick` has a TCP check and `strict` an HTTP check, and
+ * both turn critical on the first failure.
  */
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -103,10 +103,11 @@ export function serfProduct(
   const isOurs = program.name === "ours";
   const write = (web: Machine, services = defaultServices(web)): void => {
     const quick = { name: "quick", port: 80, check: { tcp: ":80", rise: 1, fall: 1 } };
+    const strict = { name: "strict", port: 80, check: { http: "/", rise: 1, fall: 1 } };
     const checked = services.map(({ name, url, failsOpen }) => {
       return { name, port: 80, check: { http: url }, fail_open: failsOpen };
     });
-    writeJson(web, "services.json", { services: [...checked, quick] });
+    writeJson(web, "services.json", { services: [...checked, quick, strict] });
   };
   const services = (machine: Machine): readonly string[] =>
     webs.includes(machine) ? ["-config-file=services.json"] : [];
@@ -166,10 +167,15 @@ export function consulProduct(consul: string, { webs, balancer, server }: Machin
   const write = (web: Machine, services = defaultServices(web)): void => {
     const timing = { interval: "1s", timeout: "1s" };
     const quick = { name: "quick", port: 80, check: { tcp: `${web.host.address}:80`, ...timing } };
+    const strict = {
+      name: "strict",
+      port: 80,
+      check: { http: `http://${web.host.address}/`, ...timing },
+    };
     const checked = services.map(({ name, url }) => {
       return { name, port: 80, check: { http: url, ...timing } };
     });
-    writeJson(web, "services.json", { services: [...checked, quick] });
+    writeJson(web, "services.json", { services: [...checked, quick, strict] });
   };
   for (const web of webs) write(web);
   return {

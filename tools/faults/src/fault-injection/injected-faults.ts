@@ -167,9 +167,12 @@ export const disturbances: readonly FaultScenario[] = [
     title: "A service hangs",
     async run(site, victim) {
       victim.signal("web", "SIGSTOP");
-      const goneMs = await waitForDetection(site, victim);
+      const [strict, usual] = await Promise.all([
+        goneFromDns(site, "strict", victim),
+        waitForDetection(site, victim),
+      ]);
       victim.signal("web", "SIGCONT");
-      return { "service-hangs": goneMs };
+      return { "service-hangs": usual, "service-hangs-strict": strict };
     },
   },
   {

@@ -162,7 +162,7 @@ export class Site {
   }
 
   async #hasAllInDns(): Promise<boolean> {
-    const lists = await Promise.all([this.lookUp("web"), this.lookUp("quick")]);
+    const lists = await Promise.all(["web", "quick", "strict"].map((name) => this.lookUp(name)));
     return lists.every((list) => list?.length === this.webs.length);
   }
 

@@ -35,7 +35,7 @@ const ROWS: readonly Row[] = [
     ({ burst }) => burst.peak,
     "log n",
   ],
-  ["… time until every member has every event (ms)", ({ burst }) => burst.lastMs, "log n"],
+  ["… delivery latency, p99 (ms)", ({ burst }) => burst.p99Ms, "log n"],
   [
     "join: gossip sent by the new member in 15 s (kB)",
     ({ join }) => join.gossipBytes / 1e3,

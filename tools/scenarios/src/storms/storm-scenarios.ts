@@ -120,21 +120,25 @@ export function oneJoin(storm: InstrumentedCluster): Outcome<{ readonly gossipBy
  * Makes many members send a user event simultaneously, as when they all report that a deployment is
  * done.
  *
- * @returns `peak`, the median of the members' peak receive rates in datagrams per 100 ms, and
- * `lastMs`, the time until every event has reached every member.
+ * @returns `peak`, the median of the members' peak receive rates in datagrams per 100 ms;
+ * `p99Ms`, the 99th percentile of the delivery latency; and `lastMs`, its maximum.
  */
 export function eventsAtOnce(
   storm: InstrumentedCluster,
   senderCount: number,
-): Outcome<{ readonly peak: number; readonly lastMs: number }> {
+): Outcome<{ readonly peak: number; readonly p99Ms: number; readonly lastMs: number }> {
   const { memberCount, names, simulation } = storm;
   const load = storm.watch();
   const sentMs = simulation.nowMs;
   const senders = names.slice(0, senderCount);
   let lackingCount = senders.length * memberCount;
-  let lastMs = Infinity;
+  const slowestPercent = Math.floor(lackingCount / 100);
+  let [p99Ms, lastMs] = [Infinity, Infinity];
   storm.listener = (_, { kind }, nowMs) => {
-    if (kind === "user" && (lackingCount -= 1) === 0) lastMs = nowMs - sentMs;
+    if (kind !== "user") return;
+    lackingCount -= 1;
+    if (lackingCount === slowestPercent) p99Ms = nowMs - sentMs;
+    if (lackingCount === 0) lastMs = nowMs - sentMs;
   };
   const meters = names.map((name) => ({ name, count: receivedBy(storm, name), peak: 0 }));
   for (const name of senders) sendEvent(storm, name, "done");
@@ -150,7 +154,7 @@ export function eventsAtOnce(
     }
   }
   const peaks = meters.map(({ peak }) => peak);
-  return { ...load(), peak: quantile(peaks, 0.5), lastMs };
+  return { ...load(), peak: quantile(peaks, 0.5), p99Ms, lastMs };
 }
 
 /**
