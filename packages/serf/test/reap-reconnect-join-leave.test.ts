@@ -111,11 +111,21 @@ describe("a single reconnect round", () => {
     return { parts, attempt };
   }
 
-  it("picks a failed member uniformly, so that the cluster tries each about once per interval", () => {
-    expect(drawing(0.201, 0).attempt()).toEqual([]);
-    expect(drawing(0.2, 0).attempt()).toEqual(["bar"]);
-    expect(drawing(0.2, 0.49).attempt()).toEqual(["bar"]);
-    expect(drawing(0.2, 0.5).attempt()).toEqual(["baz"]);
+  it("picks a failed member uniformly, so that the cluster makes about three attempts per interval", () => {
+    expect(drawing(0.301, 0).attempt()).toEqual([]);
+    expect(drawing(0.3, 0).attempt()).toEqual(["bar"]);
+    expect(drawing(0.3, 0.49).attempt()).toEqual(["bar"]);
+    expect(drawing(0.3, 0.5).attempt()).toEqual(["baz"]);
+  });
+
+  it("tries each failed member about once per interval if more than three have failed", () => {
+    const attemptCounts = [0.5, 0.501].map((draw) => {
+      const { parts, attempt } = drawing(draw, 0);
+      for (const name of ["x", "y", "z"]) parts.joined(name).departed(name);
+      return attempt().length;
+    });
+
+    expect(attemptCounts).toEqual([1, 0]);
   });
 
   it("reports the name and address that it tries", () => {

@@ -4,7 +4,7 @@ import { connect, createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { freePort, until } from "@x/test-support";
-import { afterAll, afterEach, describe, expect, it, onTestFinished } from "vitest";
+import { afterAll, afterEach, describe, expect, it, onTestFinished, vi } from "vitest";
 import { connectRpc } from "../../src/rpc/client/index.ts";
 import { RunningAgents } from "../support/running-agents.ts";
 
@@ -199,6 +199,29 @@ describe("agent readiness", () => {
 
     const next = await agents.start("balancer", { snapshotPath });
     expect(next.agent.readiness.missingMembers.map(({ name }) => name)).toEqual(["seed"]);
+  });
+
+  it("keeps reconnecting to a member that the catalogue expires after a long downtime", async () => {
+    const [seed, web] = [await agents.start("seed"), await agents.start(WEB)];
+    const snapshotPath = snapshotWith("downtime", {});
+    const settings = {
+      snapshotPath,
+      startJoin: [web.address],
+      probeIntervalMs: 200,
+      suspicionMultiplier: 4,
+    };
+    const first = (await agents.start("balancer", settings)).agent;
+    await web.agent.close();
+    await until("the failure", () => first.serf.members.some(({ status }) => status === "failed"));
+    await first.close();
+    const now = Date.now;
+    const clock = vi.spyOn(Date, "now").mockImplementation(() => now() + 48 * 3_600_000);
+    onTestFinished(() => clock.mockRestore());
+
+    const { agent } = await agents.start("balancer", { snapshotPath, startJoin: [seed.address] });
+    await until("the catalogue's expiry", () => agent.readiness.missingMembers.length === 0);
+
+    expect(agent.serf.missingMembers).toEqual([{ name: WEB, address: web.address }]);
   });
 
   it("reports a member known only from the catalogue file as missing, as does the doctor", async () => {

@@ -8,12 +8,20 @@ import type { Membership } from "../members/membership.ts";
 import type { SerfContext } from "../serf-context.ts";
 import type { ReconnectSource } from "./reconnect-loop.ts";
 
+/**
+ * The minimum number of members that make an attempt in one round, on average. With only one, about
+ * a third of all rounds would have no attempt, and a member that has returned could wait for minutes.
+ */
+const MIN_ATTEMPTS = 3;
 /** How many members of the cluster contact a recently failed member in one round, on average. */
 const RECENT_ATTEMPTS = 3;
 
 /**
  * Returns a reconnect source for failed members. Across the whole cluster, each failed member is
- * contacted about once per `reconnectIntervalMs`.
+ * contacted about once per `reconnectIntervalMs`, or more often if fewer than `MIN_ATTEMPTS` members
+ * have failed.
+ *
+ * Deviation: HashiCorp Serf has no minimum number of attempts.
  *
  * Source: Serf specification §15.
  */
@@ -25,7 +33,7 @@ export function failedMemberSource(
     nextWaitMs: () => context.options.reconnectIntervalMs,
     // Skip members held by flap damping, because they are already reachable.
     due: () => [...context.registry.failed].filter(({ name }) => !membership.isHeld(name)),
-    attemptsPerRound: (failedCount) => failedCount,
+    attemptsPerRound: (failedCount) => Math.max(MIN_ATTEMPTS, failedCount),
     contact({ name, swimMember: { endpoint } }, nowMs) {
       context.report({ kind: "reconnect-attempted", name, endpoint });
       const target = { name, endpoint, text: `${name}/${endpointText(endpoint)}` };

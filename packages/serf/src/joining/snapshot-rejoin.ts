@@ -9,8 +9,8 @@
  * success, `reconnect-loop.ts` therefore keeps contacting the members that are still missing.
  *
  * The first round tries every member, however old the snapshot is. Retries stop
- * `reconnectTimeoutMs` after startup, or earlier for members that had already failed
- * (`missing-members.ts`).
+ * `reconnectTimeoutMs` after startup, or earlier for members that had already failed. Only a grace
+ * period can last longer (`missing-members.ts`).
  *
  * Deviation: HashiCorp Serf (`handleRejoin`) tries each member once and stops at the first
  * response. With that approach, a member that restarts during an outage stays isolated, and
@@ -92,11 +92,12 @@ export class SnapshotRejoin implements ReconnectSource<KnownMember> {
   }
 
   due(nowMs: number): readonly KnownMember[] {
-    if (nowMs >= this.#endMs) this.#members = [];
+    const { missing } = this.#context;
     const found = knownAddresses(this.#context);
     this.#members = this.#members.filter(
       ({ name, target }) =>
-        this.#context.missing.has(name) && !found.has(endpointText(target.endpoint)),
+        (nowMs < this.#endMs ? missing.has(name) : missing.isInGracePeriod(name)) &&
+        !found.has(endpointText(target.endpoint)),
     );
     return this.#members;
   }

@@ -11,11 +11,10 @@ import type { Endpoint, JoinTarget } from "@x/swim";
 import type { TimerTable } from "@x/swim/core/internal";
 
 /**
- * A grace period for peers in the snapshot whose `reconnectTimeoutMs` expired while this member was
- * down. If this member cannot reach any peer, it keeps trying those peers for this long after
- * startup, in case the network comes up late.
+ * How long a peer that expired during this member's downtime is kept after the first push/pull. The
+ * first peer to respond may belong to only one side of an earlier partition.
  */
-const START_GRACE_MS = 600_000;
+const GRACE_MS = 600_000;
 
 /** A member that was known before the restart and has not been seen since. */
 export interface MissingMember {
@@ -48,11 +47,16 @@ interface MissingMembersContext {
  * The list of missing members. A member is removed when it rejoins, leaves or has been absent for
  * `reconnectTimeoutMs`. The snapshot stores the start of each absence, so a restart does not reset
  * the timeout.
+ *
+ * A peer whose timeout expired while this member was down has had no chance to reconnect. It is kept
+ * while this member is alone, for up to `reconnectTimeoutMs`, and for a grace period once this member
+ * has reached another peer.
  */
 export class MissingMembers {
   readonly #context: MissingMembersContext;
   readonly #byName = new Map<string, KnownMember>();
   #startedMs = 0;
+  #hasExchanged = false;
 
   constructor(context: MissingMembersContext) {
     this.#context = context;
@@ -70,28 +74,37 @@ export class MissingMembers {
    */
   noteFirstExchange(): void {
     const { nowMs, options, snapshot, timers } = this.#context;
+    this.#hasExchanged = true;
     for (const { name, absentSinceMs = nowMs } of this.#byName.values()) {
-      snapshot?.recordAbsent(name);
-      timers.set(Math.max(nowMs, absentSinceMs + options.reconnectTimeoutMs), () =>
-        this.remove(name),
-      );
+      const expire = (): void => this.remove(name);
+      if (this.isInGracePeriod(name)) {
+        // Keep the peer only in memory, so that a restart cannot renew its grace period.
+        snapshot?.recordGone(name);
+        timers.set(nowMs + Math.min(GRACE_MS, options.reconnectTimeoutMs), expire);
+      } else {
+        snapshot?.recordAbsent(name);
+        timers.set(Math.max(nowMs, absentSinceMs + options.reconnectTimeoutMs), expire);
+      }
     }
   }
 
   /**
    * Expires missing members while this member has not reached any peer, and so has not started the
-   * expiry timers. Only members that were already absent before the restart are removed, once they
-   * have been absent for `reconnectTimeoutMs`. If that timeout expired during the downtime, they
-   * first get a grace period (`START_GRACE_MS`). Call it only after trying to connect to each
-   * missing member.
+   * expiry timers. Only members that were already absent before the restart are removed. Call it
+   * only after trying to connect to each missing member.
    */
   expireWhileAlone(): void {
+    if (this.#hasExchanged) return;
     const { nowMs, options } = this.#context;
-    const graceEndMs = this.#startedMs + Math.min(START_GRACE_MS, options.reconnectTimeoutMs);
     for (const { name, absentSinceMs = Infinity } of this.#byName.values()) {
-      const expiresMs = absentSinceMs + options.reconnectTimeoutMs;
-      if (nowMs >= (expiresMs > this.#startedMs ? expiresMs : graceEndMs)) this.remove(name);
+      const sinceMs = this.#hasExpiredInDowntime(name) ? this.#startedMs : absentSinceMs;
+      if (nowMs >= sinceMs + options.reconnectTimeoutMs) this.remove(name);
     }
+  }
+
+  /** Whether the peer expired during the downtime, and its grace period is now running. */
+  isInGracePeriod(name: string): boolean {
+    return this.#hasExchanged && this.#hasExpiredInDowntime(name);
   }
 
   has(name: string): boolean {
@@ -118,5 +131,10 @@ export class MissingMembers {
    */
   remove(name: string): void {
     if (this.#byName.delete(name)) this.#context.snapshot?.recordGone(name);
+  }
+
+  #hasExpiredInDowntime(name: string): boolean {
+    const absentSinceMs = this.#byName.get(name)?.absentSinceMs ?? Infinity;
+    return absentSinceMs + this.#context.options.reconnectTimeoutMs <= this.#startedMs;
   }
 }

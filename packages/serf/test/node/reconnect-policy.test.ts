@@ -211,6 +211,56 @@ describe("a restart", () => {
   });
 });
 
+describe("a peer that expired during the downtime", () => {
+  /** Restarts `a` alone, a month after it saw `gone` fail. */
+  async function restartAfterDowntime(more: StartSerfOptions = {}): Promise<LocalSerf> {
+    await start("gone");
+    const before = await startWithSnapshot("a", { join: "gone" });
+    network.crash("gone");
+    await network.until(() => before.member("gone")?.status === "failed");
+    await before.close();
+    await network.advance(MONTH_MS);
+    return startWithSnapshot("a", more);
+  }
+
+  it.each([
+    [15, true],
+    [21, false],
+  ])("is kept by a lone member for the reconnect timeout (minute %i)", async (minutes, isKept) => {
+    await restartAfterDowntime({ reconnectTimeoutMs: 20 * MINUTE_MS });
+    await network.advance(minutes * MINUTE_MS);
+
+    expect(await isContacted("gone")).toBe(isKept);
+  });
+
+  it.each([
+    { aloneMinutes: 0, laterMinutes: 6, isKept: true },
+    { aloneMinutes: 19.9, laterMinutes: 6, isKept: true },
+    { aloneMinutes: 0, laterMinutes: 10.5, isKept: false },
+  ])(
+    "is kept for ten minutes after the first contact (%j)",
+    async ({ aloneMinutes, laterMinutes, isKept }) => {
+      await restartAfterDowntime({ reconnectTimeoutMs: 20 * MINUTE_MS });
+      await network.advance(aloneMinutes * MINUTE_MS);
+      await start("b", { join: "a" });
+      await network.advance(laterMinutes * MINUTE_MS);
+
+      expect(await isContacted("gone")).toBe(isKept);
+    },
+  );
+
+  it("gets no second grace period after a restart", async () => {
+    const a = await restartAfterDowntime();
+    await start("b", { join: "a" });
+    await network.advance(4 * MINUTE_MS);
+    await a.close();
+    await network.advance(2 * MINUTE_MS);
+    await startWithSnapshot("a");
+
+    expect(await isContacted("gone")).toBe(false);
+  });
+});
+
 it("a partition heals quickly among hundreds of failed members", async () => {
   const members = await network.startCluster(["a", "b", "c"], { swim: options.swim });
   const past = network.transport("past");

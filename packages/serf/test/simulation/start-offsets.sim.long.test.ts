@@ -351,9 +351,7 @@ describe("a new member that joins through a standard-gossip peer", () => {
     (seed) => {
       const scenario = new Scenario(2, {
         seed,
-        // Reconnect often. Attempts pick their target at random, and one must succeed before the
-        // events expire from the event log.
-        options: { eventBufferSlots: 1, reconnectIntervalMs: 5_000 },
+        options: { eventBufferSlots: 1 },
         optionsOf: (name) => (name === "m1" ? STANDARD_GOSSIP : {}),
       });
       for (const name of ["new", "x", "y"]) scenario.add(name);

@@ -214,8 +214,11 @@ export class LocalCatalogue {
       { fetches: false, isRead: false },
     );
     this.#reader = reader;
+    // Serf expires its own missing members, but cannot tell which came from another agent's files.
+    const inherited = new Set<string>();
     reader.catalogue.subscribe(({ members }) => {
-      for (const name of members) if (!reader.catalogue.member(name)) serf.giveUpMissing?.(name);
+      for (const name of members)
+        if (!reader.catalogue.member(name) && inherited.delete(name)) serf.giveUpMissing?.(name);
       this.#note([...members]);
     });
     let { state, expectsDocument } = reader;
@@ -233,6 +236,7 @@ export class LocalCatalogue {
     reader.update({
       memories: snapshotMemories(further, { areInherited: saved?.formerName !== undefined }),
     });
+    for (const name of reader.core.inherited) inherited.add(name);
     this.#feed = new MemberNewsFeed(serf, this.#clock, (update) => this.#observe(update));
     return reader;
   }
