@@ -151,7 +151,10 @@ export class DirectQueries {
       if (!isDue || options.reaskMemberLimit === 0) return;
       for (const name of unresponsive) {
         const copy = retransmissionTo(name, query);
-        const bytes = copy === query.message ? encoded : encodeSerfMessage(copy);
+        // Before the fallback, the response may simply be in flight on a slow path, so ask the
+        // target not to resend it over TCP.
+        const flags = copy.flags | (steps < FALLBACK_STEP ? QueryFlag.notLast : 0);
+        const bytes = encodeSerfMessage({ ...copy, flags });
         // The target may ack while this retransmission waits for a TCP connection. If so, drop the
         // retransmission. It was built before the ack, so it lacks the filter that stops a
         // restarted target from running the query again (`retransmission.ts`).

@@ -259,6 +259,8 @@ export class QueryResponder {
       const cached = this.#responseCache.find(key, nowMs);
       if (cached !== undefined) {
         cached[kind] = encoded;
+        // Resending the ack while a slow handler runs must not use up the response's attempts.
+        cached.retransmitsLeft.direct = RETRANSMIT_LIMIT;
         this.#responseCache.addBytes(key, encoded.length);
       }
       const send = (atMs: number): void =>

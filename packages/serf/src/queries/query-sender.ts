@@ -22,6 +22,7 @@ import {
 import { unshareBytes } from "../core/unshare-bytes.ts";
 import { DIRECT_FLAGS, DirectQueries, isDirect, targetsFewMembers } from "./direct-query.ts";
 import { ExpectedResponders } from "./expected-responders.ts";
+import { HiddenAckLimiter } from "./hidden-ack-limiter.ts";
 import {
   isComplete,
   type OutstandingQuery,
@@ -90,14 +91,6 @@ export type LocalDelivery = (message: QueryMessage, encoded: Uint8Array, nowMs: 
  */
 const UNKNOWN_RESPONDER_ALLOWANCE = 32;
 
-/**
- * Once this many queries are outstanding, a new query requests acks only if its caller wants them.
- * Below this limit, acks are also requested to keep a retransmission from running the query twice
- * (`retransmission.ts`). In a burst of queries, those extra acks would crowd responses out of the
- * receive buffer.
- */
-const IMPLICIT_ACK_QUERY_LIMIT = 64;
-
 const NO_PAYLOAD = new Uint8Array(0);
 
 /** The running queries of this member. */
@@ -106,6 +99,7 @@ export class Queries {
   readonly #deliverLocally: LocalDelivery;
   readonly #direct: DirectQueries;
   readonly #expected: ExpectedResponders;
+  readonly #hiddenAcks = new HiddenAckLimiter();
   readonly #outstanding = new Map<number, OutstandingQuery>();
   #nextId: number | undefined;
 
@@ -246,7 +240,7 @@ export class Queries {
         tags: filterTags && normaliseTags("filterTags", filterTags),
       }),
       flags:
-        (this.#requestsAcks(name, parameters) ? QueryFlag.ack : 0) |
+        (parameters.ack === true ? QueryFlag.ack : 0) |
         flags |
         (parameters.probe === undefined ? 0 : QueryFlag.noBroadcast),
       relayFactor,
@@ -258,14 +252,18 @@ export class Queries {
   }
 
   /**
-   * Returns whether to set the query's ack flag. Acks are useful even if the caller does not want
-   * them. Once a member has acked, retransmissions to it are built so that they cannot run the
-   * query again after a restart (`retransmission.ts`).
+   * Sets the ack flag of a query whose caller wants no acks, if the limiter allows it. Once a member
+   * has acked, retransmissions to it cannot run the query again (`retransmission.ts`).
+   *
+   * @returns whether `query.message` has changed. Its encoded size stays the same.
    */
-  #requestsAcks(name: string, parameters: QueryParameters): boolean {
-    if (parameters.ack === true) return true;
-    if (this.#context.options.reaskMemberLimit === 0) return false;
-    return runsOnce(name, parameters) && this.#outstanding.size < IMPLICIT_ACK_QUERY_LIMIT;
+  #requestHiddenAcks(query: OutstandingQuery, nowMs: number): boolean {
+    const { expected, message } = query;
+    const mayRetransmit = this.#context.options.reaskMemberLimit > 0 && expected.size > 0;
+    if (query.wantsAcks || !query.runsOnce || !mayRetransmit) return false;
+    if (!this.#hiddenAcks.admit(expected.size, nowMs)) return false;
+    query.message = { ...message, flags: message.flags | QueryFlag.ack };
+    return true;
   }
 
   /**
@@ -328,13 +326,15 @@ export class Queries {
 
   #send(
     query: OutstandingQuery,
-    encoded: Uint8Array,
+    original: Uint8Array,
     parameters: QueryParameters,
     nowMs: number,
   ): void {
     const context = this.#context;
+    query.expected = this.#expected.forQuery(query.message.name, parameters);
+    const hasChanged = this.#requestHiddenAcks(query, nowMs);
     const { message } = query;
-    query.expected = this.#expected.forQuery(message.name, parameters);
+    const encoded = hasChanged ? encodeSerfMessage(message) : original;
     if (isDirect(message)) {
       const names = new Set(parameters.filterNodes);
       if (names.has(context.name)) this.#deliverLocally(message, encoded, nowMs);
@@ -397,6 +397,8 @@ export class Queries {
     const { id } = query.message;
     if (this.#outstanding.get(id) !== query) return;
     this.#outstanding.delete(id);
+    // Queries that run one after another are not a burst, however quickly they complete.
+    if (this.#outstanding.size === 0) this.#hiddenAcks.reset();
     query.isEnded = true;
     for (const timer of query.timers) this.#context.timers.cancel(timer);
     query.listener.handleEnd?.(reason);

@@ -12,7 +12,8 @@
  *   its response.
  * - A restarted process sees a new query. The filter does not match, so it ignores the query.
  *
- * The handler can still run twice if the ack is lost.
+ * The handler can still run twice if the ack is lost, or if the query was part of a burst and
+ * requested no acks (`hidden-ack-limiter.ts`).
  *
  * Deviation: HashiCorp Serf never retransmits a query to a specific member, and requests acks only
  * if the caller does.

@@ -323,7 +323,20 @@ describe("Queries, collecting (Serf specification §10.5)", () => {
 
     expect(Array.from({ length: 65 }, () => requestsAcks(parts)).indexOf(false)).toBe(64);
     expect(requestsAcks(parts, true)).toBe(true);
+    expect(requestsAcks(parts.advance(100))).toBe(true);
     expect(requestsAcks(withTwoPeers({ options: { reaskMemberLimit: 0 } }))).toBe(false);
+  });
+
+  it("requests hidden acks for every isolated query in a large cluster", () => {
+    const parts = withTwoPeers();
+    for (let index = 0; index < 200; index += 1) parts.joined(`m${index}`);
+
+    for (let count = 0; count < 3; count += 1) {
+      parts.context.queues.clear();
+      const query = parts.queries.ask("load", undefined, {}, {}, parts.nowMs);
+      expect(parts.packet()).toMatchObject([{ id: query.id, flags: QueryFlag.ack }]);
+      query.close();
+    }
   });
 
   it("requests a lost ack with a retransmission whose filter stops a restarted member from running it", () => {
