@@ -15,6 +15,11 @@ import type { CompleteAgentConfig } from "./agent-config.ts";
  */
 const INTERVAL_MS = { min: 200, max: 86_400_000 } as const;
 /**
+ * The maximum `probe_timeout` as a percentage of the interval, as in the `wan` profile. Indirect
+ * pings and TCP need the rest of the interval.
+ */
+const MAX_TIMEOUT_PERCENT = 60;
+/**
  * The allowed range of `suspicion_mult`. Below 3, a suspicion would need no confirmation from a
  * second member. The maximum is the largest value that `@x/swim` accepts.
  */
@@ -41,21 +46,19 @@ export function detectionTiming(config: CompleteAgentConfig): DetectionTiming {
 
 /** Returns an error message for each invalid timing setting. `config.profile` must be valid. */
 export function detectionErrors(config: CompleteAgentConfig): Map<keyof DetectionTiming, string> {
-  const { probeIntervalMs, suspicionMultiplier } = detectionTiming(config);
+  const { probeIntervalMs, probeTimeoutMs, suspicionMultiplier } = detectionTiming(config);
   const interval = exactDuration(probeIntervalMs);
   const errors = new Map<keyof DetectionTiming, string>();
-  // Validate the probe timeout only if the user has set it. The default timeout of the `wan`
-  // profile is more than half its probe interval, so it would fail the check below.
-  const timeoutMs = config.probeTimeoutMs;
+  const maxTimeoutMs = (probeIntervalMs * MAX_TIMEOUT_PERCENT) / 100;
   if (probeIntervalMs < INTERVAL_MS.min || probeIntervalMs > INTERVAL_MS.max) {
     errors.set(
       "probeIntervalMs",
       `Invalid probe interval: ${interval}. It must be between ${exactDuration(INTERVAL_MS.min)} and ${exactDuration(INTERVAL_MS.max)}`,
     );
-  } else if (timeoutMs !== 0 && (timeoutMs < 1 || timeoutMs > probeIntervalMs / 2)) {
+  } else if (probeTimeoutMs < 1 || probeTimeoutMs > maxTimeoutMs) {
     errors.set(
       "probeTimeoutMs",
-      `Invalid probe timeout: ${exactDuration(timeoutMs)}. It must be between 1ms and ${exactDuration(probeIntervalMs / 2)}, which is half the probe interval`,
+      `Invalid probe timeout: ${exactDuration(probeTimeoutMs)}. It must be between 1ms and ${exactDuration(maxTimeoutMs)}, which is ${MAX_TIMEOUT_PERCENT}% of the probe interval`,
     );
   }
   const neededMultiplier = Math.ceil(TOLERATED_PAUSE_MS / probeIntervalMs) - 1;

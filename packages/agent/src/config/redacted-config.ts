@@ -5,6 +5,7 @@ import type { JsonValue } from "@x/serf/node/internal";
 import { exactDuration } from "@x/swim/formatting/internal";
 import type { CompleteAgentConfig } from "./agent-config.ts";
 import { fieldKeys } from "./config-keys.ts";
+import { detectionTiming } from "./detection-timing.ts";
 import type { Setting } from "./settings/setting.ts";
 
 /** Configuration values, keyed by their names in configuration files. */
@@ -26,11 +27,12 @@ const SHORTHAND_WITH_PATH = /^\s*[\w.-]+:\d+:\//;
 /** Matches the service definition keys whose values may be credentials. */
 const SECRET_SERVICE_KEY = /^(?:header|body|token)$/i;
 
-/** Returns all settings, including defaults, in alphabetical order and with secrets redacted. */
+/** Returns the effective value of every setting, in alphabetical order and with secrets redacted. */
 export function shownConfig(config: CompleteAgentConfig): ShownConfig {
+  const effective = { ...config, ...detectionTiming(config) };
   const shown: Record<string, JsonValue> = {};
   for (const entry of fieldKeys.toSorted((left, right) => (left.key < right.key ? -1 : 1))) {
-    const value = shownValue(entry, config[entry.field]);
+    const value = shownValue(entry, effective[entry.field]);
     const [group = "", inner] = entry.key.split(".");
     shown[group] = inner === undefined ? value : { ...(shown[group] as object), [inner]: value };
   }

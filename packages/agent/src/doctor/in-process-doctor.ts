@@ -6,6 +6,7 @@ import type { RunningSerf } from "@x/serf/node";
 import { followServices } from "@x/serf/services/node";
 import { followedServices } from "@x/services/node/internal";
 import type { CompleteAgentConfig } from "../config/agent-config.ts";
+import { detectionTiming } from "../config/detection-timing.ts";
 import type { Readiness } from "../readiness.ts";
 import type { LocalCatalogue } from "../services/reader/local-catalogue.ts";
 import type { Metrics } from "../telemetry/metrics.ts";
@@ -91,7 +92,13 @@ function doctorTargetOf(agent: ExaminedAgent, metrics: Metrics): DoctorTarget {
     },
     testPaths: (input) =>
       probePaths(
-        { probe: createProber(serf), ask, packetSizeBytes: config.packetSizeBytes, acceptedCount },
+        {
+          probe: createProber(serf),
+          ask,
+          packetSizeBytes: config.packetSizeBytes,
+          probeTimeoutMs: detectionTiming(config).probeTimeoutMs,
+          acceptedCount,
+        },
         input,
       ),
   };

@@ -1,6 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { decodeConfig } from "../../src/config/config-decode.ts";
 import { defaultAgentConfig, fieldKeys } from "../../src/config/config-keys.ts";
+import { detectionErrors, detectionTiming } from "../../src/config/detection-timing.ts";
 import { maskSecrets } from "../../src/config/secret-args.ts";
 import { shownConfig } from "../../src/config/redacted-config.ts";
 
@@ -14,7 +15,23 @@ describe("shownConfig", () => {
       services: ["web:80"],
     };
 
-    expect(decodeConfig(shownConfig(config))).toEqual(config);
+    expect(decodeConfig(shownConfig(config))).toEqual({ ...config, ...detectionTiming(config) });
+  });
+
+  it.each([
+    [{}, "1s", "500ms", 4],
+    [{ profile: "wan" }, "5s", "3s", 6],
+    [{ profile: "local" }, "1s", "200ms", 3],
+    [{ probeIntervalMs: 333 }, "333ms", "166.5ms", 4],
+  ])("shows the effective timing of %j, which is valid", (settings, interval, timeout, mult) => {
+    const shown = shownConfig({ ...defaultAgentConfig, ...settings });
+
+    expect(shown).toMatchObject({
+      probe_interval: interval,
+      probe_timeout: timeout,
+      suspicion_mult: mult,
+    });
+    expect(detectionErrors({ ...defaultAgentConfig, ...decodeConfig(shown) }).size).toBe(0);
   });
 
   it("redacts keys, tokens, and passwords in URLs", () => {

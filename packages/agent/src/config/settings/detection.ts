@@ -25,7 +25,7 @@ export const detectionSettings: Settings<DetectionConfig> = {
     shownDefault: "set by profile",
   }),
   probeTimeoutMs: setting("probe_timeout", "duration", 0, {
-    help: "How long a probe waits for a direct ack before it tries indirect pings and TCP. The maximum is half the probe interval, which is also the default when `probe_interval` is set.",
+    help: "How long a probe waits for a direct ack before it tries indirect pings and TCP. The maximum is 60% of the probe interval. If `probe_interval` is set, the default is half of it.",
     shownDefault: "set by profile",
   }),
   suspicionMultiplier: setting("suspicion_mult", "count", 0, {

@@ -6,6 +6,7 @@ import { isLiving, type PathTests, type UdpPath, type UdpState } from "../facts/
 import { isUnencryptedResponse, KEY_ERRORS } from "../facts/log-parser.ts";
 import { formatNameList } from "../facts/quoting.ts";
 import { type Ask, pingAll } from "./reachability-query.ts";
+import { findLateAcks } from "./late-acks.ts";
 import { fetchPrograms, type MemberProgram } from "./member-versions.ts";
 import { findPassingSizes } from "./path-mtu.ts";
 import type { PathTestInput } from "./doctor-target.ts";
@@ -17,6 +18,8 @@ export interface ProbeParts {
   readonly ask: Ask;
   /** The agent's `packet_size`. */
   readonly packetSizeBytes: number;
+  /** The agent's effective `probe_timeout`. */
+  readonly probeTimeoutMs: number;
   /** Returns the number of inbound TCP connections that the local member has accepted so far. */
   readonly acceptedCount: () => number;
 }
@@ -54,7 +57,7 @@ const KEY_FAILURE = new RegExp(`^(?:malformed|remote-error): .*(?:${KEY_ERRORS})
  * @throws if the local member has shut down.
  */
 export async function probePaths(
-  { probe, ask, packetSizeBytes, acceptedCount }: ProbeParts,
+  { probe, ask, packetSizeBytes, probeTimeoutMs, acceptedCount }: ProbeParts,
   { members, targets, heard, contacts }: PathTestInput,
 ): Promise<PathTests> {
   const alive = members.filter(isLiving).map(({ name }) => name);
@@ -84,6 +87,7 @@ export async function probePaths(
     inward: [...inward.keys()].filter((name) => acked.has(name)),
   });
   const gossiped = await heard;
+  const lateAcks = await findLateAcks(probe, new Map([...acked, ...returned]), probeTimeoutMs);
 
   const pathOf = (name: string): UdpPath => {
     const ack = acked.get(name) ?? returned.get(name);
@@ -144,6 +148,7 @@ export async function probePaths(
     paths,
     acceptsTcp,
     areStreamsLost,
+    lateAcks,
     canShrinkPackets: alive.every((name) => known?.get(name)?.packetSizeBytes !== undefined),
     unchecked,
   };

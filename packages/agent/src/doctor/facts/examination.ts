@@ -52,6 +52,13 @@ export interface UdpPath {
 /** The results of testing the network path between the agent and one member, over UDP and TCP. */
 export type Path = UdpPath & { readonly member: ObservedMember; readonly tcp: TcpOutcome };
 
+/** The members whose round-trip time exceeds the agent's probe timeout. */
+export interface LateAcks {
+  readonly probeTimeoutMs: number;
+  /** The round-trip times, by member name. */
+  readonly rttsMs: ReadonlyMap<string, number>;
+}
+
 /** The results of the connectivity tests. */
 export interface PathTests {
   /** The UDP results, by member name. */
@@ -65,6 +72,8 @@ export interface PathTests {
   readonly canShrinkPackets?: boolean;
   /** Whether a path that drops large datagrams also drops large TCP messages. */
   readonly areStreamsLost?: boolean;
+  /** Absent if the tests run outside the agent's process. */
+  readonly lateAcks?: LateAcks;
   readonly unchecked: readonly string[];
 }
 

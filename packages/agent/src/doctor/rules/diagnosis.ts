@@ -23,6 +23,7 @@ import {
   joinFindings,
   findLocalRootCause,
 } from "./local-agent-findings.ts";
+import { probeTimeoutFindings } from "./probe-timeout-finding.ts";
 import { type AgentCommand, agentCommand } from "./remedies.ts";
 import { documentNotes, serviceFindings } from "./service-findings.ts";
 import { stateFileFindings } from "./state-file-findings.ts";
@@ -103,6 +104,7 @@ function pathFindings(examination: Examination, serf: AgentCommand): readonly Fi
       ...memberFindings(examination, symptom, paths, serf),
       ...networkFindings(examination, symptom, paths),
     ]),
+    ...probeTimeoutFindings(examination, serf),
     ...logFindings(examination),
   ];
 }
