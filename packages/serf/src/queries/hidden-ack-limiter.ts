@@ -9,20 +9,26 @@
 /** The capacity in acks. Linux's default socket buffer holds a few hundred small datagrams. */
 const BURST_ACKS = 64;
 const ACKS_PER_MS = 1;
+/**
+ * Refused acks also raise the level, up to this limit. A sustained flood of queries therefore gets no
+ * hidden acks at all, which matters because its responses alone may saturate the requester.
+ */
+const OVERFLOW_ACKS = 128;
 
 /** A leaky bucket of the hidden acks that this member expects. */
 export class HiddenAckLimiter {
   #emptyAtMs = -Infinity;
 
   /**
-   * Returns whether a query may request `ackCount` hidden acks, and if so adds them to the bucket.
+   * Returns whether a query may request `ackCount` hidden acks, and adds them to the bucket.
    * An empty bucket admits any number, so that queries are also protected in a large cluster.
    */
   admit(ackCount: number, nowMs: number): boolean {
     const level = Math.max(0, this.#emptyAtMs - nowMs) * ACKS_PER_MS;
-    if (level > 0 && level + ackCount > BURST_ACKS) return false;
-    this.#emptyAtMs = nowMs + (level + ackCount) / ACKS_PER_MS;
-    return true;
+    const isAdmitted = level === 0 || level + ackCount <= BURST_ACKS;
+    const limit = isAdmitted ? Infinity : Math.max(level, OVERFLOW_ACKS);
+    this.#emptyAtMs = nowMs + Math.min(level + ackCount, limit) / ACKS_PER_MS;
+    return isAdmitted;
   }
 
   /** Empties the bucket. */
