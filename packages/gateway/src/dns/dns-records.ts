@@ -18,6 +18,8 @@ export interface DnsRecord {
   readonly targetAddress?: DnsRecord;
   /** For CNAME records, the host name exactly as it was registered. */
   readonly host?: string;
+  /** The type and data as one string, which `distinct` sets on first use. */
+  key?: string;
 }
 
 /** Where the target begins in the data of an SRV record: after priority, weight and port. */
@@ -113,8 +115,11 @@ export function soaRecord(
 
 /** Removes duplicate records. Source: RFC 2181 §5. */
 export function distinct(records: readonly DnsRecord[]): readonly DnsRecord[] {
-  const keyOf = ({ type, data }: DnsRecord): string => String.fromCharCode(type, ...data);
-  return [...new Map(records.map((record) => [keyOf(record), record])).values()];
+  const byKey = new Map<string, DnsRecord>();
+  for (const record of records) {
+    byKey.set((record.key ??= String.fromCharCode(record.type, ...record.data)), record);
+  }
+  return [...byKey.values()];
 }
 
 function withLength(bytes: Uint8Array): readonly Uint8Array[] {

@@ -9,7 +9,6 @@ import {
   recordType,
   responseCode,
 } from "./dns-query-parser.ts";
-import { isCname } from "./dns-records.ts";
 import {
   type DnsResponse,
   MESSAGE_BYTE_LIMIT,
@@ -18,7 +17,8 @@ import {
 } from "./dns-response-writer.ts";
 import { hostAddresses } from "./cname-flattening.ts";
 import { type HostLookup, ExternalResolver } from "./external-resolver.ts";
-import { shuffled } from "./record-selection.ts";
+import { shuffled, StableSubsets } from "./record-selection.ts";
+import { recordsOfType } from "./records-by-type.ts";
 import { Zone, type ZoneOptions } from "./zone.ts";
 
 /**
@@ -48,6 +48,7 @@ const MAX_TTL_SECONDS = 2 ** 31 - 1;
 export class DnsResponder {
   readonly #zone: Zone;
   readonly #externalResolver: ExternalResolver;
+  readonly #subsets = new StableSubsets();
   readonly #ttlSeconds: number;
 
   /** @throws {RangeError} if the domain or the time to live is invalid. */
@@ -97,12 +98,13 @@ export class DnsResponder {
       ttlSeconds: this.#ttlSeconds,
       limit,
       client: clientOf(address, list?.catalogue),
+      subsets: this.#subsets,
     };
     const { records = [] } = answer;
-    if (list === undefined || !records.some(isCname))
-      return writeResponse(question, answer, setting);
     // Pick one alias at random, because a name can have only one CNAME record.
-    const alias = { ...answer, records: [...shuffled(records.filter(isCname))].slice(0, 1) };
+    const [cname] = shuffled(recordsOfType(records, recordType.CNAME));
+    if (list === undefined || cname === undefined) return writeResponse(question, answer, setting);
+    const alias = { ...answer, records: [cname] };
     if (question.type === recordType.CNAME || transport === "referral") {
       return writeResponse(question, alias, setting);
     }

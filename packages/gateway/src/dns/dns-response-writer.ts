@@ -15,7 +15,7 @@ import {
   responseCode,
 } from "./dns-query-parser.ts";
 import { type DnsRecord, isAddressType, SRV_TARGET_OFFSET } from "./dns-records.ts";
-import { rankedFor, shuffled } from "./record-selection.ts";
+import { shuffled, type StableSubsets } from "./record-selection.ts";
 
 export interface DnsResponse {
   readonly code: number;
@@ -60,14 +60,21 @@ export function writeResponse(
     ttlSeconds,
     limit,
     client,
-  }: { readonly ttlSeconds: number; readonly limit: number; readonly client: string },
+    subsets,
+  }: {
+    readonly ttlSeconds: number;
+    readonly limit: number;
+    readonly client: string;
+    readonly subsets: StableSubsets;
+  },
 ): Buffer {
   const isEdns = question.ednsBytes > 0;
   const writer = new RecordWriter(question, ttlSeconds, limit - (isEdns ? OPT_BYTES : 0));
   let fitting = writer.firstThatFit(records);
   if (isShuffled && fitting.length > 0 && fitting.length < records.length) {
-    const isVaried = isAddressType(question.type);
-    fitting = writer.firstThatFit(isVaried ? shuffled(records) : rankedFor(client, records));
+    fitting = isAddressType(question.type)
+      ? writer.firstThatFit(shuffled(records))
+      : subsets.select(client, records, writer);
   }
   const targets = new Map<DnsRecord, number>();
   for (const record of isShuffled ? shuffled(fitting) : fitting) {
@@ -137,6 +144,10 @@ class RecordWriter {
     this.#limit = limit;
     buffer.set(question.bytes, HEADER_BYTES);
     this.#offset = HEADER_BYTES + question.bytes.length;
+  }
+
+  get freeBytes(): number {
+    return this.#limit - this.#offset;
   }
 
   fits(name: Uint8Array, record: DnsRecord): boolean {

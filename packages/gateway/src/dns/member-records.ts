@@ -109,8 +109,9 @@ export class MemberRecords {
   #serverRecords(members: readonly ClusterMember[]): readonly DnsRecord[] {
     const servers = members.flatMap((member) => {
       const port = readPort(member.tags["port"] ?? "");
+      if (port === undefined) return [];
       const server = { weight: 1, target: this.#target(member), address: member.addressBytes };
-      return port === undefined ? [] : [srvRecord({ ...server, port })];
+      return [srvRecord({ ...server, port })];
     });
     return [...addressesOf(members), ...servers];
   }

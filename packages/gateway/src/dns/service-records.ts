@@ -19,6 +19,7 @@ import {
   srvRecord,
 } from "./dns-records.ts";
 import { addressTarget, memberTarget } from "./host-names.ts";
+import { recordsOfType } from "./records-by-type.ts";
 
 /** Matches an SRV name of the form `_service._protocol`. Source: RFC 2782. */
 const SRV_NAME = /^_(.+?)\._(.+)$/s;
@@ -65,7 +66,7 @@ export class ServiceRecords {
   find(name: string): readonly DnsRecord[] | undefined {
     const [, service, tag = ""] = SRV_NAME.exec(name) ?? [];
     const servers = service && this.#records(service, PROTOCOLS.has(tag) ? undefined : tag);
-    if (servers) return servers.filter(({ type }) => type === recordType.SRV);
+    if (servers) return recordsOfType(servers, recordType.SRV);
     // The name is either `SERVICE` or `TAG.SERVICE`. Both parts can contain dots themselves, so try
     // every dot as the separator.
     let records = this.#records(name, undefined);
@@ -114,7 +115,10 @@ export class ServiceRecords {
       serving,
       ({ isUsable, member }) => isUsable && place !== undefined && this.#placeOf(member) === place,
     );
-    const records = distinct(given.flatMap((instance) => this.#recordsOf(instance)));
+    // This runs after every change to the service, and `flatMap` is several times slower.
+    const all: DnsRecord[] = [];
+    for (const instance of given) all.push(...this.#recordsOf(instance));
+    const records = distinct(all);
     cached.byTag.set(tag, records);
     return records;
   }

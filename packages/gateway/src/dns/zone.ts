@@ -5,8 +5,6 @@ import {
   addressRecords,
   type DnsRecord,
   fitsName,
-  isAddressType,
-  isCname,
   type Labels,
   nameBytes,
   nameRecord,
@@ -15,6 +13,7 @@ import {
 import { type DnsResponse, QUESTION_NAME } from "./dns-response-writer.ts";
 import { findAddress, substituteLabel } from "./host-names.ts";
 import { MemberRecords } from "./member-records.ts";
+import { recordsForQuery } from "./records-by-type.ts";
 import { ServiceRecords } from "./service-records.ts";
 
 export interface ZoneOptions {
@@ -86,7 +85,7 @@ export class Zone {
     if (found === undefined && !isOwn) return REFUSED_RESPONSE;
     if (state === "unknown" && (found ?? []).length === 0)
       return { code: responseCode.serverFailure };
-    const records = recordsOfType(found ?? [], type);
+    const records = recordsForQuery(found ?? [], type);
     if (records.length > 0) {
       return { code: responseCode.ok, records, isShuffled: type !== recordType.TXT };
     }
@@ -170,25 +169,6 @@ export class Zone {
           : undefined;
     }
   }
-}
-
-/**
- * Selects the records that match the query type.
- *
- * If an A or AAAA query finds CNAME records, the result contains them and the addresses of both IP
- * versions, as input for CNAME flattening. Flattening falls back to a CNAME only if the name has no
- * address at all. For example, an AAAA query for a name with only IPv4 addresses gets an empty
- * response (NODATA).
- */
-function recordsOfType(records: readonly DnsRecord[], type: number): readonly DnsRecord[] {
-  const isAddress = (record: DnsRecord): boolean => isAddressType(record.type);
-  if (type === recordType.CNAME) return records.some(isAddress) ? [] : records.filter(isCname);
-  if (isAddressType(type) && records.some(isCname)) {
-    return records.filter((record) => isCname(record) || isAddress(record));
-  }
-  return records.filter(
-    (record) => !isCname(record) && (type === recordType.ANY || type === record.type),
-  );
 }
 
 function mayPrecedeDatacenter(label: string): boolean {

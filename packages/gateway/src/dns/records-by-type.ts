@@ -1,0 +1,48 @@
+/** Selects records by type, without scanning a large service for every query. */
+import { recordType } from "./dns-query-parser.ts";
+import { type DnsRecord, isAddressType, isCname } from "./dns-records.ts";
+
+type Records = readonly DnsRecord[];
+
+/** An entry is as large as its key, and lives as long. A change to a name replaces its array. */
+const GROUPS = new WeakMap<Records, ReadonlyMap<number, Records>>();
+
+/** Returns the records of one type. Unless it is empty, the result is the same array each time. */
+export function recordsOfType(records: Records, type: number): Records {
+  let groups = GROUPS.get(records);
+  if (groups === undefined) {
+    groups = groupByType(records);
+    GROUPS.set(records, groups);
+  }
+  return groups.get(type) ?? [];
+}
+
+/**
+ * Selects the records that match the query type.
+ *
+ * If an A or AAAA query finds CNAME records, the result contains them and the addresses of both IP
+ * versions, as input for CNAME flattening. Flattening falls back to a CNAME only if the name has no
+ * address at all. For example, an AAAA query for a name with only IPv4 addresses gets an empty
+ * response (NODATA).
+ */
+export function recordsForQuery(records: Records, type: number): Records {
+  const has = (wanted: number): boolean => recordsOfType(records, wanted).length > 0;
+  if (type === recordType.CNAME && (has(recordType.A) || has(recordType.AAAA))) return [];
+  if (type === recordType.ANY) {
+    return has(recordType.CNAME) ? records.filter((record) => !isCname(record)) : records;
+  }
+  if (isAddressType(type) && has(recordType.CNAME)) {
+    return records.filter((record) => isCname(record) || isAddressType(record.type));
+  }
+  return recordsOfType(records, type);
+}
+
+function groupByType(records: Records): ReadonlyMap<number, Records> {
+  const groups = new Map<number, DnsRecord[]>();
+  for (const record of records) {
+    const group = groups.get(record.type);
+    if (group === undefined) groups.set(record.type, [record]);
+    else group.push(record);
+  }
+  return groups;
+}
