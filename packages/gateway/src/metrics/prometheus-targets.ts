@@ -22,6 +22,9 @@ export interface TargetGroup {
   readonly labels: Readonly<Record<string, string>>;
 }
 
+/** Builds a target's labels, which is most of the work. Later catalogue changes have no effect. */
+export type LazyTarget = () => TargetGroup;
+
 /** The criteria for selecting targets. */
 export interface TargetChoice {
   /** The service to list, or `undefined` to list all live members. */
@@ -45,17 +48,18 @@ export interface TargetChoice {
 export function prometheusTargets(
   catalogue: ClusterCatalogue,
   choice: TargetChoice,
-): readonly TargetGroup[] {
+): readonly LazyTarget[] {
   const { service: name, tags } = choice;
   if (name === undefined) {
-    const targetsOf = (members: readonly ClusterMember[]): readonly TargetGroup[] =>
+    const targetsOf = (members: readonly ClusterMember[]): readonly LazyTarget[] =>
       filterMembers(members, { tags }).flatMap((member) => {
         const port = portOf(member, choice, NODE_EXPORTER_PORT);
-        return targetGroup(member, { host: member.address, port }, {});
+        return targetGroup(member, { host: member.address, port }, () => ({}));
       });
     const alive = targetsOf(catalogue.members().filter(({ status }) => status === "alive"));
     return alive.length > 0 ? alive : targetsOf(lastResortMembers(catalogue));
   }
+  const { isAlone } = catalogue;
   const service = catalogue.service(name);
   const serving = new Set(service?.serving);
   const instances = (service?.instances ?? []).filter(
@@ -68,14 +72,14 @@ export function prometheusTargets(
     .flatMap((instance) => {
       const { member, host, port } = instance;
       const lastResort = serving.has(instance) ? service?.lastResort : undefined;
-      const labels = {
+      const labels = (): TargetGroup["labels"] => ({
         __meta_serf_service: service?.name ?? name,
         // If this agent has lost contact with every other member, it is probably partitioned, and
         // the failed members are still running. Report the last announced state of their instances
         // instead of `failed`.
-        ...instanceLabels(catalogue.isAlone ? asServed(instance) : instance),
+        ...instanceLabels(isAlone ? asServed(instance) : instance),
         ...(lastResort !== undefined && { __meta_serf_service_last_resort: lastResort }),
-      };
+      });
       return targetGroup(member, { host, port: portOf(member, choice, port) }, labels);
     });
 }
@@ -122,12 +126,15 @@ function portOf(
 function targetGroup(
   member: ClusterMember,
   { host, port }: Pick<ClusterInstance, "host" | "port">,
-  moreLabels: Readonly<Record<string, string>>,
-): readonly TargetGroup[] {
+  moreLabels: () => TargetGroup["labels"],
+): readonly LazyTarget[] {
   if (port === undefined) return [];
-  const tags = labelsOf("__meta_serf_tag_", member.tags);
-  const labels = { __meta_serf_node: member.name, ...moreLabels, ...tags };
-  return [{ targets: [joinHostPort(host, port)], labels }];
+  const build: LazyTarget = () => {
+    const tags = labelsOf("__meta_serf_tag_", member.tags);
+    const labels = { __meta_serf_node: member.name, ...moreLabels(), ...tags };
+    return { targets: [joinHostPort(host, port)], labels };
+  };
+  return [build];
 }
 
 function labelsOf(

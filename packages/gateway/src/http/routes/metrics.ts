@@ -4,10 +4,11 @@ import * as z from "zod";
 import { currentList, readyList, requireKnown } from "../../agent/list-state-policy.ts";
 import { formatMetrics, METRICS_TYPE } from "../../metrics/prometheus-exposition.ts";
 import { NODE_EXPORTER_PORT, prometheusTargets } from "../../metrics/prometheus-targets.ts";
-import { jsonResponse, textResponse } from "../request-response.ts";
+import { jsonHeaders, textResponse } from "../request-response.ts";
 import { type Route, route } from "../route.ts";
 import { tagSchema, texts } from "../schemas.ts";
 import { agentState, withFallback } from "./agent-state.ts";
+import { serialiseArray } from "./json-array.ts";
 
 const portText = z.string().transform((text, context) => {
   const port = readPort(text);
@@ -42,13 +43,15 @@ const targetsRoute = route({
     },
     503: { description: "The result would be empty, and the list state is unknown" },
   },
-  async answer({ agent, waitForTimeSlice, query: { service, port, tag, "port-tag": portTag } }) {
+  async answer({ agent, query: { service, port, tag, "port-tag": portTag } }) {
     const choice = { service, port, portTag, tags: tag };
     const list = await readyList(agent);
-    await waitForTimeSlice();
-    const targets = prometheusTargets(list.catalogue, choice);
-    if (targets.length === 0) requireKnown(list, agent);
-    return jsonResponse(targets);
+    const body = await serialiseArray(() => {
+      const targets = prometheusTargets(list.catalogue, choice);
+      if (targets.length === 0) requireKnown(list, agent);
+      return targets;
+    });
+    return { status: 200, headers: jsonHeaders, body };
   },
 });
 
