@@ -9,7 +9,6 @@
  *
  * Source: https://developer.hashicorp.com/consul/api-docs/features/blocking
  */
-import { setTimeout as delay } from "node:timers/promises";
 import { QueryIndexes } from "./query-indexes.ts";
 
 export interface BlockingQuery<Change> {
@@ -51,23 +50,24 @@ export class BlockingQueries<Change> {
    * Rejects if computing the response fails.
    */
   async read(question: BlockingQuery<Change>, wait: Wait): Promise<IndexedResponse> {
+    wait.gone.throwIfAborted();
     const { key } = question;
-    const watch = this.#watches.get(key) ?? new Watch(question, this.#indexes, this.#semaphore);
+    const watch =
+      this.#watches.get(key) ??
+      new Watch(question, this.#indexes, this.#semaphore, () => this.#watches.delete(key));
+    if (!watch.hasReaders) watch.question = question;
     this.#watches.set(key, watch);
-    try {
-      return await watch.read(wait);
-    } finally {
-      if (!watch.hasReaders && this.#watches.get(key) === watch) this.#watches.delete(key);
-    }
+    return watch.read(wait);
   }
 
   get hasReaders(): boolean {
-    return this.#watches.size > 0;
+    for (const watch of this.#watches.values()) if (watch.hasReaders) return true;
+    return false;
   }
 
   noteChange(change: Change): void {
     for (const watch of this.#watches.values()) {
-      if (watch.question.dependsOn(change)) watch.refresh();
+      if (watch.hasReaders && watch.question.dependsOn(change)) watch.refresh();
     }
   }
 }
@@ -107,7 +107,8 @@ class Semaphore {
 /**
  * A response that takes longer than this to compute is followed by a cooldown of `COOLDOWN_FACTOR`
  * times the computation time. A large cluster changes constantly, so without the cooldown the CPU
- * would be kept busy rebuilding megabytes of health checks.
+ * would be kept busy rebuilding megabytes of health checks. A request without an index does not
+ * wait for the cooldown.
  */
 const COSTLY_MS = 10;
 const COOLDOWN_FACTOR = 4;
@@ -122,18 +123,32 @@ interface Reader {
   readonly reject: (error: unknown) => void;
 }
 
+/**
+ * A watch outlives its last reader until its cooldown has ended. Otherwise a lone client, which
+ * leaves with each response, would never wait for a cooldown.
+ */
 class Watch<Change> {
-  readonly question: BlockingQuery<Change>;
+  question: BlockingQuery<Change>;
   readonly #indexes: QueryIndexes;
   readonly #semaphore: Semaphore;
   readonly #readers = new Set<Reader>();
+  readonly #onUnused: () => void;
   #isDue = false;
+  /** Whether a request without an index is waiting for the next computation. */
+  #isUrgent = false;
   #isRunning = false;
+  #endCooldown: (() => void) | undefined;
 
-  constructor(question: BlockingQuery<Change>, indexes: QueryIndexes, semaphore: Semaphore) {
+  constructor(
+    question: BlockingQuery<Change>,
+    indexes: QueryIndexes,
+    semaphore: Semaphore,
+    onUnused: () => void,
+  ) {
     this.question = question;
     this.#indexes = indexes;
     this.#semaphore = semaphore;
+    this.#onUnused = onUnused;
   }
 
   get hasReaders(): boolean {
@@ -141,7 +156,6 @@ class Watch<Change> {
   }
 
   async read({ index, waitMs, gone }: Wait): Promise<IndexedResponse> {
-    gone.throwIfAborted();
     let leave = (): void => {};
     try {
       return await new Promise((resolve, reject) => {
@@ -158,10 +172,15 @@ class Watch<Change> {
         };
         gone.addEventListener("abort", onGone);
         this.#readers.add(reader);
+        if (index === 0) {
+          this.#isUrgent = true;
+          this.#endCooldown?.();
+        }
         this.refresh();
       });
     } finally {
       leave();
+      this.#reportIfUnused();
     }
   }
 
@@ -176,15 +195,29 @@ class Watch<Change> {
     while (this.#isDue && this.hasReaders) {
       await this.#semaphore.acquire();
       this.#isDue = false;
+      this.#isUrgent = false;
       const startMs = performance.now();
       if (this.hasReaders) await this.#respondToReaders();
       this.#semaphore.release();
       const tookMs = performance.now() - startMs;
-      if (tookMs > COSTLY_MS) {
-        await delay(Math.min(COOLDOWN_FACTOR * tookMs, MAX_COOLDOWN_MS), undefined, { ref: false });
-      }
+      if (tookMs > COSTLY_MS) await this.#coolDown(tookMs);
     }
     this.#isRunning = false;
+    this.#reportIfUnused();
+  }
+
+  async #coolDown(tookMs: number): Promise<void> {
+    if (this.#isUrgent) return;
+    let timer: NodeJS.Timeout | undefined;
+    await new Promise<void>((resolve) => {
+      this.#endCooldown = resolve;
+      timer = setTimeout(resolve, Math.min(COOLDOWN_FACTOR * tookMs, MAX_COOLDOWN_MS)).unref();
+    });
+    clearTimeout(timer);
+  }
+
+  #reportIfUnused(): void {
+    if (!this.#isRunning && !this.hasReaders) this.#onUnused();
   }
 
   async #respondToReaders(): Promise<void> {

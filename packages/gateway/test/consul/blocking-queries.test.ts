@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { setMaxListeners } from "node:events";
 import { setImmediate as nextTurn } from "node:timers/promises";
-import { describe, expect, it } from "vitest";
+import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { QueryIndexes } from "../../src/consul/query-indexes.ts";
 import { BlockingQueries, type IndexedResponse } from "../../src/consul/blocking-queries.ts";
 
@@ -158,5 +158,65 @@ describe("BlockingQueries", () => {
       }
     });
     await fc.assert(property);
+  });
+});
+
+describe("after a costly response", () => {
+  /** Reads a response that differs each time. `read` returns how long the client waited. */
+  function costlyQuery(costMs: number) {
+    vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout", "performance"] });
+    onTestFinished(() => void vi.useRealTimers());
+    const reads = new BlockingQueries<string>(() => Promise.resolve());
+    const answer = (): Promise<string> =>
+      new Promise((resolve) => setTimeout(() => resolve(String(performance.now())), costMs));
+    const read = async (index: number): Promise<number> => {
+      const startMs = performance.now();
+      const wait = { index, waitMs: 600_000, gone: new AbortController().signal };
+      await reads.read({ key: "all", answer, dependsOn: () => true }, wait);
+      return performance.now() - startMs;
+    };
+    return { reads, read };
+  }
+
+  it.each([
+    ["a lone watcher waits for the cooldown", 100, 1, 500],
+    ["the cooldown lasts for at most a second", 2_000, 1, 3_000],
+    ["a plain read does not wait", 100, 0, 100],
+  ])("%s", async (_, costMs, index, expectedMs) => {
+    const { read } = costlyQuery(costMs);
+
+    const second = read(1).then(() => read(index));
+    await vi.runAllTimersAsync();
+
+    expect(await second).toBe(expectedMs);
+  });
+
+  it.each([
+    ["the computation", 50, 150],
+    ["the cooldown", 150, 100],
+  ])(
+    "a plain read that joins a watcher during %s skips the cooldown",
+    async (_, atMs, expectedMs) => {
+      const { read } = costlyQuery(100);
+      const watcher = read(1).then(() => read(1));
+      await vi.advanceTimersByTimeAsync(atMs);
+
+      const plain = read(0);
+      await vi.runAllTimersAsync();
+      await watcher;
+
+      expect(await plain).toBe(expectedMs);
+    },
+  );
+
+  it("a change computes nothing if the last reader has left", async () => {
+    const { reads, read } = costlyQuery(100);
+    await Promise.all([read(1), vi.advanceTimersByTimeAsync(100)]);
+
+    reads.noteChange("web");
+
+    expect(reads.hasReaders).toBe(false);
+    await vi.advanceTimersToNextTimerAsync();
+    expect(vi.getTimerCount()).toBe(0);
   });
 });
