@@ -1,7 +1,6 @@
 /** Consul's catalog and health endpoints, all of which support blocking queries. */
 import type { CatalogueChange } from "@x/serf/services";
 import type { ClusterCatalogue, ClusterMember } from "../agent/cluster-agent.ts";
-import type { ClusterInstance } from "../agent/last-resort-view.ts";
 import { requireKnown } from "../agent/list-state-policy.ts";
 import {
   CatalogueView,
@@ -44,13 +43,21 @@ const oneService: ScopeOf = (catalogue, name) => ({
  * matter because this node's instances can become a last resort when an instance elsewhere fails.
  */
 const oneNode: ScopeOf = (catalogue, name) => {
-  const isNamed = (other: string): boolean => other.toLowerCase() === name.toLowerCase();
+  const lowerName = name.toLowerCase();
+  const isNamed = (other: string): boolean => other.toLowerCase() === lowerName;
+  // `findMember` may scan all members, so repeat it only after a member of this name has changed.
+  let memberName: string | undefined;
   return {
-    hasChanged: ({ members, services }) =>
-      [...members].some(isNamed) ||
-      catalogue
-        .instancesOn(findMember(catalogue, name)?.name ?? name)
-        .some(({ service }) => services.has(service.toLowerCase())),
+    hasChanged({ members, services }) {
+      if ([...members].some(isNamed)) {
+        memberName = undefined;
+        return true;
+      }
+      memberName ??= findMember(catalogue, name)?.name ?? name;
+      return catalogue
+        .instancesOn(memberName)
+        .some(({ service }) => services.has(service.toLowerCase()));
+    },
     hasOwnChecks: () => isNamed(catalogue.self),
   };
 };
@@ -67,6 +74,11 @@ interface ResponseInputs extends Pick<ConsulCall, "name" | "datacenter"> {
    * unrelated work would be charged to the old predicate's budget.
    */
   readonly newFilter: () => ItemFilter;
+  /** Visits nodes or instances in time slices, with the `?filter` predicate for each slice. */
+  readonly visitAll: <Subject>(
+    subjects: readonly Subject[],
+    visit: (subject: Subject, isWanted: ItemFilter) => void,
+  ) => Promise<void>;
   /**
    * Builds a JSON array from nodes or instances (`subjects`). The subjects are sorted by `?near`,
    * `itemsOf` converts each of them to array items, and `?filter` selects among those items.
@@ -116,15 +128,19 @@ function get(
       const scope = scopeOf(catalogue, name);
       const near = selection.near === "_agent" ? catalogue.self : selection.near;
       const newFilter = (): ItemFilter => itemFilter(selection.filter, shape);
-      const listText: ResponseInputs["listText"] = async (subjects, itemsOf) => {
-        const ordered = await nearestFirst(subjects, near, agent);
-        const texts: string[] = [];
+      const visitAll: ResponseInputs["visitAll"] = async (subjects, visit) => {
         let isWanted = newFilter();
-        for (const [position, subject] of ordered.entries()) {
+        for (const [position, subject] of subjects.entries()) {
           if (position > 0 && position % BATCH_SIZE === 0)
             isWanted = await waitForTimeSlice().then(newFilter);
-          for (const item of itemsOf(subject).filter(isWanted)) texts.push(JSON.stringify(item));
+          visit(subject, isWanted);
         }
+      };
+      const listText: ResponseInputs["listText"] = async (subjects, itemsOf) => {
+        const texts: string[] = [];
+        await visitAll(await nearestFirst(subjects, near, agent), (subject, isWanted) => {
+          for (const item of itemsOf(subject).filter(isWanted)) texts.push(JSON.stringify(item));
+        });
         return `[${texts.join()}]`;
       };
       return call.block({
@@ -135,7 +151,7 @@ function get(
           const needsChecks = path.startsWith("/v1/health/") && scope.hasOwnChecks();
           const ownChecks = needsChecks ? await call.localState.checks() : undefined;
           const reading = new CatalogueView({ catalogue, selection, ownChecks });
-          const body = await text({ reading, newFilter, listText, name, datacenter });
+          const body = await text({ reading, newFilter, visitAll, listText, name, datacenter });
           if (body === "[]" || body === "null") requireKnown(list, agent);
           return body;
         },
@@ -189,11 +205,16 @@ const readRoutes: readonly ConsulRoute[] = [
     "/v1/catalog/services",
     "read",
     { scopeOf: everything, shape: catalogServiceShape, hiddenState: registrationsFingerprint },
-    ({ reading, newFilter, datacenter }) => {
-      const isWanted = newFilter();
-      const hasInstance = (instance: ClusterInstance): boolean =>
-        isWanted === everyItem || isWanted(catalogServiceJson(instance, datacenter));
-      return JSON.stringify(reading.serviceTags(hasInstance));
+    async ({ reading, visitAll, datacenter }) => {
+      const tagsByService = new Map<string, Set<string>>();
+      await visitAll(reading.allInstances(), ([service, instance], isWanted) => {
+        if (isWanted !== everyItem && !isWanted(catalogServiceJson(instance, datacenter))) return;
+        const tags = tagsByService.get(service) ?? new Set();
+        for (const tag of instance.serviceTags) tags.add(tag);
+        tagsByService.set(service, tags);
+      });
+      const entries = Array.from(tagsByService, ([service, tags]) => [service, [...tags].sort()]);
+      return JSON.stringify(Object.fromEntries(entries));
     },
   ),
   get(

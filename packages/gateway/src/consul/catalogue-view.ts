@@ -4,7 +4,7 @@ import type { CatalogueService, Instance } from "@x/serf/services";
 import { mostTrusted } from "@x/services/internal";
 import { estimatedRttSeconds } from "@x/vivaldi";
 import type { ClusterCatalogue, ClusterMember, ClusterAgent } from "../agent/cluster-agent.ts";
-import { instanceFingerprint, isNode, nodeMeta } from "./consul-json.ts";
+import { instanceFingerprint, isNode, isNodeMeta } from "./consul-json.ts";
 import type { InstanceHealth, NodeHealth } from "./health-checks.ts";
 import type { Selection } from "./parameters.ts";
 
@@ -45,20 +45,15 @@ export class CatalogueView {
     return member && isNode(member) ? this.#nodeHealth(member) : undefined;
   }
 
-  /**
-   * Maps each service name to the service tags of its instances. Only instances that match
-   * `?node-meta` and `isWanted` count, and a service without such an instance is omitted.
-   */
-  serviceTags(
-    isWanted: (instance: Instance<ClusterMember>) => boolean,
-  ): Readonly<Record<string, readonly string[]>> {
-    const entries = this.#parts.catalogue.services().flatMap(({ name, instances }) => {
-      const selected = instances.filter((each) => this.#isSelected(each.member) && isWanted(each));
-      const tags = new Set<string>();
-      for (const { serviceTags } of selected) for (const tag of serviceTags) tags.add(tag);
-      return selected.length === 0 ? [] : [[name, [...tags].sort()] as const];
-    });
-    return Object.fromEntries(entries);
+  /** Returns the instances of all services that match `?node-meta`, each with its service's name. */
+  allInstances(): readonly (readonly [service: string, instance: Instance<ClusterMember>])[] {
+    return this.#parts.catalogue
+      .services()
+      .flatMap(({ name, instances }) =>
+        instances
+          .filter(({ member }) => this.#isSelected(member))
+          .map((each) => [name, each] as const),
+      );
   }
 
   /**
@@ -67,8 +62,11 @@ export class CatalogueView {
    */
   instancesOf(name: string): readonly InstanceHealth[] {
     const { tags, isPassingOnly } = this.#parts.selection;
-    const hasTags = ({ serviceTags }: Instance): boolean =>
-      tags.every((wanted) => serviceTags.some((tag) => tag.toLowerCase() === wanted));
+    const hasTags = ({ serviceTags }: Instance): boolean => {
+      if (tags.length === 0) return true;
+      const own = new Set(serviceTags.map((tag) => tag.toLowerCase()));
+      return tags.every((wanted) => own.has(wanted));
+    };
     const passes = ({ instance, lastResort, isLeftOut }: InstanceHealth): boolean =>
       (instance.state === "passing" && isLeftOut !== true) || lastResort !== undefined;
     const selected = (this.#parts.catalogue.service(name)?.instances ?? []).filter(
@@ -103,7 +101,10 @@ export class CatalogueView {
 
   #isSelected(member: ClusterMember): boolean {
     const wanted = this.#parts.selection.nodeMeta;
-    return isNode(member) && wanted.every(([key, value]) => nodeMeta(member)[key] === value);
+    return (
+      isNode(member) &&
+      wanted.every(([key, value]) => member.tags[key] === value && isNodeMeta([key, value]))
+    );
   }
 
   #instanceHealth(instance: Instance<ClusterMember>): InstanceHealth {

@@ -33,11 +33,14 @@ export function nodeId(name: string): string {
  * change to one service would wake the blocking queries for every service on the member.
  */
 export function nodeMeta({ tags }: ClusterMember): Readonly<Record<string, string>> {
-  const isOrdinary = ([tag, value]: readonly [string, string]): boolean =>
-    !isStateTag(tag) && !isDrainTag(tag) && readServiceTag(tag, value) === undefined;
   // Sort the keys. HashiCorp Serf returns tags in random order, and a different order would look
   // like a changed response to blocking queries.
-  return sortedKeys(Object.fromEntries(Object.entries(tags).filter(isOrdinary)));
+  return sortedKeys(Object.fromEntries(Object.entries(tags).filter(isNodeMeta)));
+}
+
+/** Whether a member tag appears in `nodeMeta`. */
+export function isNodeMeta([tag, value]: readonly [string, string]): boolean {
+  return !isStateTag(tag) && !isDrainTag(tag) && readServiceTag(tag, value) === undefined;
 }
 
 /** Formats a member as a node in Consul's catalog. */

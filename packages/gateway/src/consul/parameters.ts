@@ -7,6 +7,9 @@ import { HttpProblem } from "../http/problem-details.ts";
 const DEFAULT_WAIT_MS = 300_000;
 const MAX_WAIT_MS = 600_000;
 
+/** How often `?tag` and `?node-meta` may each occur in a request. */
+export const REPEAT_LIMIT = 256;
+
 /**
  * Consul's query parameters that narrow down a result and that Serf rejects. Each value is the
  * explanation for the error message.
@@ -57,9 +60,10 @@ export function checkScope(
 
 /** @throws {HttpProblem} 400 if a parameter is invalid. */
 export function readSelection(query: URLSearchParams): Selection {
+  const tags = readList(query, "tag").flatMap((tag) => (tag === "" ? [] : tag.toLowerCase()));
   return {
-    tags: query.getAll("tag").flatMap((tag) => (tag === "" ? [] : tag.toLowerCase())),
-    nodeMeta: query.getAll("node-meta").map((pair) => {
+    tags: [...new Set(tags)],
+    nodeMeta: [...new Set(readList(query, "node-meta"))].map((pair) => {
       const [key = "", ...value] = pair.split(":");
       return [key, value.join(":")];
     }),
@@ -118,6 +122,15 @@ export function readWait(query: URLSearchParams): { index: number; waitMs: numbe
     if (!(error instanceof DurationError)) throw error;
     return rejectParameter("wait", wait, "a duration with a unit, such as 30s");
   }
+}
+
+function readList(query: URLSearchParams, name: string): readonly string[] {
+  const values = query.getAll(name);
+  if (values.length <= REPEAT_LIMIT) return values;
+  throw new HttpProblem(
+    400,
+    `Too many values for ?${name} (${values.length}): the limit is ${REPEAT_LIMIT}`,
+  );
 }
 
 function rejectParameter(name: string, text: string, wanted: string): never {

@@ -2,6 +2,7 @@ import { request } from "node:http";
 import { text as readText } from "node:stream/consumers";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { type ConsulApiOptions, parseDatacenter, startConsulApi } from "../../src/index.ts";
+import { REPEAT_LIMIT } from "../../src/consul/parameters.ts";
 import { parseListenAddress } from "../../src/listen-address.ts";
 import { enter, hostileTexts, member } from "../support/members.ts";
 import { ScriptedAgent } from "../support/scripted-agent.ts";
@@ -83,6 +84,38 @@ describe("the Consul read endpoints", () => {
     }
   });
 
+  it.each(["tag", "node-meta"])(
+    "apply every ?%s up to the limit, and reject more",
+    async (name) => {
+      const { catalogue, ask, json } = await serve();
+      enter(catalogue, member("a", { k: "v" }), [{ service: "web", serviceTags: ["K:v"] }]);
+      const path = `catalog/service/web?${`${name}=k:v&`.repeat(REPEAT_LIMIT - 1)}${name}=`;
+
+      expect(await json(`${path}k:v`)).toHaveLength(1);
+      expect(await json(`${path}k:w`)).toEqual([]);
+      expect(await ask(`${path}k:v&${name}=k:v`)).toMatchObject({
+        status: 400,
+        text: `Too many values for ?${name} (257): the limit is 256\n`,
+      });
+    },
+  );
+
+  it.each([
+    ["node-meta=__proto__:x", ["a"]],
+    ['filter=NodeMeta["__proto__"]==x', ["a"]],
+    ['filter="__proto__"+not+in+ServiceMeta', ["b"]],
+    ["node-meta=serf.drain:disk", []],
+  ])("filter on exactly the keys that they show: %s", async (query, names) => {
+    const { catalogue, json } = await serve();
+    const meta = { ["__proto__"]: "x" };
+    enter(catalogue, member("a", meta), [{ service: "web", meta }]);
+    enter(catalogue, member("b", { "serf.drain": "disk" }), [{ service: "web" }]);
+
+    expect(await json(`catalog/service/web?${query}`)).toMatchObject(
+      names.map((Node) => ({ Node })),
+    );
+  });
+
   it("sort members by distance, with members that lack a coordinate last", async () => {
     const { agent, catalogue, json } = await serve();
     agent.list = ["c", "b", "own"].map((name) => member(name));
@@ -151,6 +184,21 @@ describe("a blocking query", () => {
 
     expect(text).toMatch(/"warning".*Last resort.*held for flapping/);
     expect((await waiting).text).toContain('"critical"');
+  });
+
+  it("on a node follows a member that joins later under another spelling", async () => {
+    const { catalogue, ask } = await serve();
+    const path = "health/node/a?filter=Status==critical";
+    const { index } = await ask(path);
+    const waiting = ask(`${path}&index=${index}`);
+    await ask(`${path}&index=${index}&wait=10ms`);
+    enter(catalogue, member("b"), []);
+    enter(catalogue, member("A"), [{ service: "web", state: "held" }]);
+    expect(await ask(path)).toMatchObject({ index });
+
+    enter(catalogue, member("b"), [{ service: "web" }]);
+
+    expect((await waiting).text).toContain('"Node":"A"');
   });
 
   it("is rejected at the limit until a client disconnects", async () => {
