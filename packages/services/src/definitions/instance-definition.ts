@@ -154,8 +154,9 @@ function readEach<Definition>(
   return entries.flatMap((entry) => {
     const errorMessages: string[] = [];
     const definition = read(entry, errorMessages);
+    const label = errorMessages.length > 0 ? labelOf(entry) : "";
     for (const text of errorMessages) {
-      errors.push(new ServiceEntryError(`Invalid ${labelOf(entry)}: ${text}`, entry));
+      errors.push(new ServiceEntryError(`Invalid ${label}: ${text}`, entry));
     }
     return definition === undefined ? [] : [definition];
   });

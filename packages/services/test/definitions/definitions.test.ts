@@ -193,6 +193,25 @@ describe("readDefinitions", () => {
   });
 });
 
+describe("an invalid definition", () => {
+  it("is not scanned again for each of its errors", () => {
+    const scansFor = (length: number): number => {
+      let scanCount = 0;
+      const entry = {
+        get name() {
+          scanCount += 1;
+          return "web";
+        },
+        tagged_addresses: Object.fromEntries(Array.from({ length }, (_, key) => [key, 1])),
+      };
+      expect(() => readDefinitions([entry])).toThrow("a tagged address must be an object");
+      return scanCount;
+    };
+
+    expect(scansFor(100)).toBe(scansFor(1));
+  });
+});
+
 describe("a normalised definition", () => {
   it("omits ignored keys", () => {
     const service = {
