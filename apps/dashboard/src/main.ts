@@ -9,4 +9,9 @@ import { HttpSource } from "./source/http/http-source.ts";
 const root = document.getElementById("page");
 if (root === null) throw new Error("the page has no element #page");
 root.replaceChildren();
-showPage(root, new HttpSource(new URL("../", document.baseURI), sessionStorage));
+const source = new HttpSource(new URL("../", document.baseURI), sessionStorage);
+// Browsers throttle the timers of hidden tabs, so the data may be old when a tab is shown again.
+document.addEventListener("visibilitychange", () => {
+  if (!document.hidden) source.refresh();
+});
+showPage(root, source);

@@ -1,5 +1,4 @@
 /** Browser test with 2,000 members, covering responsiveness and the escaping of hostile strings. */
-import { until } from "@x/test-support";
 import type { Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { PANEL, seriousFindings } from "./support/accessibility.ts";
@@ -29,8 +28,6 @@ describe.skipIf(chromiumPath === undefined)("the dashboard with 2,000 members", 
     [server, browser] = await Promise.all([FakeGateway.start(members), TestBrowser.start()]);
     page = await browser.open(server.url);
     await headline(page, "All 2,000 members are alive.");
-    // The fake gateway does not replay events, so wait until the page has subscribed.
-    await until("the page follows the events", () => server.hasReader("/v1/events"));
   });
 
   afterAll(async () => {

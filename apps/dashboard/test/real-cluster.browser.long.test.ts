@@ -131,6 +131,19 @@ describe.skipIf(chromiumPath === undefined)("the dashboard on a real cluster", (
     await closePanel(page);
   });
 
+  it("updates more tabs than the browser has connections", async () => {
+    const tabs = await Promise.all(Array.from({ length: 6 }, () => page.context().newPage()));
+    for (const tab of tabs) await tab.goto(url);
+
+    await members[0]?.command(ourProgram(), ["event", "-coalesce=false", "to-every-tab"]);
+
+    for (const tab of [page, ...tabs]) {
+      await tab.getByRole("region", { name: "Timeline" }).getByText("to-every-tab").waitFor();
+      expect(await tab.title()).not.toContain("Disconnected");
+    }
+    await Promise.all(tabs.map((tab) => tab.close()));
+  });
+
   it("shows that it is disconnected while the agent is down, then reconnects", async () => {
     const [first, , third] = members;
     await first?.kill();

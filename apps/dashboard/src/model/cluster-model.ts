@@ -130,11 +130,13 @@ export class ClusterModel implements SourceObserver {
 
   connectionChanged(connection: Connection): void {
     this.connection = connection;
-    if (connection.kind !== "live") {
-      this.statsHistory.interrupt();
-      this.#comparedServices = undefined;
-    }
+    if (connection.kind !== "live") this.interrupted();
     this.#changed();
+  }
+
+  interrupted(): void {
+    this.statsHistory.interrupt();
+    this.#comparedServices = undefined;
   }
 
   membersListed(members: readonly SourceMember[], atMs: number): void {
@@ -180,6 +182,7 @@ export class ClusterModel implements SourceObserver {
     const activity = isPast ? received : this.#withoutStaleSuspicions(received);
     if (activity === undefined) return;
     if (!("names" in activity)) {
+      if (activity.kind === "gap") this.#forgetSuspicions();
       this.timeline.add(activity);
       if (!isPast && "payload" in activity) this.statsHistory.countMessage(activity.atMs);
       this.#changed();
@@ -188,7 +191,8 @@ export class ClusterModel implements SourceObserver {
     for (const part of this.#tagChanges.explain(activity, isPast)) this.timeline.add(part);
     for (const name of activity.names) {
       this.#setCondition(name, activity, isPast);
-      if (activity.kind === "member-reap" && !isPast) this.#remove(name);
+      if (activity.kind === "member-reap" && (!isPast || !this.#members.has(name)))
+        this.#remove(name);
     }
     if (!isPast) {
       for (const record of activity.members ?? []) {
@@ -248,8 +252,20 @@ export class ClusterModel implements SourceObserver {
     const { kind } = activity;
     if (kind !== "member-suspected" && kind !== "suspicion-refuted") return activity;
     const before = kind === "member-suspected" ? "alive" : "suspect";
-    const names = activity.names.filter((name) => this.#members.get(name)?.condition === before);
+    const names = activity.names.filter((name) => {
+      const { condition } = this.#members.get(name) ?? {};
+      // The member list can be ahead of the agent's events, which still belong in the timeline.
+      // Only those events have `members`: suspicions that are inferred from the log do not.
+      const isUp = condition === "alive" || condition === "suspect";
+      return activity.members === undefined ? condition === before : isUp;
+    });
     return names.length === 0 ? undefined : { ...activity, names };
+  }
+
+  /** Lost events may include refutations, so the next member list decides who is still suspect. */
+  #forgetSuspicions(): void {
+    for (const [name, { condition }] of this.#lastChanges)
+      if (condition === "suspect") this.#lastChanges.delete(name);
   }
 
   #changed(): void {
@@ -259,7 +275,7 @@ export class ClusterModel implements SourceObserver {
 
   /**
    * Merges an entry of the agent's member list into the model. A suspect member stays suspect even
-   * if the entry says `alive`, because the list does not distinguish between the two.
+   * if the entry says `alive`, because not every agent's list distinguishes between the two.
    *
    * @param isExact - whether to treat `atMs` as the time at which the member's condition changed.
    *   If false, the change happened at an unknown earlier time.
@@ -268,7 +284,8 @@ export class ClusterModel implements SourceObserver {
     const { name, address, tags, protocol, status } = record;
     const before = this.#members.get(name);
     const last = this.#lastChanges.get(name);
-    const isSuspect = status === "alive" && last?.condition === "suspect";
+    const isSuspect =
+      status === "alive" && (record.isSuspect === true || last?.condition === "suspect");
     const condition: Condition = isSuspect ? "suspect" : status === "none" ? "alive" : status;
     if (
       before?.condition === condition &&
@@ -335,12 +352,12 @@ export class ClusterModel implements SourceObserver {
   }
 
   #remove(name: string): void {
+    this.#lastChanges.delete(name);
+    this.#tagChanges.forget(name);
     const member = this.#members.get(name);
     if (member === undefined) return;
     this.#counts[member.condition] -= 1;
     this.#members.delete(name);
-    this.#lastChanges.delete(name);
-    this.#tagChanges.forget(name);
     this.#namesChanged();
     this.#membersChanged();
   }

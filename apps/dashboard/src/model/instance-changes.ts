@@ -30,7 +30,7 @@ export function instanceChanges(
   after: readonly ServiceJson[],
   atMs: number,
 ): readonly MemberActivity[] {
-  const [old, now] = [instancesByKey(before), instancesByKey(after)];
+  const [old, now] = [instancesOnlyIn(before, after), instancesOnlyIn(after, before)];
   const changes = [...new Set([...now.keys(), ...old.keys()])].flatMap(
     (key) => changeOf(old.get(key), now.get(key)) ?? [],
   );
@@ -81,13 +81,17 @@ function isAway(instance: InstanceView | undefined): boolean {
   return instance?.state === "failed" || instance?.state === "left";
 }
 
-function instancesByKey(services: readonly ServiceJson[]): ReadonlyMap<string, InstanceView> {
+/** Indexes instances by key. Objects that are also in `others` are unchanged, and are skipped. */
+function instancesOnlyIn(
+  services: readonly ServiceJson[],
+  others: readonly ServiceJson[],
+): ReadonlyMap<string, InstanceView> {
+  const unchanged = new Set(others.flatMap(({ instances }) => instances));
   return new Map(
     services.flatMap(({ name: service, instances }) =>
-      instances.map((each) => [
-        JSON.stringify([service, each.name, each.id]),
-        { ...each, service },
-      ]),
+      instances
+        .filter((each) => !unchanged.has(each))
+        .map((each) => [JSON.stringify([service, each.name, each.id]), { ...each, service }]),
     ),
   );
 }

@@ -35,15 +35,16 @@ export class TagChanges {
   /**
    * Adds a description of what changed to a member-update event. If its members changed in
    * different ways, the event is split into one event per distinct change. Other events are
-   * returned unchanged. This must be called for every member event, oldest first.
+   * returned unchanged. This must be called for every member event, oldest first, and events that
+   * are older than the first member list must precede that list.
    *
-   * @param isPast - whether the event is older than the first member list.
+   * @param isPast - whether the event is replayed history, which no diff of service lists covers.
    */
   explain(activity: MemberActivity, isPast: boolean): readonly MemberActivity[] {
     const { atMs, kind, members = [] } = activity;
     const byDetail = new Map<string | undefined, string[]>();
     for (const { name, tags } of members) {
-      const before = this.#lastEventTags.get(name) ?? (isPast ? undefined : this.#listed.get(name));
+      const before = this.#lastEventTags.get(name) ?? this.#listed.get(name);
       this.#lastEventTags.set(name, tags);
       if (kind !== "member-update") continue;
       const detail = before && updateText(before, tags, isPast);

@@ -17,6 +17,8 @@ export interface SourceMember {
   /** The member's IP address and port, formatted as the CLI prints them. */
   readonly address: string;
   readonly status: MemberStatus;
+  /** Set if the agent lists the member as suspect. HashiCorp Serf never does. */
+  readonly isSuspect?: boolean;
   readonly tags: Readonly<Record<string, string>>;
   readonly protocol: { readonly min: number; readonly max: number; readonly version: number };
 }
@@ -109,6 +111,8 @@ export type Connection =
 /** The callbacks through which a `ClusterSource` delivers its data. */
 export interface SourceObserver {
   connectionChanged(connection: Connection): void;
+  /** Reports that updates had stopped for a while. The missed events follow as replayed history. */
+  interrupted(): void;
   /**
    * Delivers the current member list, which replaces the previous one. The list includes members
    * that have failed or left.

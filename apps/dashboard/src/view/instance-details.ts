@@ -30,6 +30,12 @@ export function useInstanceDetails(
     const stop = new AbortController();
     const { signal } = stop;
     const fetchAll = async (): Promise<void> => {
+      // A request can occupy a connection for seconds, so leave them to the visible tabs.
+      if (document.hidden) {
+        const options = { once: true, signal };
+        document.addEventListener("visibilitychange", () => void fetchAll(), options);
+        return;
+      }
       // Fetch sequentially, because browsers allow only six connections per server.
       for (const service of new Set(withDetails.map((instance) => instance.service))) {
         // Ignore errors: the details are optional, and the headline reports a lost connection.

@@ -49,6 +49,7 @@ class RecordingObserver implements SourceObserver {
   }
 
   servicesListed(): void {}
+  interrupted(): void {}
   happened(): void {}
   coordinatesKnown(): void {}
   statsRead(): void {}

@@ -24,17 +24,15 @@ function timelineOf({ timeline }: ClusterModel): readonly string[] {
 }
 
 describe("LogReader", () => {
-  it("backfills only lines that predate the events, even if the log arrives first", async () => {
+  it("backfills only lines that predate the events", async () => {
     const server = await FakeGateway.start(crowd(3));
     const model = new ClusterModel();
     onTestFinished(() => server.close());
     onTestFinished(new HttpSource(new URL("../", server.url), fakeSessionStorage()).watch(model));
     const until = (isDone: () => boolean): Promise<boolean> => vi.waitUntil(isDone, 20_000);
-    await until(() => server.hasReader("/v1/logs") && server.hasReader("/v1/events"));
 
-    server.tell("/v1/logs", [JOIN, UPDATE, FAILURE]);
-    await until(() => model.log.newestFirst().length === 3);
-    server.tell("/v1/events", [
+    server.tell("log", [JOIN, UPDATE, FAILURE]);
+    server.tell("events", [
       { event: "member-update", time: timeAt(33), members: [{ name: "node-2" }] },
       { event: "member-failed", time: timeAt(51), members: [{ name: "node-1" }] },
       { event: "user", time: timeAt(55), name: "last" },
@@ -54,7 +52,7 @@ describe("LogReader", () => {
     const reader = new LogReader(model);
     reader.eventsBegin(START_MS + 20_000);
     reader.eventsBegin(START_MS + 90_000);
-    for (const record of [JOIN, UPDATE, FAILURE]) reader.read(record);
+    for (const record of [JOIN, UPDATE, FAILURE]) reader.read(record, START_MS);
 
     expect(timelineOf(model)).toEqual(["node-1 joined"]);
   });
@@ -64,7 +62,7 @@ describe("LogReader", () => {
     const reader = new LogReader(model);
     reader.eventsBegin(START_MS + 20_000);
     for (const record of [JOIN, KEY, { event: "gap" }, JOIN, KEY, UPDATE, UPDATE]) {
-      reader.read(record);
+      reader.read(record, START_MS);
     }
 
     expect(model.log.newestFirst()).toHaveLength(4);

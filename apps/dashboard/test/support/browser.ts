@@ -32,7 +32,7 @@ export class TestBrowser {
   }
 
   async open(url: string, viewport = { width: 1440, height: 900 }): Promise<Page> {
-    const page = await this.#browser.newPage({ viewport });
+    const page = await (await this.#browser.newContext({ viewport })).newPage();
     page.setDefaultTimeout(30_000);
     page.on("pageerror", (error) => this.faults.push(error.message));
     page.on("console", (message) => {

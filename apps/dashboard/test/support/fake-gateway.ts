@@ -4,8 +4,13 @@
  */
 import { createServer, type Server, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
+import { Catalogue } from "@x/services/internal";
+import type { ClusterMember } from "../../../../packages/gateway/src/agent/cluster-agent.ts";
+import { catalogueChanges } from "../../../../packages/gateway/src/http/routes/catalogue-changes.ts";
+import { pollFeed } from "../../../../packages/gateway/src/records/poll-feed.ts";
+import { RecordFeed } from "../../../../packages/gateway/src/records/record-feed.ts";
+import { member as clusterMember } from "../../../../packages/gateway/test/support/members.ts";
 import { dashboardFiles } from "../../build.mjs";
-import { servicesJson } from "./member-records.ts";
 
 export interface FakeMember {
   readonly name: string;
@@ -41,13 +46,14 @@ export class FakeGateway {
   agent: "there" | "away" | "away, its figures too" = "there";
   readonly #server: Server;
   readonly #numbers: ReadonlyMap<string, number>;
-  readonly #streams = new Map<ServerResponse, string>();
-  #lastId = 1;
+  readonly #catalogue = new Catalogue<ClusterMember>();
+  readonly #feeds = { events: new RecordFeed(1), log: new RecordFeed(1) };
 
   private constructor(members: readonly FakeMember[], key: string) {
     this.members = members;
     this.#numbers = new Map(members.map(({ name }, index) => [name, index]));
-    this.#server = createServer(({ headers, method, url = "" }, response) => {
+    this.#update(members);
+    this.#server = createServer(({ headers, url = "" }, response) => {
       const path = url.replace(/\?.*/, "");
       if (path.startsWith("/ui/"))
         return void this.#sendFile(path.slice(4) || "index.html", response);
@@ -59,8 +65,7 @@ export class FakeGateway {
         response.writeHead(503).end(JSON.stringify({ detail: "No connection" }));
         return undefined;
       }
-      const isStream = method === "GET" && (path === "/v1/events" || path === "/v1/logs");
-      if (isStream) return this.#openStream(path, response);
+      if (path === "/v1/dashboard/changes") return void this.#sendChanges(url, response);
       const body = this.#bodyFor(path);
       response.writeHead(body === undefined ? 404 : 200, { "content-type": "application/json" });
       response.end(JSON.stringify(body ?? { detail: "not in this test" }));
@@ -86,7 +91,7 @@ export class FakeGateway {
 
   /** Emits a user event. */
   sendEvent(name: string, payload: string): void {
-    this.tell("/v1/events", [{ event: "user", name, ltime: "1", payload }]);
+    this.tell("events", [{ event: "user", name, ltime: "1", payload }]);
   }
 
   /**
@@ -94,35 +99,24 @@ export class FakeGateway {
    */
   fail(members: readonly FakeMember[]): void {
     for (const member of members) member.status = "failed";
+    this.#update(members);
     this.tell(
-      "/v1/events",
+      "events",
       members.map((member) => ({ event: "member-failed", members: [this.#listed(member)] })),
     );
   }
 
   /** Emits a partition event for the members. */
   emitPartition(members: readonly FakeMember[]): void {
-    this.tell("/v1/events", [
+    this.tell("events", [
       { event: "member-partition", members: members.map((each) => this.#listed(each)) },
     ]);
   }
 
-  /** Whether any client is subscribed to the stream at `path`, such as `/v1/events`. */
-  hasReader(path: string): boolean {
-    return [...this.#streams.values()].includes(path);
-  }
-
-  /**
-   * Sends records to the current subscribers of the stream at `path`. Timestamps default to the
-   * current time.
-   */
-  tell(path: string, records: readonly object[]): void {
-    const time = new Date().toISOString();
-    const lines = records.map((record) => {
-      this.#lastId += 1;
-      return `${JSON.stringify({ id: this.#lastId, time, ...record })}\n`;
-    });
-    for (const [stream, its] of this.#streams) if (its === path) stream.write(lines.join(""));
+  /** Appends records to a feed. Timestamps default to the current time. */
+  tell(feed: "events" | "log", records: readonly object[]): void {
+    for (const record of records)
+      this.#feeds[feed].push({ event: "", name: "", fields: { ...record } });
   }
 
   async close(): Promise<void> {
@@ -130,11 +124,20 @@ export class FakeGateway {
     await new Promise((resolve) => this.#server.close(resolve));
   }
 
-  #openStream(path: string, response: ServerResponse): void {
-    response.writeHead(200, { "content-type": "application/x-ndjson" });
-    response.flushHeaders();
-    this.#streams.set(response, path);
-    response.on("close", () => this.#streams.delete(response));
+  #update(changed: readonly FakeMember[]): void {
+    const members = changed.map(({ name, status, tags }) => {
+      const number = this.#numbers.get(name) ?? 0;
+      return clusterMember(name, tags, { status, address: [10, 0, number >> 8, number & 255] });
+    });
+    this.#catalogue.update({ members }, 0);
+  }
+
+  async #sendChanges(url: string, response: ServerResponse): Promise<void> {
+    const query = new URL(url, "http://localhost").searchParams;
+    const log = await pollFeed(this.#feeds.log, Number(query.get("log")));
+    const events = await pollFeed(this.#feeds.events, Number(query.get("events")));
+    const catalogue = catalogueChanges(this.#catalogue, query.get("catalogue") ?? "");
+    response.end(JSON.stringify({ time: new Date(), log, events, catalogue }));
   }
 
   async #sendFile(name: string, response: ServerResponse): Promise<void> {
@@ -146,7 +149,6 @@ export class FakeGateway {
   }
 
   #bodyFor(path: string): unknown {
-    if (path === "/v1/members") return { members: this.members.map((each) => this.#listed(each)) };
     if (path === "/v1/agent") {
       return {
         agent: { name: this.members[0]?.name },
@@ -154,7 +156,6 @@ export class FakeGateway {
       };
     }
     if (path === "/v1/status") return { agent: { answers: this.agent === "there", fault: "gone" } };
-    if (path === "/v1/services") return { services: servicesJson(this.members) };
     if (path === "/v1/doctor") return { findings: [FINDING] };
     if (path !== "/v1/coordinates") return undefined;
     return { coordinates: this.members.map(({ name }, index) => ({ name, ...placeOf(index) })) };

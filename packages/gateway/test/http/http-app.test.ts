@@ -48,6 +48,8 @@ describe("the OpenAPI document", () => {
       "/readyz",
       "/v1/agent",
       "/v1/coordinates",
+      "/v1/dashboard/changes",
+      "/v1/dashboard/details/{name}",
       "/v1/doctor",
       "/v1/drain",
       "/v1/events",

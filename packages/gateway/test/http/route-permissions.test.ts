@@ -48,6 +48,8 @@ it("requires the expected permission for each HTTP API route", () => {
         "get /v1/prometheus-targets",
         "get /metrics",
         "get /v1/status",
+        "get /v1/dashboard/changes",
+        "get /v1/dashboard/details/{name}",
       ],
       "services": [
         "put /v1/drain",

@@ -22,10 +22,6 @@ export class GatewayError extends Error {
 export interface RequestOptions {
   readonly body?: unknown;
   readonly signal?: AbortSignal;
-  /** The ID of the last record received, sent as `Last-Event-ID` to resume a stream. */
-  readonly lastRecordId?: number;
-  /** Called when a stream opens and the gateway has no past records to replay. */
-  readonly caughtUp?: () => void;
   /** Called if the change was applied, but could not be saved. */
   readonly onWarning?: (text: string) => void;
 }
@@ -70,7 +66,6 @@ export class GatewayClient {
     onRecord: (record: unknown) => void,
   ): Promise<void> {
     const response = await this.#request(method, path, "application/x-ndjson", options);
-    if (response.headers.has("last-event-id")) options.caughtUp?.();
     if (response.body === null) return;
     const reader = response.body.pipeThrough(new TextDecoderStream()).getReader();
     let rest = "";
@@ -87,16 +82,17 @@ export class GatewayClient {
     method: string,
     path: string,
     accept: string,
-    { body, lastRecordId, signal }: RequestOptions,
+    { body, signal }: RequestOptions,
   ): Promise<Response> {
     const headers = new Headers({ accept });
     if (body !== undefined) headers.set("content-type", "application/json");
     if (this.key !== undefined) headers.set("authorization", `Bearer ${latin1(this.key)}`);
-    if (lastRecordId !== undefined) headers.set("last-event-id", String(lastRecordId));
     const response = await this.#wrapNetworkError(
       fetch(new URL(path, this.#base), {
         method,
         headers,
+        // Otherwise the browser's cache lock makes tabs that request the same URL take turns.
+        cache: "no-store",
         ...(body !== undefined && { body: JSON.stringify(body) }),
         ...(signal !== undefined && { signal }),
       }),

@@ -4,7 +4,6 @@
  * A field that is missing or has an unexpected type gets an empty value instead of causing an
  * error, so that the dashboard works with older and newer gateways.
  */
-import type { ServiceJson } from "@x/serf/services";
 import type { Coordinate } from "@x/vivaldi";
 import type {
   AgentStats,
@@ -32,10 +31,6 @@ const MEMBER_EVENTS: readonly string[] = [
   "member-partition",
   "member-partition-healed",
 ];
-
-export function readMembers(response: unknown): readonly SourceMember[] {
-  return listOf(fieldsOf(response)["members"]).map(readMember);
-}
 
 export function readStats(response: unknown): AgentStats {
   return Object.fromEntries(
@@ -70,14 +65,6 @@ export function readStatus(response: unknown): GatewayStatus {
   };
 }
 
-/**
- * Reads the service list without validating its entries. Their format is trusted, because they come
- * from the same gateway that served the dashboard's code.
- */
-export function readServices(response: unknown): readonly ServiceJson[] {
-  return listOf(fieldsOf(response)["services"]) as readonly ServiceJson[];
-}
-
 export function readCoordinates(response: unknown): ReadonlyMap<string, Coordinate> {
   const coordinates = new Map<string, Coordinate>();
   for (const item of listOf(fieldsOf(response)["coordinates"])) {
@@ -90,12 +77,6 @@ export function readCoordinates(response: unknown): ReadonlyMap<string, Coordina
     });
   }
   return coordinates;
-}
-
-/** Returns the ID of a stream record, which can be used to resume the stream after that record. */
-export function recordId(record: unknown): number | undefined {
-  const { id } = fieldsOf(record);
-  return typeof id === "number" ? id : undefined;
 }
 
 /** Converts a record from the event stream. Returns `undefined` for an unknown kind of event. */
@@ -157,7 +138,7 @@ export function readKeyResult(response: unknown): KeyResult {
   };
 }
 
-function readMember(item: unknown): SourceMember {
+export function readMember(item: unknown): SourceMember {
   const fields = fieldsOf(item);
   const protocol = fieldsOf(fields["protocol"]);
   const status = textOf(fields["status"]);

@@ -1,10 +1,12 @@
 /**
  * The `ClusterSource` for a real cluster, backed by the gateway's HTTP API. It reconnects with
- * exponential backoff of up to ten seconds and resumes streams from their last record.
+ * exponential backoff of up to ten seconds.
+ *
+ * It polls for changes instead of holding streams. A browser allows six HTTP/1.1 connections to a
+ * server for all its tabs together, so the streams of a few tabs would block every other request.
  */
 import type { ServiceJson } from "@x/serf/services";
 import type {
-  AgentStatus,
   Answer,
   ClusterSource,
   Diagnosis,
@@ -13,32 +15,20 @@ import type {
   Question,
   SourceObserver,
 } from "../cluster-source.ts";
-import { GatewayClient, GatewayError, type RequestOptions } from "./gateway-client.ts";
+import { ChangePoller, suggestsRestart } from "./change-poller.ts";
+import { GatewayClient, GatewayError } from "./gateway-client.ts";
 import {
   fieldsOf,
+  type GatewayStatus,
   readAnswer,
   readCoordinates,
   readDiagnosis,
   readStats,
-  readActivity,
   readKeyResult,
-  readMembers,
-  readServices,
   readStatus,
-  recordId,
-  timeOf,
 } from "./gateway-records.ts";
-import { LogReader } from "./log-reader.ts";
-import { followServices } from "./service-follower.ts";
 import { sleep } from "./sleep.ts";
-import { SuspicionTracker } from "./suspicion-tracker.ts";
 
-/**
- * The URL path that streams all kinds of event. The `*` filter matches only Serf's standard events,
- * so the partition and suspicion events must be requested by name.
- */
-const EVENTS_PATH =
-  "v1/events?filter=*,member-partition,member-partition-healed,member-suspected,suspicion-refuted";
 /**
  * Timeout for running the checks of `serf doctor`. It is long because the checks retry members that
  * do not respond.
@@ -47,43 +37,28 @@ const DOCTOR_TIMEOUT_MS = 120_000;
 const RECONNECTS = "The dashboard reconnects automatically.";
 const KEY_ITEM = "serf-rpc-key";
 const CHARTS_ITEM = "serf-charts";
+const CHANGES_EVERY_MS = 1_000;
 const STATS_EVERY_MS = 3_000;
-/** Timeout for a status poll, after which the agent is considered hung. */
-const STATUS_TIMEOUT_MS = 10_000;
-const MEMBERS_EVERY_MS = 30_000;
+/** Timeout for a poll, after which the agent is considered hung. */
+const POLL_TIMEOUT_MS = 10_000;
+/** Timeout for the first poll of a connection, whose responses can be large. */
+const LOAD_TIMEOUT_MS = 30_000;
 /**
  * How often network coordinates are polled. They change quickly in a new cluster, so polling starts
  * at the short interval `first`. It slows to `later` once the dashboard has been connected for
- * `younger` milliseconds.
+ * `younger` milliseconds. Each coordinate adds `perMember` to the interval, which bounds the traffic
+ * in a large cluster.
  */
-const COORDINATES_EVERY_MS = { first: 5_000, later: 60_000, younger: 60_000 };
+const COORDINATES_EVERY_MS = { first: 5_000, later: 60_000, younger: 60_000, perMember: 10 };
 const RETRY_MS = { first: 500, most: 10_000 };
-/**
- * Delay before refetching the member list after an event. The refetch corrects the dashboard's view
- * in case other events were lost.
- */
-const LIST_AFTER_EVENT_MS = 1_000;
-/**
- * Events and log lines count as replayed history if their timestamp is more than this long before
- * the dashboard connected. All others count as live.
- */
-const PAST_MS = 2_000;
+
+type PolledStatus = GatewayStatus & { readonly expiresMs: number };
 
 export class HttpSource implements ClusterSource {
   readonly memory: NonNullable<ClusterSource["memory"]>;
   readonly #client: GatewayClient;
   readonly #storage: Storage;
-  /** The ID of the last record received on each stream, keyed by the stream's path. */
-  readonly #lastRecordIds = new Map<string, number>();
-  #lastEventMs: number | undefined;
-  /**
-   * Whether a `member-suspected` event has arrived on the event stream. If so, the agent supports
-   * these events, and suspicions need not be inferred from its log.
-   */
-  #hasSuspicionEvents = false;
   #wake: (() => void) | undefined;
-  /** Schedules a refetch of the members and services. */
-  #relist: (() => void) | undefined;
 
   /** @param storage - persists the user's token and the chart history. */
   constructor(base: URL, storage: Storage) {
@@ -106,6 +81,11 @@ export class HttpSource implements ClusterSource {
   unlock(key: string): void {
     this.#client.key = key;
     this.#storage.setItem(KEY_ITEM, key);
+    this.refresh();
+  }
+
+  /** Polls now instead of waiting for the next interval. */
+  refresh(): void {
     this.#wake?.();
   }
 
@@ -161,12 +141,12 @@ export class HttpSource implements ClusterSource {
       body: isDrained ? { ...which, reason: reason || undefined } : which,
       onWarning: (text) => (warning = text),
     });
-    this.#relist?.();
+    this.refresh();
     return warning;
   }
 
   async serviceDetails(service: string, signal: AbortSignal): Promise<ServiceJson> {
-    const path = `v1/services/${encodeURIComponent(service)}`;
+    const path = `v1/dashboard/details/${encodeURIComponent(service)}`;
     return (await this.#client.json("GET", path, { signal })) as ServiceJson;
   }
 
@@ -200,37 +180,33 @@ export class HttpSource implements ClusterSource {
   }
 
   /**
-   * The main loop, which polls the agent's status and statistics. The dashboard counts as connected
-   * while these polls succeed. The other pollers and the event and log streams run only while it is
-   * connected.
+   * The main loop, which polls for changes, and less often for the agent's status. The dashboard
+   * counts as connected while these polls succeed.
    */
   async #pollLoop(observer: SourceObserver, signal: AbortSignal): Promise<void> {
+    const changes = new ChangePoller(this.#client, observer, signal);
     let lastContactMs: number | undefined;
-    let hasLastData = false;
+    let hasData = false;
     let retryMs = RETRY_MS.first;
     let live: AbortController | undefined;
-    const log = new LogReader(observer);
+    let agent: PolledStatus | undefined;
     while (!signal.aborted) {
-      let pauseMs = STATS_EVERY_MS;
+      let pauseMs = CHANGES_EVERY_MS;
       try {
-        const agentStatus = await this.#pollStatus(observer);
-        if (live === undefined) observer.membersListed(await this.#members(), this.nowMs());
-        observer.statusRead(agentStatus, this.nowMs());
+        if (agent === undefined || performance.now() >= agent.expiresMs)
+          agent = await this.#pollStatus(observer);
+        // If the agent is down when the page opens, show the gateway's cached data.
+        if (agent.fault === undefined || !hasData) {
+          const pages = await changes.fetch(live ? POLL_TIMEOUT_MS : LOAD_TIMEOUT_MS);
+          if (live && pages.some(suggestsRestart)) agent = await this.#pollStatus(observer);
+          changes.deliver(pages, agent);
+          hasData = true;
+        }
+        if (agent.fault !== undefined)
+          throw new GatewayError(503, `The agent is not responding: ${agent.fault}.`);
         if (live === undefined) {
           live = new AbortController();
-          const whileLive = AbortSignal.any([signal, live.signal]);
-          const lists = [
-            this.#listMembers(observer, whileLive),
-            followServices(
-              () => this.#services(),
-              (services) => observer.servicesListed(services, this.nowMs()),
-              whileLive,
-            ),
-          ];
-          this.#relist = () => lists.forEach((soon) => soon());
-          void this.#followCoordinates(observer, whileLive);
-          void this.#followEvents(observer, log, whileLive);
-          if (agentStatus.may.logs) void this.#followLog(observer, log, whileLive);
+          void this.#followCoordinates(observer, live.signal);
           observer.connectionChanged({ kind: "live" });
         }
         lastContactMs = this.nowMs();
@@ -238,6 +214,8 @@ export class HttpSource implements ClusterSource {
       } catch (error) {
         live?.abort();
         live = undefined;
+        agent = undefined;
+        changes.noteFailure();
         const { message, status } = asGatewayError(error);
         if (status === 401) {
           const wasRefused = this.#client.key !== undefined;
@@ -247,9 +225,6 @@ export class HttpSource implements ClusterSource {
           const reason =
             status === 503 || status === 0 ? `${asSentence(message)} ${RECONNECTS}` : message;
           observer.connectionChanged({ kind: "lost", sinceMs: lastContactMs, reason });
-          // If the agent is down when the page opens, show the gateway's cached data.
-          if (lastContactMs === undefined && !hasLastData)
-            hasLastData = await this.#readLastData(observer);
           pauseMs = retryMs;
           retryMs = Math.min(RETRY_MS.most, retryMs * 1.6);
         }
@@ -262,62 +237,18 @@ export class HttpSource implements ClusterSource {
   /**
    * Reads the agent's status and statistics.
    *
-   * @throws {GatewayError} 401 if the token is missing or wrong, 503 if the agent does not respond.
+   * @throws {GatewayError} 401 if the token is missing or wrong.
    */
-  async #pollStatus(observer: SourceObserver): Promise<AgentStatus> {
-    const signal = AbortSignal.timeout(STATUS_TIMEOUT_MS);
+  async #pollStatus(observer: SourceObserver): Promise<PolledStatus> {
+    const signal = AbortSignal.timeout(POLL_TIMEOUT_MS);
     const status = readStatus(await this.#client.json("GET", "v1/status", { signal }));
     this.#client.serverName = status.isInsideAgent ? "The agent" : "The serf ui process";
-    // Fail before fetching the statistics if the agent is down, because the gateway would return
-    // stale values.
-    if (status.fault !== undefined) {
-      throw new GatewayError(503, `The agent is not responding: ${status.fault}.`);
+    // Skip the statistics if the agent is down, because the gateway would return stale values.
+    if (status.fault === undefined) {
+      const stats = readStats(await this.#client.json("GET", "v1/agent", { signal }));
+      observer.statsRead(stats, this.nowMs());
     }
-    const stats = readStats(await this.#client.json("GET", "v1/agent", { signal }));
-    observer.statsRead(stats, this.nowMs());
-    return status;
-  }
-
-  /** Loads the gateway's cached members and services. Returns false if there are none. */
-  async #readLastData(observer: SourceObserver): Promise<boolean> {
-    try {
-      observer.membersListed(await this.#members(), this.nowMs());
-      observer.servicesListed(await this.#services(), this.nowMs());
-      return true;
-    } catch {
-      // The requests fail if the gateway has never reached its agent, because nothing is cached.
-      return false;
-    }
-  }
-
-  async #members(): Promise<ReturnType<typeof readMembers>> {
-    return readMembers(await this.#client.json("GET", "v1/members"));
-  }
-
-  async #services(): Promise<readonly ServiceJson[]> {
-    return readServices(await this.#client.json("GET", "v1/services"));
-  }
-
-  /**
-   * Polls the member list periodically. Returns a function that schedules an extra poll in one
-   * second.
-   */
-  #listMembers(observer: SourceObserver, signal: AbortSignal): () => void {
-    let soon: ReturnType<typeof setTimeout> | undefined;
-    const list = async (): Promise<void> => {
-      soon = undefined;
-      // Ignore connection errors here, because `#pollLoop` reports them.
-      const members = await this.#members().catch(() => undefined);
-      if (members !== undefined && !signal.aborted) observer.membersListed(members, this.nowMs());
-    };
-    const timer = setInterval(() => void list(), MEMBERS_EVERY_MS);
-    signal.addEventListener("abort", () => {
-      clearInterval(timer);
-      clearTimeout(soon);
-    });
-    return () => {
-      if (!signal.aborted) soon ??= setTimeout(() => void list(), LIST_AFTER_EVENT_MS);
-    };
+    return { ...status, expiresMs: performance.now() + STATS_EVERY_MS };
   }
 
   async #followCoordinates(observer: SourceObserver, signal: AbortSignal): Promise<void> {
@@ -325,77 +256,15 @@ export class HttpSource implements ClusterSource {
     while (!signal.aborted) {
       const response = await this.#client.json("GET", "v1/coordinates").catch(() => undefined);
       if (signal.aborted) return;
-      if (response !== undefined) observer.coordinatesKnown(readCoordinates(response));
-      const isYoung = Date.now() - startMs < COORDINATES_EVERY_MS.younger;
-      await sleep(isYoung ? COORDINATES_EVERY_MS.first : COORDINATES_EVERY_MS.later, signal);
+      const coordinates = readCoordinates(response);
+      if (response !== undefined) observer.coordinatesKnown(coordinates);
+      const { first, later, younger, perMember } = COORDINATES_EVERY_MS;
+      const isYoung = Date.now() - startMs < younger;
+      await sleep((isYoung ? first : later) + coordinates.size * perMember, signal);
     }
   }
 
-  async #followEvents(
-    observer: SourceObserver,
-    log: LogReader,
-    signal: AbortSignal,
-  ): Promise<void> {
-    const startMs = this.nowMs();
-    const caughtUp = (): void => log.eventsBegin(this.nowMs());
-    await this.#followStream(EVENTS_PATH, { signal, caughtUp }, (record) => {
-      const timeMs = timeOf(fieldsOf(record)["time"]);
-      if (timeMs !== undefined) log.eventsBegin(timeMs);
-      // A `gap` record, which reports lost events, may have no timestamp. It then takes the time of
-      // the previous event.
-      const activity = readActivity(record, this.#lastEventMs ?? startMs);
-      if (activity?.kind === "member-suspected") this.#hasSuspicionEvents = true;
-      // Ignore a gap before the first event. It only means that the gateway had already evicted
-      // older events when the page was opened.
-      if (activity === undefined || (activity.kind === "gap" && this.#lastEventMs === undefined))
-        return;
-      this.#lastEventMs = activity.atMs;
-      const isPast = activity.atMs < startMs - PAST_MS;
-      observer.happened(activity, isPast);
-      if (!isPast && activity.kind !== "user" && activity.kind !== "query") this.#relist?.();
-    });
-  }
-
-  /**
-   * Streams the agent's log. A HashiCorp Serf agent emits no suspicion events, so for such an agent
-   * suspicions are inferred from the log.
-   */
-  async #followLog(observer: SourceObserver, log: LogReader, signal: AbortSignal): Promise<void> {
-    const suspicions = new SuspicionTracker(observer, signal);
-    const startMs = this.nowMs();
-    await this.#followStream("v1/logs", { signal }, (record) => {
-      const activity = log.read(record);
-      if (activity?.kind !== "member-suspected" || this.#hasSuspicionEvents) return;
-      if (activity.atMs > startMs - PAST_MS) suspicions.add(activity);
-    });
-  }
-
-  /** Reads a stream, resuming from the last record after a disconnect. */
-  async #followStream(
-    path: string,
-    request: RequestOptions & { readonly signal: AbortSignal },
-    listener: (record: unknown) => void,
-  ): Promise<void> {
-    const { signal } = request;
-    let retryMs = RETRY_MS.first;
-    while (!signal.aborted) {
-      // On the first connection, the ID 0 asks the gateway to replay all records that it has
-      // stored.
-      const options = { ...request, lastRecordId: this.#lastRecordIds.get(path) ?? 0 };
-      const read = (record: unknown): void => {
-        const id = recordId(record);
-        if (id !== undefined) this.#lastRecordIds.set(path, id);
-        retryMs = RETRY_MS.first;
-        listener(record);
-      };
-      // Ignore connection errors here, because `#pollLoop` reports them.
-      await this.#client.stream("GET", path, options, read).catch(() => undefined);
-      await sleep(retryMs, signal);
-      retryMs = Math.min(RETRY_MS.most, retryMs * 1.6);
-    }
-  }
-
-  /** Waits between two polls. Resolves early if the user enters a token. */
+  /** Waits between two polls. Resolves early if `refresh` is called. */
   async #pause(ms: number, signal: AbortSignal): Promise<void> {
     const woken = new AbortController();
     this.#wake = () => woken.abort();

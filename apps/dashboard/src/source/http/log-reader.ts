@@ -36,12 +36,9 @@ export class LogReader {
    * stream, because the agent then resends its most recent lines.
    */
   #mayRepeat = false;
+  /** Whether lines have been lost, unless the next line overlaps with those already received. */
+  #needsOverlap = false;
   #eventsSinceMs: number | undefined;
-  /**
-   * Events parsed from the log before the start time of the event stream is known. That time
-   * determines which of them are added to the timeline.
-   */
-  readonly #waiting: Activity[] = [];
 
   constructor(observer: SourceObserver) {
     this.#observer = observer;
@@ -49,21 +46,31 @@ export class LogReader {
 
   /**
    * Records the start time of the event stream. Changes before this time are taken from the log
-   * instead. Only the first call counts, because a reconnected stream resumes where it left off.
+   * instead. Only the first call counts, because each poll resumes where the last left off.
+   * Call this before `read`.
    */
   eventsBegin(atMs: number): void {
     this.#eventsSinceMs ??= atMs;
-    for (const activity of this.#waiting.splice(0)) this.#backfill(activity);
   }
 
-  /** Handles a `/v1/logs` record. Returns the event that a new line describes, if there is one. */
-  read(record: unknown): Activity | undefined {
+  /**
+   * Handles a log record. Returns the event that a new line describes, if there is one.
+   *
+   * @param polledMs - the time of the previous poll, at which a loss of lines is reported.
+   */
+  read(record: unknown, polledMs: number): Activity | undefined {
     const fields = fieldsOf(record);
     if (fields["event"] === "gap") {
       this.#mayRepeat = true;
+      // A lost connection to the agent already appears as a gap in the event stream.
+      this.#needsOverlap = this.#known.size > 0 && fields["reason"] !== "agent-connection-lost";
       return undefined;
     }
     const line = textOf(fields["line"]);
+    // Lost lines may have reported key operations, so the timeline may be incomplete.
+    if (this.#needsOverlap && !this.#known.has(line))
+      this.#observer.happened({ kind: "gap", atMs: polledMs, count: 0 }, true);
+    this.#needsOverlap = false;
     if (this.#mayRepeat && this.#known.has(line)) return undefined;
     this.#mayRepeat = false;
     this.#remember(line);
@@ -82,11 +89,7 @@ export class LogReader {
   #backfill(activity: Activity): void {
     const earlierMs = "names" in activity ? EARLIER_MS.member : EARLIER_MS.message;
     // Always add a key operation to the timeline, because the event stream never reports one.
-    if (activity.kind === "key") this.#observer.happened(activity, true);
-    else if (this.#eventsSinceMs === undefined) {
-      if (this.#waiting.length < KNOWN_LIMIT) this.#waiting.push(activity);
-    } else if (activity.atMs < this.#eventsSinceMs - earlierMs) {
+    if (activity.kind === "key" || activity.atMs < (this.#eventsSinceMs ?? 0) - earlierMs)
       this.#observer.happened(activity, true);
-    }
   }
 }

@@ -24,10 +24,9 @@ export class SuspicionTracker {
   add(activity: MemberActivity): void {
     if (this.#signal.aborted) return;
     const [name = ""] = activity.names;
-    const timer = this.#timers.get(name);
-    clearTimeout(timer);
-    // Report the suspicion only for its first log line. Later lines just restart the timer.
-    if (timer === undefined) this.#observer.happened(activity, false);
+    clearTimeout(this.#timers.get(name));
+    // The model ignores this if it already shows the member as suspect.
+    this.#observer.happened(activity, false);
     const end = (): void => {
       this.#timers.delete(name);
       this.#observer.happened(

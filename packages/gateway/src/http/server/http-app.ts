@@ -28,6 +28,7 @@ import {
 } from "../router.ts";
 import type { Route } from "../route.ts";
 import { agentRoutes } from "../routes/agent.ts";
+import { dashboardRoutes } from "../routes/dashboard.ts";
 import { doctorRoutes } from "../routes/doctor.ts";
 import { eventRoutes } from "../routes/events.ts";
 import { healthRoutes } from "../routes/health.ts";
@@ -52,6 +53,7 @@ export const apiRoutes: readonly Route[] = [
   ...doctorRoutes,
   ...metricsRoutes,
   ...healthRoutes,
+  ...dashboardRoutes,
 ];
 
 /**
