@@ -88,6 +88,8 @@ export class ClusterModel implements SourceObserver {
    * It is `undefined` while the dashboard is disconnected or the agent's list may be incomplete.
    */
   #comparedServices: readonly ServiceJson[] | undefined;
+  /** Whether a change in the next member list can be assumed to have just happened. */
+  #isListRecent = false;
 
   /** All members by name. */
   get members(): ReadonlyMap<string, MemberView> {
@@ -135,6 +137,7 @@ export class ClusterModel implements SourceObserver {
   }
 
   interrupted(): void {
+    this.#isListRecent = false;
     this.statsHistory.interrupt();
     this.#comparedServices = undefined;
   }
@@ -144,12 +147,13 @@ export class ClusterModel implements SourceObserver {
     for (const record of members) {
       listed.add(record.name);
       this.#tagChanges.listed(record);
-      this.#mergeListed(record, atMs, this.isLoaded);
+      this.#mergeListed(record, atMs, this.#isListRecent);
     }
     for (const { name, condition } of this.#members.values()) {
       if (!listed.has(name) && condition !== "missing") this.#remove(name);
     }
     this.isLoaded = true;
+    this.#isListRecent = true;
     this.statsHistory.countMembers(this.#counts, atMs);
     this.#changed();
   }
@@ -297,7 +301,7 @@ export class ClusterModel implements SourceObserver {
     }
     // If the member list contradicts the member's last event, the event is out of date. Forget it,
     // so that its timestamp is never shown as the start of the member's condition.
-    if (isExact && last?.condition !== condition) this.#lastChanges.delete(name);
+    if (last?.condition !== condition) this.#lastChanges.delete(name);
     const isKnown = before?.condition === condition;
     const since =
       last?.condition === condition

@@ -64,6 +64,15 @@ describe("ClusterModel", () => {
     expect(model.members.get("m1")?.sinceMs).toBe(50_000);
   });
 
+  it("gives no exact time for a failure that it missed during an interruption", () => {
+    const model = loaded(1);
+
+    model.interrupted();
+    model.membersListed([record("m0", { status: "failed" })], 50_000);
+
+    expect(model.members.get("m0")).toMatchObject({ condition: "failed", isSinceExact: false });
+  });
+
   it("finds the failed members' common tag and the preceding event", () => {
     const model = new ClusterModel();
     const members = records(9).map((each, index) => ({
