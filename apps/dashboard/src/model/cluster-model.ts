@@ -132,13 +132,15 @@ export class ClusterModel implements SourceObserver {
 
   connectionChanged(connection: Connection): void {
     this.connection = connection;
-    if (connection.kind !== "live") this.interrupted();
+    if (connection.kind !== "live") {
+      this.statsHistory.interrupt();
+      this.interrupted();
+    }
     this.#changed();
   }
 
   interrupted(): void {
     this.#isListRecent = false;
-    this.statsHistory.interrupt();
     this.#comparedServices = undefined;
   }
 
@@ -188,7 +190,7 @@ export class ClusterModel implements SourceObserver {
     if (!("names" in activity)) {
       if (activity.kind === "gap") this.#forgetSuspicions();
       this.timeline.add(activity);
-      if (!isPast && "payload" in activity) this.statsHistory.countMessage(activity.atMs);
+      if (this.isLoaded && "payload" in activity) this.statsHistory.countMessage(activity.atMs);
       this.#changed();
       return;
     }

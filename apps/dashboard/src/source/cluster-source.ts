@@ -221,7 +221,10 @@ export interface ClusterSource {
     readonly id?: string | undefined;
     readonly reason?: string;
   }): Promise<string | undefined>;
-  /** Fetches a service's health check outputs and drain times from the members that run it. */
+  /**
+   * Fetches a service's health check outputs and drain times from the members that run it. The
+   * result lists only the instances that have such details.
+   */
   serviceDetails?(service: string, signal: AbortSignal): Promise<ServiceJson>;
   /** Runs the checks of `serf doctor`, which takes a few seconds. Not available in simulations. */
   examine?(): Promise<Diagnosis>;

@@ -46,8 +46,8 @@ const LOAD_TIMEOUT_MS = 30_000;
 /**
  * How often network coordinates are polled. They change quickly in a new cluster, so polling starts
  * at the short interval `first`. It slows to `later` once the dashboard has been connected for
- * `younger` milliseconds. Each coordinate adds `perMember` to the interval, which bounds the traffic
- * in a large cluster.
+ * `younger` milliseconds. Each coordinate adds `perMember` to the interval, which bounds the
+ * traffic in a large cluster.
  */
 const COORDINATES_EVERY_MS = { first: 5_000, later: 60_000, younger: 60_000, perMember: 10 };
 const RETRY_MS = { first: 500, most: 10_000 };
