@@ -111,6 +111,8 @@ const DAY_HOURS = 24;
 const YEAR_HOURS = 365 * DAY_HOURS;
 const DEFAULT_INTERVAL_MS = 1_000;
 const MAX_RESULT_COUNT = 100;
+/** The maximum total length of a check's headers. A request repeats a name for each value. */
+const HEADERS_LENGTH_LIMIT = 65_536;
 /** Matches an HTTP method or header name. Source: RFC 9110 §5.6.2. */
 const HTTP_TOKEN = /^[\w!#$%&'*+.^`|~-]+$/;
 
@@ -315,7 +317,10 @@ function readHeaders(fields: FieldReader): HttpProbe["headers"] {
     return fields.areWellFormed("header", values) ? [[name, [...values]] as const] : [];
   });
   if (lists.length > 0) fields.keep("header", Object.fromEntries(lists));
-  return lists.flatMap(([name, values]) => values.map((value) => [name, value] as const));
+  const headers = lists.flatMap(([name, values]) => values.map((value) => [name, value] as const));
+  const length = headers.reduce((sum, [name, value]) => sum + name.length + value.length, 0);
+  if (length <= HEADERS_LENGTH_LIMIT) return headers;
+  return fields.addError(`'header' expands to more than ${HEADERS_LENGTH_LIMIT} characters`) ?? [];
 }
 
 function readTls(fields: FieldReader): TlsSettings {

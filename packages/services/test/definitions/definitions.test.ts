@@ -119,6 +119,7 @@ describe("readDefinitions", () => {
     [web({ tcp: ":80", script: "true" }), "exactly one of"],
     [web({ http: "localhost:80/health" }), "must start with http://, https:// or /"],
     [web({ http: "/", header: { A: ["b\r\nC: d"] } }), "must have a single-line value for A"],
+    [web({ http: "/", header: { ["A".repeat(999)]: Array(99).fill("") } }), "expands to more than"],
     [
       web({ http: "/", method: "GET /" }),
       `'method' must be a method such as GET or POST, got "GET /"`,
