@@ -14,8 +14,8 @@ export const eventCommand: Command = {
       kind: "boolean",
       help:
         "Coalesce events: members wait one second and deliver only the latest event of each " +
-        "name. Coalesced events are not covered by the guarantee that every event is delivered " +
-        "once and in order.",
+        "name. Coalesced events are not covered by the guarantees of ordered delivery and " +
+        "loss detection.",
       shownDefault: "true",
     },
     payloadFlag,

@@ -107,8 +107,9 @@ export interface StartSerfOptions extends ProtocolOptions, RetryJoinOptions {
   /**
    * A callback that receives every event in order. Events are delivered immediately unless
    * `snapshotPath` is set. In that case, each event is first written to the snapshot, so that it is
-   * not delivered again after a crash. An error thrown by this callback becomes an uncaught
-   * exception. Default: no callback, so events are only available through `events()`.
+   * not delivered again after a crash, provided that the disk is writable. An error thrown by this
+   * callback becomes an uncaught exception. Default: no callback, so events are only available
+   * through `events()`.
    */
   readonly onEvent?: (event: SerfEvent) => void;
   /**

@@ -112,7 +112,8 @@ export const QueryFlag = {
   /**
    * Set on a query retry to many members (`askedMany`) if it is not the final attempt. Members
    * normally resend their response over both UDP and TCP. With this flag they use only the original
-   * transport, so that the requester is not flooded with TCP connections.
+   * transport, so that the requester is not flooded with TCP connections. The flag is also set on
+   * the retransmissions of a direct query before its TCP fallback.
    */
   notLast: 0x400,
 } as const;
