@@ -249,7 +249,9 @@ export class PushPullEvents {
 
   #queueAs({ ageMs, way }: EventOrigin, messages: readonly StateEvent[], nowMs: number): void {
     const isIdle = this.#waiting.size === 0;
-    const taken = latestWithin(messages, STATE_BYTES_LIMIT - this.#waitingBytes, eventBytes);
+    // A vastly oversized event must not displace the events before it.
+    const fitting = messages.filter((message) => eventBytes(message) <= SLICE_BYTES);
+    const taken = latestWithin(fitting, STATE_BYTES_LIMIT - this.#waitingBytes, eventBytes);
     const droppedCount = messages.length - taken.length;
     if (droppedCount > 0) this.#context.report({ kind: "state-events-dropped", droppedCount });
     for (const message of taken) {
@@ -311,11 +313,14 @@ function messagesOf(slots: EventPart["events"] = []): readonly StateEvent[] {
     .filter((slot) => slot !== undefined)
     .sort((a, b) => Number(a.lamportTime - b.lamportTime))
     .flatMap(({ events = [], lamportTime }) =>
-      events.map(({ coalesce = false, ...event }) => ({
+      events.map(({ ageMs, coalesce = false, name, payload, serial }) => ({
         kind: "user-event",
         lamportTime,
         coalesce,
-        ...event,
+        name,
+        payload,
+        serial,
+        ageMs,
       })),
     );
 }

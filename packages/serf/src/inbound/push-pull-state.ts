@@ -23,6 +23,9 @@ interface WaitingJoins {
   readonly entries: Iterator<readonly [node: string, lamportTime: LamportTime]>;
   /** Members that have left, according to the state. */
   readonly left: ReadonlySet<string>;
+  /** What the state adds to the backlog until its last intent is merged. */
+  readonly intentCount: number;
+  readonly stateBytes: number;
 }
 
 /**
@@ -39,10 +42,13 @@ const INTENT_SLICE = 1_024;
  * all at once instead of in slices.
  */
 const WAITING_INTENTS_LIMIT = pushPullStateLimits.memberCount;
+/** The equivalent limit in bytes. Waiting intents retain their whole encoded state. */
+const WAITING_BYTES_LIMIT = 64 * 1_048_576;
 
 /** Encodes the local state, and merges the states of peers. */
 export class PushPullState {
   #waitingIntents = 0;
+  #waitingBytes = 0;
   /**
    * The most recently sent push/pull states. Receiving one of them means that this member has
    * connected to itself. Set to `undefined` after the first push/pull with a real peer.
@@ -110,7 +116,7 @@ export class PushPullState {
     this.#queryClock.observe(state, nowMs);
     const { firstSync, registry } = this.#context;
     const isClockPlausible = this.#witnessClocks(state, joins === false ? "state" : "join");
-    this.#mergeIntents(state, nowMs);
+    this.#mergeIntents(state, bytes.length, nowMs);
     // Push/pull is also used to transport large events. Such a state lists no members, so it does
     // not count as a sync with the cluster.
     const isSync = registry.size > 1 && (state.statusTimes?.size ?? 0) > 0;
@@ -152,7 +158,7 @@ export class PushPullState {
     return witness("event", state.eventLamportTime);
   }
 
-  #mergeIntents(state: PushPullStateMessage, nowMs: number): void {
+  #mergeIntents(state: PushPullStateMessage, stateBytes: number, nowMs: number): void {
     const left = new Set(state.leftMembers ?? []);
     for (const [node, lamportTime] of leaveTimesOf(left, state)) {
       this.#membership.handlePushPullLeave(
@@ -169,17 +175,23 @@ export class PushPullState {
     const { statusTimes } = state;
     if (statusTimes !== undefined) {
       this.#waitingIntents += statusTimes.size;
-      this.#mergeJoins({ entries: statusTimes[Symbol.iterator](), left }, nowMs);
+      this.#waitingBytes += stateBytes;
+      const entries = statusTimes[Symbol.iterator]();
+      this.#mergeJoins({ entries, left, intentCount: statusTimes.size, stateBytes }, nowMs);
     }
   }
 
   #mergeJoins(joins: WaitingJoins, nowMs: number): void {
-    const isOverLimit = this.#waitingIntents > WAITING_INTENTS_LIMIT;
+    const isOverLimit =
+      this.#waitingIntents > WAITING_INTENTS_LIMIT || this.#waitingBytes > WAITING_BYTES_LIMIT;
     for (let count = 0; count < INTENT_SLICE || isOverLimit; count += 1) {
       const next = joins.entries.next();
-      if (next.done === true) return;
+      if (next.done === true) {
+        this.#waitingIntents -= joins.intentCount;
+        this.#waitingBytes -= joins.stateBytes;
+        return;
+      }
       const [node, lamportTime] = next.value;
-      this.#waitingIntents -= 1;
       if (joins.left.has(node)) continue;
       this.#membership.handleJoinIntent({ kind: "join", lamportTime, node }, nowMs);
     }

@@ -7,7 +7,7 @@
  * Source: Serf specification §3.6.
  */
 import { WireError } from "@x/swim/wire";
-import { list, MsgpackReader, MsgpackWriter, record, text } from "@x/swim/wire/internal";
+import { budgetedReader, list, MsgpackWriter, record, text } from "@x/swim/wire/internal";
 import type { Tags } from "../member.ts";
 
 /** A filter that selects which members should respond to a query. */
@@ -71,7 +71,7 @@ export function encodeFilters(options: QueryFilterOptions): readonly Uint8Array[
 export function decodeFilter(bytes: Uint8Array): QueryFilter {
   const [type] = bytes;
   if (type === undefined) throw new WireError("empty", "the filter is missing its type byte");
-  const reader = new MsgpackReader(bytes, 1);
+  const reader = budgetedReader(bytes, 1);
   if (type === 0) return { kind: "node", names: names.read(reader) };
   if (type === 1) return tagFilter.read(reader);
   throw new WireError("unknown-type", `filter type ${type} is unknown`);

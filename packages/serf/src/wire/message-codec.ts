@@ -11,20 +11,22 @@
  *
  * Source: Serf specification §2, §3.
  */
-import { WireError } from "@x/swim/wire";
+import { defaultWireLimits, WireError } from "@x/swim/wire";
 import {
+  budgetedReader,
   bytes,
   flag,
   type Format,
   list,
   mapOf,
-  MsgpackReader,
+  type MsgpackReader,
   MsgpackWriter,
   optional,
   record,
   signed,
   signed64,
   text,
+  toWireError,
   unsigned,
   unsigned64,
 } from "@x/swim/wire/internal";
@@ -68,6 +70,12 @@ const uint8 = unsigned(0xff);
 const uint16 = unsigned(0xffff);
 const uint32 = unsigned(0xffff_ffff);
 const optionalBytes = optional(bytes);
+
+/** A response may have megabytes, so the size of the message does not limit this name. */
+const responderName: Format<string> = {
+  ...text,
+  read: (reader) => reader.readString(defaultWireLimits.nameBytes),
+};
 
 const member = optional(
   record<ConflictMember>({
@@ -150,7 +158,7 @@ const FORMATS: {
     kind: "query-response",
     lamportTime: ["LTime", unsigned64],
     id: ["ID", uint32],
-    from: ["From", text],
+    from: ["From", responderName],
     flags: ["Flags", uint32],
     payload: ["Payload", optionalBytes],
   }),
@@ -183,13 +191,15 @@ const KINDS = Object.keys(FORMATS) as SerfMessage["kind"][];
 /** Message kinds that are only valid inside another message, never as a SWIM user message. */
 const INNER_KINDS = ["push-pull", "conflict-response", "key-request", "key-response"] as const;
 
-/** Calls `decode` and returns its result. If it throws a `WireError`, returns the error instead. */
+/**
+ * Calls `decode` inside the error boundary, and returns its result or the reason for its failure.
+ * `decode` must not change any state.
+ */
 export function attempt<Result>(decode: () => Result): Result | WireError {
   try {
     return decode();
   } catch (error) {
-    if (error instanceof WireError) return error;
-    throw error;
+    return toWireError(error);
   }
 }
 
@@ -229,7 +239,7 @@ export function encodeSerfMessage(message: SerfMessage): Uint8Array {
  * @throws {WireError} `empty`, `unknown-type`, or another code if the message body is malformed.
  */
 export function decodeSerfMessage(encoded: Uint8Array): SerfMessage {
-  return FORMATS[kindOf(encoded)].read(new MsgpackReader(encoded, 1));
+  return FORMATS[kindOf(encoded)].read(budgetedReader(encoded, 1));
 }
 
 /**

@@ -6,7 +6,7 @@
  * Source: Serf specification §16 rule 4.
  */
 import { WireError } from "@x/swim/wire";
-import { float, list, MsgpackReader, MsgpackWriter, record } from "@x/swim/wire/internal";
+import { budgetedReader, float, list, MsgpackWriter, record } from "@x/swim/wire/internal";
 import type { Coordinate } from "@x/vivaldi";
 
 /**
@@ -49,5 +49,5 @@ export function decodePingPayload(bytes: Uint8Array): Coordinate {
   if (version !== PING_VERSION) {
     throw new WireError("unknown-type", `ping version ${version} is unknown`);
   }
-  return coordinateFormat.read(new MsgpackReader(bytes, 1));
+  return coordinateFormat.read(budgetedReader(bytes, 1));
 }

@@ -10,10 +10,10 @@
  */
 import { WireError } from "@x/swim/wire";
 import {
+  budgetedReader,
   flag,
   type Format,
   list,
-  MsgpackReader,
   MsgpackWriter,
   record,
   text,
@@ -186,5 +186,5 @@ export function decodeRepairMessage(encoded: Uint8Array): RepairMessage | undefi
       `an anti-entropy message of ${encoded.length} bytes is too large`,
     );
   }
-  return kind && FORMATS[kind].read(new MsgpackReader(encoded, 1));
+  return kind && FORMATS[kind].read(budgetedReader(encoded, 1));
 }

@@ -33,6 +33,8 @@ import {
 
 /** The number of queued messages to process before yielding to the driver. */
 const DRAIN_SLICE = 256;
+/** The equivalent limit in bytes. A single datagram reaches it only through compression. */
+const DRAIN_SLICE_BYTES = 65_536;
 
 const REFUSED: NewsVerdict = { kind: "refused" };
 
@@ -145,9 +147,11 @@ export class InboundDatagrams implements PacketSink {
     // at a time. A datagram with more than `DRAIN_SLICE` messages reaches the strategy in several
     // parts, but well-behaved members never send that many.
     const judged = new Map<InboundDatagram, JudgedMessage[]>();
-    for (let count = 0; count < DRAIN_SLICE; count += 1) {
+    let bytes = 0;
+    for (let count = 0; count < DRAIN_SLICE && bytes < DRAIN_SLICE_BYTES; count += 1) {
       const item = this.#inbound.take();
       if (item === undefined) break;
+      bytes += item.encoded.length;
       const verdict = this.#handleQueued(item, nowMs);
       if (verdict === undefined) continue;
       const messages = judged.get(item.datagram) ?? [];

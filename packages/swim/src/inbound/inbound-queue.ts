@@ -12,6 +12,9 @@ import { BoundedQueue } from "../core/bounded-queue.ts";
 import type { Endpoint } from "../endpoint.ts";
 import type { AliveMessage, DeadMessage, SuspectMessage, UserMessage } from "../wire/index.ts";
 
+/** The maximum size of the buffers that the messages in each queue retain. */
+export const INBOUND_BYTES_LIMIT: number = 32 * 1_048_576;
+
 /** The kinds of messages that are queued. */
 export type QueuedMessage = AliveMessage | SuspectMessage | DeadMessage | UserMessage;
 
@@ -41,8 +44,8 @@ export class InboundQueue {
 
   /** @param limit - the capacity of each queue, in messages. */
   constructor(limit: number) {
-    this.#alive = new BoundedQueue({ count: limit });
-    this.#other = new BoundedQueue({ count: limit });
+    this.#alive = new BoundedQueue({ count: limit, bytes: INBOUND_BYTES_LIMIT });
+    this.#other = new BoundedQueue({ count: limit, bytes: INBOUND_BYTES_LIMIT });
   }
 
   get size(): number {
@@ -55,7 +58,11 @@ export class InboundQueue {
    */
   offer(item: InboundItem): boolean {
     const queue = item.message.kind === "alive" ? this.#alive : this.#other;
-    return queue.offer(item) === "queued";
+    // Even a short message retains its whole decompressed packet. Consecutive messages from one
+    // packet are charged for it once, and an empty queue accepts a packet of any size.
+    const previous = queue.newest?.encoded;
+    const isFree = previous === undefined || previous.buffer === item.encoded.buffer;
+    return queue.offer(item, isFree ? 0 : item.encoded.buffer.byteLength) === "queued";
   }
 
   /** Removes and returns the next message, alive claims first. */

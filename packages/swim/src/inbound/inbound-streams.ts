@@ -54,6 +54,7 @@ export class InboundStream implements AcceptedSession {
     this.#reader = new IncrementalReader(context, "acceptor", remote, {
       completed: (message, completedMs) => this.#handleRequest(message, completedMs),
       rejected: (error) => this.#reject(error),
+      progressed: (atMs) => parts.streams.enforceLimits(streamId, atMs),
     });
     this.#timer = context.timers.set(nowMs + context.options.streamTimeoutMs, () => {
       this.#drop("timed-out", "timed out waiting for a complete message");
@@ -62,6 +63,10 @@ export class InboundStream implements AcceptedSession {
 
   get expandedBytes(): number {
     return this.#reader.expandedBytes;
+  }
+
+  get nodeCount(): number {
+    return this.#reader.nodeCount;
   }
 
   handleOpened(): void {

@@ -7,11 +7,19 @@
 import type { CoreContext } from "../core-context.ts";
 import type { Endpoint } from "../endpoint.ts";
 import type { Timer } from "../core/timer-table.ts";
-import { StreamReader, WireError, type StreamMessage, type StreamRole } from "../wire/index.ts";
+import { toWireError } from "../wire/error-boundary.ts";
+import {
+  StreamReader,
+  type WireError,
+  type StreamMessage,
+  type StreamRole,
+} from "../wire/index.ts";
 
 export interface ReaderOutcome {
   completed(message: StreamMessage, nowMs: number): void;
   rejected(error: WireError, nowMs: number): void;
+  /** Called after each batch that leaves the message incomplete. It may cancel the reader. */
+  progressed?(nowMs: number): void;
 }
 
 /**
@@ -40,6 +48,11 @@ export class IncrementalReader {
     return this.#reader.expandedBytes;
   }
 
+  /** How many member records have been decoded so far. */
+  get nodeCount(): number {
+    return this.#reader.nodeCount;
+  }
+
   push(bytes: Uint8Array, nowMs: number): void {
     this.#receivedBytes += bytes.length;
     const slice = this.#context.options.mergeSliceLimit;
@@ -66,24 +79,22 @@ export class IncrementalReader {
     if (this.#isSettled) return;
     try {
       step();
-      const message = this.#reader.message();
-      if (message !== undefined) {
-        this.cancel();
-        this.#reportRefused();
-        if (message.kind === "push-pull") {
-          this.#context.measure("state-received-bytes", this.#receivedBytes);
-        }
-        this.#outcome.completed(message, nowMs);
-      } else if (this.#reader.hasMore) {
-        this.#continueSoon(nowMs);
-      } else if (this.#hasEnded) {
-        this.#reader.end();
-      }
+      if (this.#hasEnded && !this.#reader.hasMore) this.#reader.end();
     } catch (error) {
-      if (!(error instanceof WireError)) throw error;
       this.cancel();
-      this.#outcome.rejected(error, nowMs);
+      return this.#outcome.rejected(toWireError(error), nowMs);
     }
+    const message = this.#reader.message();
+    if (message === undefined) {
+      if (this.#reader.hasMore) this.#continueSoon(nowMs);
+      return this.#outcome.progressed?.(nowMs);
+    }
+    this.cancel();
+    this.#reportRefused();
+    if (message.kind === "push-pull") {
+      this.#context.measure("state-received-bytes", this.#receivedBytes);
+    }
+    this.#outcome.completed(message, nowMs);
   }
 
   #reportRefused(): void {

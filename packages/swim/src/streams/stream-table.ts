@@ -24,6 +24,8 @@ export interface AcceptedSession extends StreamSession {
    * memory in addition to the received bytes.
    */
   readonly expandedBytes: number;
+  /** The number of member records that have been decoded from the request. */
+  readonly nodeCount: number;
 }
 
 /** Creates the event handler for a new inbound connection. */
@@ -42,7 +44,16 @@ interface AcceptedStream {
    * those produced by decryption and decompression.
    */
   heldBytes: number;
+  /** The records that this connection counts towards `HELD_NODE_LIMIT`. */
+  nodeCount: number;
 }
+
+/**
+ * The maximum number of decoded member records that all inbound connections may hold together. A
+ * record occupies about 512 bytes, however short its encoding is, so this amounts to 256 MiB. A
+ * higher `memberLimit` takes precedence.
+ */
+export const HELD_NODE_LIMIT = 524_288;
 
 const BUFFER_LIMIT_FAILURE: StreamFailure = {
   code: "aborted",
@@ -59,6 +70,7 @@ export class StreamTable {
   readonly #sourceCounts = new Map<string, number>();
   /** The total received and decompressed bytes buffered by open inbound connections. */
   #heldBytes = 0;
+  #heldNodeCount = 0;
   /**
    * The ID for the next outbound stream. These IDs are odd, and the driver assigns even IDs to
    * inbound streams.
@@ -102,9 +114,7 @@ export class StreamTable {
         return session.handleOpened(nowMs);
       case "data":
         if (!this.#hasRoomFor(event.streamId, event.bytes.length, nowMs)) return;
-        session.handleData(event.bytes, nowMs);
-        this.#hasRoomFor(event.streamId, 0, nowMs);
-        return;
+        return session.handleData(event.bytes, nowMs);
       case "ended":
         return session.handleEnded(nowMs);
       case "failed":
@@ -123,8 +133,16 @@ export class StreamTable {
   }
 
   /**
-   * Updates the count of bytes that an inbound connection has buffered. If the total across all
-   * connections exceeds `inboundStreamBytesLimit`, resets this connection and returns false.
+   * Resets an inbound connection if decoding its request has exceeded a memory limit. Call this
+   * after each batch, because decoding continues after the last byte has arrived.
+   */
+  enforceLimits(streamId: StreamId, nowMs: number): void {
+    this.#hasRoomFor(streamId, 0, nowMs);
+  }
+
+  /**
+   * Updates the counts of bytes and records that an inbound connection has buffered. If a total
+   * across all connections exceeds its limit, resets this connection and returns false.
    */
   #hasRoomFor(streamId: StreamId, bytes: number, nowMs: number): boolean {
     const { options, outbox } = this.#context;
@@ -135,8 +153,15 @@ export class StreamTable {
     this.#heldBytes -= stream.heldBytes;
     stream.heldBytes = stream.arrivedBytes + session.expandedBytes;
     this.#heldBytes += stream.heldBytes;
-    if (this.#heldBytes <= options.inboundStreamBytesLimit) return true;
-    const message = `${this.#heldBytes} bytes are buffered across all connections`;
+    this.#heldNodeCount += session.nodeCount - stream.nodeCount;
+    stream.nodeCount = session.nodeCount;
+    if (
+      this.#heldBytes <= options.inboundStreamBytesLimit &&
+      this.#heldNodeCount <= Math.max(HELD_NODE_LIMIT, options.memberLimit)
+    ) {
+      return true;
+    }
+    const message = `${this.#heldBytes} bytes and ${this.#heldNodeCount} member records are buffered across all connections`;
     outbox.report({ kind: "stream-rejected", remote, code: "limit-reached", message });
     this.reset(streamId);
     session.handleFailed(BUFFER_LIMIT_FAILURE, nowMs);
@@ -159,7 +184,7 @@ export class StreamTable {
     this.#sourceCounts.set(remote.address, sourceCount + 1);
     outbox.report({ kind: "stream-accepted", remote });
     const session = this.#accept(streamId, remote, nowMs);
-    this.#accepted.set(streamId, { remote, session, arrivedBytes: 0, heldBytes: 0 });
+    this.#accepted.set(streamId, { remote, session, arrivedBytes: 0, heldBytes: 0, nodeCount: 0 });
     this.#sessions.set(streamId, session);
   }
 
@@ -183,6 +208,7 @@ export class StreamTable {
       const { address } = stream.remote;
       this.#accepted.delete(streamId);
       this.#heldBytes -= stream.heldBytes;
+      this.#heldNodeCount -= stream.nodeCount;
       const count = (this.#sourceCounts.get(address) ?? 1) - 1;
       if (count > 0) this.#sourceCounts.set(address, count);
       else this.#sourceCounts.delete(address);

@@ -4,10 +4,10 @@
  *
  * Source: wire specification §7.
  */
+import { budgetedReader } from "./decoding-budget.ts";
 import { WireError } from "./errors.ts";
 import { compressLzw, decompressLzw, LzwDecompression } from "./lzw.ts";
 import { MessageType } from "./message.ts";
-import { MsgpackReader } from "./msgpack-reader.ts";
 import { MsgpackWriter } from "./msgpack-writer.ts";
 import { record, unsigned } from "./record-format.ts";
 
@@ -96,7 +96,7 @@ export class CompressEnvelope {
 }
 
 function compressedBytes(bytes: Uint8Array): Uint8Array {
-  const { algorithm, compressed } = envelope.read(new MsgpackReader(bytes, 1));
+  const { algorithm, compressed } = envelope.read(budgetedReader(bytes, 1));
   if (algorithm !== LZW_ALGORITHM) {
     throw new WireError("unknown-algorithm", `compression algorithm ${algorithm} is unknown`);
   }

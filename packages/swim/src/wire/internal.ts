@@ -4,6 +4,8 @@
  *
  * @packageDocumentation
  */
+export { budgetedReader } from "./decoding-budget.ts";
+export { rethrowDecoderBugs, toWireError } from "./error-boundary.ts";
 export { addressBytes, addressText, canonicalAddress, sameAddress } from "./ip.ts";
 export { MsgpackFields } from "./msgpack-dialect.ts";
 export { MsgpackReader } from "./msgpack-reader.ts";

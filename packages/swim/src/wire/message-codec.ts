@@ -7,6 +7,7 @@
  *
  * Source: wire specification §9, §10.
  */
+import { budgetedReader } from "./decoding-budget.ts";
 import { WireError } from "./errors.ts";
 import {
   MessageType,
@@ -20,7 +21,6 @@ import {
   type SuspectMessage,
 } from "./message.ts";
 import { checkMessage } from "./message-validation.ts";
-import { MsgpackReader } from "./msgpack-reader.ts";
 import { MsgpackWriter } from "./msgpack-writer.ts";
 import { flag, record, text, unsigned, type Format } from "./record-format.ts";
 import { defaultWireLimits, type WireLimits } from "./wire-limits.ts";
@@ -192,5 +192,5 @@ export function decodeBody(bytes: Uint8Array): DatagramMessage {
   if (format === undefined) {
     throw new WireError("unknown-type", `msg type (${type}) not supported`);
   }
-  return format.read(new MsgpackReader(bytes, 1));
+  return format.read(budgetedReader(bytes, 1));
 }

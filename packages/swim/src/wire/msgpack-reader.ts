@@ -20,18 +20,41 @@ const NO_BYTES = new Uint8Array(0);
  * one call.
  */
 const skipper = new MsgpackScanner();
+/** How many bytes `skip` scans before it checks the budget. */
+const SKIP_STEP_BYTES = 65_536;
 
 /** Reads msgpack values sequentially from a byte array. @internal */
 export class MsgpackReader {
   readonly #bytes: Uint8Array;
   readonly #end: number;
   #at: number;
+  #valuesLeft: number;
 
-  /** Reads from `start` (inclusive) to `end` (exclusive), without copying `bytes`. */
-  constructor(bytes: Uint8Array, start: number = 0, end: number = bytes.length) {
+  /**
+   * Reads from `start` (inclusive) to `end` (exclusive), without copying `bytes`.
+   *
+   * @param valueLimit - the decoding budget (see `decoding-budget.ts`).
+   */
+  constructor(
+    bytes: Uint8Array,
+    start: number = 0,
+    end: number = bytes.length,
+    valueLimit: number = Infinity,
+  ) {
     this.#bytes = bytes;
     this.#at = start;
     this.#end = end;
+    this.#valuesLeft = valueLimit;
+  }
+
+  /**
+   * Counts values towards the decoding budget.
+   *
+   * @throws {WireError} `too-many` if the budget is exceeded.
+   */
+  charge(valueCount: number): void {
+    this.#valuesLeft -= valueCount;
+    if (this.#valuesLeft < 0) throw overBudget();
   }
 
   /** The offset of the next value. */
@@ -171,6 +194,13 @@ export class MsgpackReader {
     return decodeName(this.#bytes, this.#at - length, this.#at);
   }
 
+  /** Like `readString`, but skips a string of more than `maxBytes` and returns `undefined`. */
+  readStringWithin(maxBytes: number): string | undefined {
+    const length = this.#readRawHeader(this.#peek(), Infinity);
+    this.#at += length;
+    return length > maxBytes ? undefined : decodeName(this.#bytes, this.#at - length, this.#at);
+  }
+
   /** Skips a string without decoding it. */
   skipString(): void {
     const length = this.#readRawHeader(this.#peek(), Infinity);
@@ -240,8 +270,13 @@ export class MsgpackReader {
    */
   skip(): void {
     skipper.reset();
-    this.#at = skipper.scan(this.#bytes, this.#at, this.#end);
-    if (!skipper.isComplete) throw truncated();
+    do {
+      const end = Math.min(this.#at + SKIP_STEP_BYTES, this.#end);
+      const chargedCount = skipper.nestedCount;
+      this.#at = skipper.scan(this.#bytes, this.#at, end);
+      if (end === this.#end && !skipper.isComplete) throw truncated();
+      this.charge(skipper.nestedCount - chargedCount);
+    } while (!skipper.isComplete);
   }
 
   #readRecordArray(fields: MsgpackFields, readField: (index: number) => void): void {
@@ -374,6 +409,7 @@ export class MsgpackReader {
       throw unexpected(narrow === prefix.fixmap ? "a map" : "an array");
     }
     if (count * bytesEach > this.#end - this.#at) throw truncated();
+    this.charge(count);
     return count;
   }
 
@@ -402,6 +438,10 @@ function narrowed(high: number, low: number): number | bigint {
 
 function truncated(): WireError {
   return new WireError("truncated", "a value is truncated");
+}
+
+function overBudget(): WireError {
+  return new WireError("too-many", "a message has more values than its decoding budget allows");
 }
 
 function unexpected(wanted: string): WireError {

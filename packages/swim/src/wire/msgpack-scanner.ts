@@ -23,12 +23,19 @@ export class MsgpackScanner {
   #depth = 1;
   /** The number of bytes remaining in the current string, number or extension. */
   #pendingBytes = 0;
+  #nestedCount = 0;
 
   /** Resets the scanner for the next value. */
   reset(): void {
     this.#depth = 1;
     this.#missing[0] = 1;
     this.#pendingBytes = 0;
+    this.#nestedCount = 0;
+  }
+
+  /** The number of array elements and map entries that the value has declared so far. */
+  get nestedCount(): number {
+    return this.#nestedCount;
   }
 
   /** Whether the end of the value was reached. */
@@ -82,6 +89,7 @@ export class MsgpackScanner {
         throw new WireError("too-deep", `values are nested more than ${MAX_DEPTH} deep`);
       this.#missing[depth] = first < prefix.fixarray || first >= prefix.map16 ? 2 * size : size;
       this.#depth = depth + 1;
+      this.#nestedCount += size;
     } else {
       const fixed = VALUE_BYTES[first] ?? 0;
       if (fixed === UNDEFINED_VALUE)

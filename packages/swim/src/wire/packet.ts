@@ -22,6 +22,7 @@ import {
 } from "./compound.ts";
 import { compressIfShorter, openCompressEnvelope } from "./compression.ts";
 import { portableCrc32, type Crc32 } from "./crc32.ts";
+import { toWireError } from "./error-boundary.ts";
 import { WireError } from "./errors.ts";
 import { checkLabel, labelHeaderBytes, readLabel, writeLabelHeader } from "./label.ts";
 import { MessageType, type DatagramMessage } from "./message.ts";
@@ -225,6 +226,8 @@ function writeChecksum(bytes: Uint8Array, crc32: Crc32): void {
  * sink and never causes an exception.
  */
 export function openPacket(bytes: Uint8Array, settings: PacketSettings, sink: PacketSink): void {
+  // A missing `aead` is the caller's mistake, so it must throw outside the error boundary.
+  if (settings.keyring?.isEmpty === false) requiredAead(settings);
   // Convert to a plain `Uint8Array`, because `slice` on a Node `Buffer` does not copy.
   const plain = new Uint8Array(bytes.buffer, bytes.byteOffset, bytes.length);
   const body = attempt(() => unwrap(plain, settings), sink);
@@ -406,15 +409,15 @@ function isMisplaced(type: number): boolean {
 }
 
 /**
- * Runs a decoding step and reports any `WireError` to the sink. `step` must not call the sink.
+ * Runs a decoding step and reports any error to the sink. `step` must not call the sink.
  *
  * @param type - the part's type byte, which selects the prefix of the error message.
  */
 function attempt<Result>(step: () => Result, sink: PacketSink, type?: number): Result | undefined {
   try {
     return step();
-  } catch (error) {
-    if (!(error instanceof WireError)) throw error;
+  } catch (thrown) {
+    const error = toWireError(thrown);
     const errorPrefix = ERROR_PREFIXES.get(type);
     const isExplained = errorPrefix === undefined || error.code === "misplaced-type";
     sink.handleRejected(

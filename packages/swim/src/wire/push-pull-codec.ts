@@ -4,6 +4,7 @@
  *
  * Source: wire specification §11.2, §13.
  */
+import { SPARE_VALUES } from "./decoding-budget.ts";
 import { WireError } from "./errors.ts";
 import { MessageType, type PushPullMessage, type PushPullNode } from "./message.ts";
 import { rawBytes, uint16, uint32, versions } from "./message-codec.ts";
@@ -30,6 +31,8 @@ const member = record<PushPullNode>({
   state: ["State", signed(Number.MIN_SAFE_INTEGER, Number.MAX_SAFE_INTEGER)],
   versions: ["Vsn", versions],
 });
+/** What a member record costs in the decoding budget: the record itself and its seven fields. */
+const MEMBER_VALUES = 8;
 
 /**
  * Encodes a push/pull message.
@@ -81,6 +84,11 @@ export class PushPullDecoder {
   /** The size of the user state, as declared in the header. */
   get userStateBytes(): number {
     return this.#userStateBytes;
+  }
+
+  /** How many member records have been decoded, including invalid records. */
+  get nodeCount(): number {
+    return this.#nodes.length + this.#rejectedNodeCount;
   }
 
   /** How many members were skipped because their records are invalid. */
@@ -138,6 +146,10 @@ export class PushPullDecoder {
   }
 
   #readNode(reader: MsgpackReader): void {
+    // Each record has its own reader, so the budget for the whole message is checked here.
+    if (this.nodeCount * MEMBER_VALUES > SPARE_VALUES + this.#usedBytes) {
+      throw new WireError("too-many", "a push-pull has too many empty member records");
+    }
     this.#missingNodes -= 1;
     const node = member.read(reader);
     try {

@@ -242,7 +242,10 @@ export class RecordFormat<Value extends object> implements Format<Value> {
       const name = this.#names[index] as string;
       const format = formats[index] as Format<unknown>;
       if (items[index] !== MISSING) value[name] = items[index];
-      else if (format.omits === undefined && !(name in value)) value[name] = zeroValue(format);
+      else if (format.omits === undefined && !(name in value)) {
+        reader.charge(1);
+        value[name] = zeroValue(format);
+      }
     }
     return value as Value;
   }

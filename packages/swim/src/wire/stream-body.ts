@@ -7,11 +7,12 @@
  *
  * Source: wire specification §10, §11, §13.
  */
+import { budgetedReader } from "./decoding-budget.ts";
 import { WireError } from "./errors.ts";
 import { MessageType, type StreamMessage } from "./message.ts";
 import { ack, ping } from "./message-codec.ts";
 import { checkMessage } from "./message-validation.ts";
-import { MsgpackReader } from "./msgpack-reader.ts";
+import type { MsgpackReader } from "./msgpack-reader.ts";
 import { MsgpackScanner } from "./msgpack-scanner.ts";
 import { PushPullDecoder } from "./push-pull-codec.ts";
 import { bytes, record, unsigned, type Format } from "./record-format.ts";
@@ -30,6 +31,9 @@ export const userHeader: Format<{ payloadBytes: number }> = record({
   payloadBytes: ["UserMsgLen", unsigned(Number.MAX_SAFE_INTEGER)],
 });
 export const errorRecord: Format<{ text: Uint8Array }> = record({ text: ["Error", bytes] });
+
+/** A member record counts as one more record towards `maxNodes` for each multiple of this size. */
+const LARGE_RECORD_BYTES = 1_024;
 
 /** The part of the message that the parser expects next. */
 type Phase = "type" | "ping" | "ack" | "error" | "user" | "user-payload" | "push-pull" | "complete";
@@ -54,6 +58,11 @@ export class StreamBodyReader {
   /** The message once it is complete. */
   get message(): StreamMessage | undefined {
     return this.#message;
+  }
+
+  /** How many member records of a push/pull have been decoded, including invalid records. */
+  get nodeCount(): number {
+    return this.#pushPull?.nodeCount ?? 0;
   }
 
   /** How many members of a push/pull were skipped because their records are invalid. */
@@ -111,7 +120,7 @@ export class StreamBodyReader {
       throw new WireError("too-large", `a record has more than ${this.#limits.recordBytes} bytes`);
     }
     if (!this.#scanner.isComplete) return undefined;
-    const reader = new MsgpackReader(bytes, start, start + this.#scannedBytes);
+    const reader = budgetedReader(bytes, start, start + this.#scannedBytes);
     buffer.discard(this.#scannedBytes);
     this.#scanner.reset();
     this.#scannedBytes = 0;
@@ -160,7 +169,9 @@ export class StreamBodyReader {
       const before = buffer.length;
       const reader = this.#takeRecord(buffer);
       if (reader === undefined) return false;
-      decoder.readRecord(reader, before - buffer.length);
+      const recordBytes = before - buffer.length;
+      decoder.readRecord(reader, recordBytes);
+      nodesLeft -= Math.floor(recordBytes / LARGE_RECORD_BYTES);
     }
     if (buffer.length >= decoder.userStateBytes) {
       this.#complete(decoder.finish(buffer.view(decoder.userStateBytes).slice()));

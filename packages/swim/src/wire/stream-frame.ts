@@ -188,6 +188,7 @@ export class StreamReader {
    * compression envelope has arrived, or the stream has ended.
    */
   #isFullyRead = false;
+  #receivedBytes = 0;
   #expandedBytes = 0;
   #hasMore = false;
   #failure: WireError | undefined;
@@ -220,6 +221,7 @@ export class StreamReader {
     if (this.#failure !== undefined) throw this.#failure;
     if (this.#body.message !== undefined || this.#isFullyRead) return;
     this.#buffer.append(bytes);
+    this.#receivedBytes += bytes.length;
     this.#run(maxNodes);
   }
 
@@ -262,7 +264,12 @@ export class StreamReader {
 
   /** The message once it is complete. */
   message(): StreamMessage | undefined {
-    return this.#body.message;
+    return this.#failure === undefined ? this.#body.message : undefined;
+  }
+
+  /** How many member records of a push/pull have been decoded so far, including invalid records. */
+  get nodeCount(): number {
+    return this.#body.nodeCount;
   }
 
   /** How many members of a push/pull were skipped because their records are invalid. */
@@ -291,6 +298,10 @@ export class StreamReader {
       const isOpen = this.#unwrap(maxNodes);
       this.#hasMore =
         this.#envelope !== undefined || (isOpen && this.#body.read(this.#buffer, maxNodes));
+      // Members have distinct names, so even a compressed record takes at least one 9-bit LZW code.
+      if (this.#body.nodeCount > this.#receivedBytes) {
+        throw new WireError("too-many", "a push-pull has more members than compressed bytes");
+      }
       if (this.#body.message !== undefined) this.#buffer.release();
       else if (this.#isFullyRead && !this.#hasMore) throw endedEarly();
     } catch (error) {
