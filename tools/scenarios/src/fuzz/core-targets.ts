@@ -37,26 +37,31 @@ class CoreHarness {
     this.#core.start(this.#nowMs);
   }
 
-  datagram(bytes: Uint8Array): void {
+  datagram(bytes: Uint8Array, endTurn: () => void): void {
     this.#core.handleDatagram({ bytes, source: SENDER }, this.#nowMs);
-    this.#advanceTime();
+    this.#advanceTime(endTurn);
   }
 
-  stream(bytes: Uint8Array, random: SeededRandom): void {
+  stream(bytes: Uint8Array, random: SeededRandom, endTurn: () => void): void {
     const streamId = (this.#streamId += 2);
     const remote = { address: `10.0.${streamId & 255}.9`, port: 40_000 };
     this.#core.handleStream({ kind: "accepted", streamId, remote }, this.#nowMs);
     for (const piece of pieces(bytes, random)) {
       this.#core.handleStream({ kind: "data", streamId, bytes: piece }, this.#nowMs);
+      endTurn();
     }
     this.#core.handleStream({ kind: "ended", streamId }, this.#nowMs);
-    this.#advanceTime();
+    this.#advanceTime(endTurn);
   }
 
-  #advanceTime(): void {
+  #advanceTime(endTurn: () => void): void {
     this.#nowMs += PAUSE_MS;
-    this.#core.handleTimeout(this.#nowMs);
-    this.#core.takeDirectives();
+    // Finish all deferred work, so that it is attributed to the input that caused it.
+    do {
+      endTurn();
+      this.#core.handleTimeout(this.#nowMs);
+      this.#core.takeDirectives();
+    } while (this.#core.nextDeadlineMs() <= this.#nowMs);
     const { state } = this.#core.swim.localMember;
     if (state !== "alive") throw new Error(`believes itself ${state}`);
   }
@@ -64,7 +69,7 @@ class CoreHarness {
 
 export function datagramTarget(): FuzzTarget {
   const core = new CoreHarness({});
-  return (bytes) => core.datagram(bytes);
+  return (bytes, _random, endTurn) => core.datagram(bytes, endTurn);
 }
 
 /**
@@ -74,17 +79,17 @@ export function datagramTarget(): FuzzTarget {
 export function encryptedDatagramTarget(): FuzzTarget {
   const settings = packetSettings({ label: LABEL, keys: [KEY] });
   const core = new CoreHarness({ label: LABEL, keyring: Keyring.create([KEY], KEY) });
-  return (bytes, random) => {
-    if (bytes.length === 0 || bytes.length > 60_000) return core.datagram(bytes);
+  return (bytes, random, endTurn) => {
+    if (bytes.length === 0 || bytes.length > 60_000) return core.datagram(bytes, endTurn);
     const compress = random.chance(0.5);
     const packet = sealPacket([bytes], settings, { compress, checksum: random.chance(0.5) });
-    core.datagram(maybeCorrupt(packet, random));
+    core.datagram(maybeCorrupt(packet, random), endTurn);
   };
 }
 
 export function streamTarget(): FuzzTarget {
   const core = new CoreHarness({});
-  return (bytes, random) => core.stream(bytes, random);
+  return (bytes, random, endTurn) => core.stream(bytes, random, endTurn);
 }
 
 /** The TCP equivalent of {@link encryptedDatagramTarget}. */
@@ -92,10 +97,10 @@ export function encryptedStreamTarget(): FuzzTarget {
   const settings = packetSettings({ label: LABEL, keys: [KEY] });
   const core = new CoreHarness({ label: LABEL, keyring: Keyring.create([KEY], KEY) });
   const label = Uint8Array.of(244, LABEL.length, ...encodeName(LABEL));
-  return (bytes, random) => {
+  return (bytes, random, endTurn) => {
     const frame = sealFrame(bytes, KEY, settings);
     const stream = Uint8Array.from(Buffer.concat([label, frame]));
-    core.stream(maybeCorrupt(stream, random), random);
+    core.stream(maybeCorrupt(stream, random), random, endTurn);
   };
 }
 

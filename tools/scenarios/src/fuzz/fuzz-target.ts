@@ -8,8 +8,14 @@ import type { SeededRandom } from "@x/simulator";
 /**
  * A function that feeds one fuzz input to the code under test. Any exception that it throws counts
  * as a bug. It may keep state between inputs.
+ *
+ * @param endTurn - call this wherever the real program would yield to the event loop. The CPU time
+ *   limit applies to each turn.
  */
-export type FuzzTarget = (bytes: Uint8Array, random: SeededRandom) => void;
+export type FuzzTarget = (bytes: Uint8Array, random: SeededRandom, endTurn: () => void) => void;
+
+/** Turns a seed input into a much larger one that is still well-formed. */
+export type Enlarger = (bytes: Uint8Array, random: SeededRandom) => Uint8Array;
 
 /** Runs an action, and ignores the given kinds of errors. */
 export function allowing(
@@ -19,7 +25,9 @@ export function allowing(
   try {
     action();
   } catch (error) {
-    if (!allowed.some((kind) => error instanceof kind)) throw error;
+    // A stack overflow is a `RangeError`, but never an intended one.
+    const isOverflow = error instanceof RangeError && error.message.includes("call stack");
+    if (isOverflow || !allowed.some((kind) => error instanceof kind)) throw error;
   }
 }
 

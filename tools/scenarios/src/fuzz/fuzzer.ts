@@ -8,11 +8,15 @@
 import { getHeapStatistics, setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
 import { SeededRandom } from "@x/simulator";
-import type { FuzzTarget } from "./fuzz-target.ts";
+import { rethrowDecoderBugs } from "@x/swim/wire/internal";
+import type { Enlarger, FuzzTarget } from "./fuzz-target.ts";
 import { hostileBytes } from "./input-mutator.ts";
+import { enlargeText } from "./value-enlarger.ts";
 
-/** The maximum CPU time and retained memory per case. */
+/** The maximum CPU time per turn of the event loop, and the maximum retained memory per case. */
 export const CASE_LIMITS = { ms: 50, bytes: 64 * 1_048_576 } as const;
+/** An enlarged input can have megabytes, so it gets this many times the CPU time. */
+const ENLARGED_TIME_FACTOR = 10;
 
 const CASES_PER_INSTANCE = 2_000;
 /**
@@ -42,50 +46,106 @@ export interface FuzzPlan {
   /** The seed corpus to mutate. */
   readonly seeds: readonly Uint8Array[];
   readonly caseCount: number;
+  /** Stops after this much wall-clock time, even if cases remain. */
+  readonly durationMs?: number;
   readonly seed: number;
+  /** Default: `enlargeText`. */
+  readonly enlarge?: Enlarger | undefined;
+  /** Enlarges one in this many inputs. Default: none. */
+  readonly enlargeEvery?: number;
   readonly limits?: { readonly ms: number; readonly bytes: number };
 }
 
-/** Fuzzes one target and returns the findings. It stops early after ten findings. */
-export function runFuzzer(plan: FuzzPlan): readonly Finding[] {
-  const { caseCount, limits = CASE_LIMITS, make, name, seed, seeds } = plan;
+/** Fuzzes one target. It stops early after ten findings. */
+export function runFuzzer(plan: FuzzPlan): {
+  readonly caseCount: number;
+  readonly findings: readonly Finding[];
+} {
+  const endMs = performance.now() + (plan.durationMs ?? Infinity);
   const findings: Finding[] = [];
-  for (let first = 0; first < caseCount; first += CASES_PER_INSTANCE) {
-    const createBatchRandom = (): SeededRandom => new SeededRandom(seed).fork(name).fork(first);
-    const random = createBatchRandom();
-    let target = make();
-    for (let index = 0; index < Math.min(CASES_PER_INSTANCE, caseCount - first); index += 1) {
-      const bytes = hostileBytes(seeds, random);
-      let what = violationOf(target, bytes, random, limits);
-      // Replace the target after an exception, which may have corrupted its state.
-      if (what?.startsWith("threw") === true) target = make();
-      else if (what !== undefined) what = remeasure(plan, createBatchRandom, index);
-      if (what === undefined) continue;
-      findings.push({ what, precedingCount: index, hex: Buffer.from(bytes).toString("hex") });
-      if (findings.length === FINDING_LIMIT) return findings;
+  let caseCount = 0;
+  let batch = new Batch(plan, 0);
+  while (
+    caseCount < plan.caseCount &&
+    findings.length < FINDING_LIMIT &&
+    performance.now() < endMs
+  ) {
+    const isLarge = isEnlarged(plan, caseCount);
+    const { bytes, violation } = isLarge ? runEnlarged(plan, caseCount) : batch.runNext();
+    const isCertain = violation === undefined || violation.startsWith("threw");
+    const what = isCertain ? violation : remeasure(plan, caseCount);
+    if (what !== undefined) {
+      const precedingCount = isLarge ? 0 : caseCount % CASES_PER_INSTANCE;
+      findings.push({ what, precedingCount, hex: Buffer.from(bytes).toString("hex") });
     }
+    caseCount += 1;
+    if (caseCount % CASES_PER_INSTANCE === 0) batch = new Batch(plan, caseCount);
   }
-  return findings;
+  return { caseCount, findings };
+}
+
+interface Outcome {
+  readonly bytes: Uint8Array;
+  readonly violation: string | undefined;
+}
+
+/** A reproducible sequence of mutated inputs for one target instance. */
+class Batch {
+  readonly #plan: FuzzPlan;
+  readonly #random: SeededRandom;
+  #target: FuzzTarget;
+
+  constructor(plan: FuzzPlan, firstIndex: number) {
+    this.#plan = plan;
+    this.#random = new SeededRandom(plan.seed).fork(plan.name).fork(firstIndex);
+    this.#target = plan.make();
+  }
+
+  runNext(settle?: () => void): Outcome {
+    const { limits, make, seeds } = this.#plan;
+    const bytes = hostileBytes(seeds, this.#random);
+    const violation = violationOf(this.#target, bytes, this.#random, limits, settle);
+    // Replace the target after an exception, which may have corrupted its state.
+    if (violation?.startsWith("threw") === true) this.#target = make();
+    return { bytes, violation };
+  }
+}
+
+function isEnlarged({ enlargeEvery = Infinity }: FuzzPlan, caseIndex: number): boolean {
+  return (caseIndex + 1) % enlargeEvery === 0;
 }
 
 /**
- * Measures one case again on a fresh target, after replaying the earlier inputs of its batch.
- * Returns the violation only if it occurs in each of the repeated measurements.
+ * Runs an enlarged input on a target of its own. The input may add thousands of members, which
+ * would make later inputs look slow.
  */
-function remeasure(
-  { limits = CASE_LIMITS, make, seeds }: FuzzPlan,
-  createBatchRandom: () => SeededRandom,
-  caseIndex: number,
-): string | undefined {
+function runEnlarged(plan: FuzzPlan, caseIndex: number, settle?: () => void): Outcome {
+  const { enlarge = enlargeText, limits = CASE_LIMITS, make, name, seed, seeds } = plan;
+  const random = new SeededRandom(seed).fork(name).fork(caseIndex);
+  const bytes = new Uint8Array(enlarge(random.pick(seeds), random));
+  const ms = limits.ms * ENLARGED_TIME_FACTOR;
+  return { bytes, violation: violationOf(make(), bytes, random, { ...limits, ms }, settle) };
+}
+
+/** Measures a case several more times, and returns its violation only if it occurs every time. */
+function remeasure(plan: FuzzPlan, caseIndex: number): string | undefined {
   let what: string | undefined;
   for (let count = 0; count < MEASUREMENTS; count += 1) {
-    const target = make();
-    const random = createBatchRandom();
-    for (let index = 0; index < caseIndex; index += 1) target(hostileBytes(seeds, random), random);
-    what = violationOf(target, hostileBytes(seeds, random), random, limits, collectGarbage);
+    what = replay(plan, caseIndex).violation;
     if (what === undefined) return undefined;
   }
   return what;
+}
+
+/** Runs a case again on a fresh target, after the earlier inputs of its batch. */
+function replay(plan: FuzzPlan, caseIndex: number): Outcome {
+  if (isEnlarged(plan, caseIndex)) return runEnlarged(plan, caseIndex, collectGarbage);
+  const firstIndex = caseIndex - (caseIndex % CASES_PER_INSTANCE);
+  const batch = new Batch(plan, firstIndex);
+  for (let index = firstIndex; index < caseIndex; index += 1) {
+    if (!isEnlarged(plan, index)) batch.runNext();
+  }
+  return batch.runNext(collectGarbage);
 }
 
 /**
@@ -101,21 +161,32 @@ export function violationOf(
   limits: { readonly ms: number; readonly bytes: number } = CASE_LIMITS,
   settle: () => void = () => {},
 ): string | undefined {
+  rethrowDecoderBugs(true);
   settle();
   const beforeBytes = heldBytes();
-  const before = process.cpuUsage();
+  let startMs = cpuMs();
+  let ms = 0;
+  const endTurn = (): void => {
+    const endMs = cpuMs();
+    ms = Math.max(ms, endMs - startMs);
+    startMs = endMs;
+  };
   try {
-    target(bytes, random);
+    target(bytes, random, endTurn);
   } catch (error) {
     return `threw ${error instanceof Error ? (error.stack ?? error.message) : String(error)}`;
   }
-  // Measure CPU time, because wall-clock time depends on the machine's load.
-  const { system, user } = process.cpuUsage(before);
-  const ms = (user + system) / 1_000;
+  endTurn();
   if (ms > limits.ms) return `took ${ms.toFixed(0)} ms`;
   settle();
   const held = heldBytes() - beforeBytes;
   return held > limits.bytes ? `holds ${held} bytes` : undefined;
+}
+
+/** Returns the CPU time used so far. Wall-clock time would depend on the machine's load. */
+function cpuMs(): number {
+  const { system, user } = process.cpuUsage();
+  return (user + system) / 1_000;
 }
 
 function heldBytes(): number {

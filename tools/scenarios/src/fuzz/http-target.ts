@@ -2,6 +2,7 @@
  * The fuzz target for the gateway's HTTP server. It covers the parsing that happens after Node has
  * split a request into its URL, headers and body.
  */
+import { maxHeaderSize } from "node:http";
 import { RpcError } from "../../../../packages/agent/src/rpc/client/rpc-error.ts";
 import { filterMembers } from "../../../../packages/gateway/src/agent/member-filter.ts";
 import { apiRoutes } from "../../../../packages/gateway/src/http/server/http-app.ts";
@@ -55,14 +56,14 @@ export function httpTarget(): FuzzTarget {
 }
 
 /** Splits a request more leniently than Node does, so that more inputs reach our parsers. */
-function splitRequest(bytes: Buffer): {
+export function splitRequest(bytes: Buffer): {
   readonly method: string;
   readonly target: string;
   readonly headers: Readonly<Record<string, string>>;
   readonly body: string;
 } {
   const [head = ""] = bytes.toString("latin1").split("\r\n\r\n", 1);
-  const [firstLine = "", ...lines] = head.split("\r\n");
+  const [firstLine = "", ...lines] = head.slice(0, maxHeaderSize).split("\r\n");
   const [method = "", target = ""] = firstLine.split(" ");
   const fields = lines.map((line): [string, string] => {
     const colon = line.indexOf(":");

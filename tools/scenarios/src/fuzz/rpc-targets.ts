@@ -38,7 +38,7 @@ export function rpcRequestTarget(): FuzzTarget {
     leave: () => Promise.resolve(),
     droppedRecordCount: () => 0,
   };
-  return (bytes, random) => {
+  return (bytes, random, endTurn) => {
     backend.calls.length = 0;
     const connection = new RpcConnection({
       client: "127.0.0.1:50000",
@@ -51,6 +51,7 @@ export function rpcRequestTarget(): FuzzTarget {
     for (const piece of pieces(bytes, random)) {
       connection.handleBytes(piece, 0);
       perform(connection, ports);
+      endTurn();
     }
     connection.handleEnd();
     perform(connection, ports);

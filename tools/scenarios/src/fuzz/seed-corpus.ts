@@ -3,6 +3,7 @@ import { readdirSync, readFileSync } from "node:fs";
 import { encode } from "dns-packet";
 import { encodeName } from "@x/swim/wire/internal";
 import { answersTo } from "../../../../packages/agent/src/discovery/mdns-records.ts";
+import { extensionDatagrams, extensionStreams } from "./extension-corpus.ts";
 
 const PACKAGES = new URL("../../../../packages/", import.meta.url);
 /**
@@ -33,6 +34,7 @@ export const CONFIGS: readonly Uint8Array[] = [
 
 export function datagrams(): readonly Uint8Array[] {
   return [
+    ...extensionDatagrams(),
     ...vectors("swim/test/vectors/swim-messages", "swim/test/vectors/swim-decode"),
     ...vectors("serf/test/vectors/serf-packets"),
     ...vectors("serf/test/vectors/serf-messages", "serf/test/vectors/serf-decode").map((bytes) =>
@@ -42,7 +44,10 @@ export function datagrams(): readonly Uint8Array[] {
 }
 
 export function streams(): readonly Uint8Array[] {
-  return vectors("swim/test/vectors/swim-streams", "serf/test/vectors/serf-streams");
+  return [
+    ...extensionStreams(),
+    ...vectors("swim/test/vectors/swim-streams", "serf/test/vectors/serf-streams"),
+  ];
 }
 
 /** Returns the bytes that the client or the server sent in the recorded RPC sessions. */

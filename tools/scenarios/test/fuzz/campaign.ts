@@ -20,8 +20,16 @@ const SEED = seedSetting === "random" ? Date.now() : Number(seedSetting);
 
 /** Fuzzes a target with its share of the cases, and asserts that there are no findings. */
 export function findsNothingAt(name: TargetName): void {
-  const { make, recorded } = allTargets[name];
+  const { enlarge, make, recorded } = allTargets[name];
   const caseCount = shareOf(name, CASE_COUNT);
-  const findings = runFuzzer({ name, make, seeds: recorded(), caseCount, seed: SEED });
+  const { findings } = runFuzzer({
+    name,
+    make,
+    seeds: recorded(),
+    caseCount,
+    seed: SEED,
+    enlarge,
+    enlargeEvery: 500,
+  });
   expect(findings, `seed ${SEED}`).toEqual([]);
 }

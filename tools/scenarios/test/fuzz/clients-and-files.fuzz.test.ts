@@ -8,12 +8,15 @@ describe("fuzzing mDNS, client protocols and files", () => {
     "rpc-request",
     "rpc-answer",
     "http",
+    "consul",
+    "service-definition",
+    "service-document",
     "snapshot",
     "tags-file",
     "keyring",
     "config",
   ] as const)(
-    "the %s target never throws or exceeds 50 ms or 64 MiB per input",
+    "the %s target never throws or exceeds its CPU time or memory limit",
     findsNothingAt,
     120_000,
   );

@@ -3,7 +3,7 @@ import { findsNothingAt } from "./campaign.ts";
 
 describe("fuzzing the gossip port", () => {
   it.each(["datagram", "sealed-datagram", "stream", "sealed-stream"] as const)(
-    "the %s target never throws or exceeds 50 ms or 64 MiB per input",
+    "the %s target never throws or exceeds its CPU time or memory limit",
     findsNothingAt,
     120_000,
   );

@@ -1,6 +1,10 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { SeededRandom } from "@x/simulator";
+import { encodeMessage, openPacket } from "@x/swim/wire";
+import { rethrowDecoderBugs, toWireError } from "@x/swim/wire/internal";
 import { describe, expect, it } from "vitest";
+import { packetSettings } from "../../../../packages/swim/test/support/packet-settings.ts";
+import { enlargeDatagram } from "../../src/fuzz/gossip-enlarger.ts";
 import type { FuzzTarget } from "../../src/fuzz/fuzz-target.ts";
 import { targetNames, allTargets, shareOf } from "../../src/fuzz/all-targets.ts";
 import { CASE_LIMITS, runFuzzer, violationOf } from "../../src/fuzz/fuzzer.ts";
@@ -10,7 +14,7 @@ import { regressionCorpus } from "./regression-corpus.ts";
 /** Runs three fuzz cases against a stub target, and returns the findings. */
 function fuzzed(make: () => FuzzTarget, limits?: { readonly ms: number; readonly bytes: number }) {
   const plan = { name: "rpc-answer", make, seeds: [Uint8Array.of(1)], caseCount: 3, seed: 1 };
-  return runFuzzer({ ...plan, name: "rpc-answer", ...(limits && { limits }) });
+  return runFuzzer({ ...plan, name: "rpc-answer", ...(limits && { limits }) }).findings;
 }
 
 describe("the fuzz campaign", () => {
@@ -52,6 +56,49 @@ describe("runFuzzer", () => {
     const [finding] = fuzzed(() => () => spin(8), { ms: 5, bytes: Infinity });
 
     expect(finding?.what).toMatch(/^took \d+ ms$/);
+  });
+
+  it("reports a decoder bug that the error boundary would catch", () => {
+    rethrowDecoderBugs(false);
+
+    expect(fuzzed(() => () => void toWireError(new TypeError("boom")))[0]?.what).toMatch(
+      /^threw TypeError: boom/,
+    );
+  });
+
+  it("accepts slow work that yields in time", () => {
+    const make = (): FuzzTarget => (_bytes, _random, endTurn) => {
+      for (let turn = 0; turn < 30; turn += 1) {
+        spin(1);
+        endTurn();
+      }
+    };
+
+    expect(fuzzed(make, { ms: 25, bytes: Infinity })).toEqual([]);
+  });
+
+  it("finds a bug that needs a huge field in a well-formed datagram", () => {
+    const make = (): FuzzTarget => (bytes) =>
+      openPacket(bytes, packetSettings(), {
+        handleMessage(message) {
+          if (message.kind === "ack" && message.payload.length > 200_000) throw new Error("huge");
+        },
+        handleRejected: () => {},
+      });
+    const seeds = [encodeMessage({ kind: "ack", sequenceNumber: 1, payload: Uint8Array.of(1) })];
+
+    const { findings } = runFuzzer({
+      name: "ack",
+      make,
+      seeds,
+      caseCount: 30,
+      seed: 1,
+      enlarge: enlargeDatagram,
+      enlargeEvery: 1,
+    });
+
+    expect(findings[0]?.what).toMatch(/^threw Error: huge/);
+    expect(findings[0]?.hex.length).toBeLessThan(2 * 65_507);
   });
 
   it("ignores an input that was slow only once", () => {

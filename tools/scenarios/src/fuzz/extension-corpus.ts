@@ -1,0 +1,105 @@
+/** Seed inputs with our protocol extensions, which recordings of HashiCorp Serf do not contain. */
+import { encodeMessage, encodeStream, type StreamMessage } from "@x/swim/wire";
+import { encodeSerfMessage } from "../../../../packages/serf/src/wire/message-codec.ts";
+import { encodeRepairMessage } from "../../../../packages/serf/src/wire/repair-codec.ts";
+import { packetSettings } from "../../../../packages/swim/test/support/packet-settings.ts";
+
+/** How often each input is listed, so that the hundreds of recordings do not crowd it out. */
+const WEIGHT = 16;
+
+const from = "web-2";
+const peer = {
+  address: Uint8Array.of(10, 0, 0, 9),
+  port: 7_946,
+  meta: new Uint8Array(0),
+  incarnation: 1,
+  versions: Uint8Array.of(1, 5, 2, 2, 5, 4),
+};
+const run = 2 ** 40;
+const lineage = { cluster: 7, isNew: false, clusters: [{ cluster: 7, ageMs: Infinity }] };
+const summary = { kind: "summary", from, cluster: 7, salt: 1, sums: new Uint8Array(64) } as const;
+const runs = [
+  {
+    id: run,
+    originCluster: 7,
+    begin: 1,
+    first: 1,
+    next: 3,
+    end: 3,
+    goneBelow: 1,
+    beganAgeMs: 900,
+    lastAgeMs: 20,
+    lastTime: 2n,
+    hasUncountedLoss: false,
+    skippedAgeMs: Infinity,
+  },
+];
+const event = {
+  kind: "user-event",
+  lamportTime: 2n,
+  name: "deploy",
+  payload: Uint8Array.of(1),
+  coalesce: false,
+  serial: { run, number: 2, sender: 9 },
+} as const;
+
+const userMessages = [
+  encodeSerfMessage(event),
+  encodeRepairMessage(summary),
+  encodeRepairMessage({
+    kind: "question",
+    from,
+    lineage,
+    arrivalAgeMs: 5,
+    buckets: 1,
+    known: [{ run, end: 2 }],
+    wanted: [{ run, first: 1, end: 3 }],
+    unknown: [run],
+    stamp: 1,
+    wantsReply: true,
+  }),
+  encodeRepairMessage({
+    kind: "answer",
+    from,
+    lineage,
+    stamp: 0,
+    runs,
+    events: [{ message: event, ageMs: 20 }],
+  }),
+].map((payload) => ({ kind: "user", payload }) as const);
+
+export function extensionDatagrams(): readonly Uint8Array[] {
+  return weighted(
+    [...userMessages, { kind: "alive", node: from, ...peer } as const].map(encodeMessage),
+  );
+}
+
+export function extensionStreams(): readonly Uint8Array[] {
+  const userState = encodeSerfMessage({
+    kind: "push-pull",
+    lamportTime: 4n,
+    statusTimes: new Map([[from, 1n]]),
+    leftMembers: ["web-3"],
+    prunedMembers: new Map([["web-4", 3n]]),
+    eventLamportTime: 3n,
+    events: [undefined, { lamportTime: 2n, events: [event] }],
+    queryLamportTime: 1n,
+    standing: { summary, lineage, runs, retired: runs },
+  });
+  const nodes = [{ name: from, state: 0, ...peer }];
+  const states = [true, false].map((isJoin): StreamMessage => ({
+    kind: "push-pull",
+    isJoin,
+    nodes,
+    userState,
+  }));
+  return weighted(
+    [...userMessages, ...states].map((message) =>
+      encodeStream(message, packetSettings(), { role: "dialler", compress: false }),
+    ),
+  );
+}
+
+function weighted(inputs: readonly Uint8Array[]): readonly Uint8Array[] {
+  return Array.from({ length: WEIGHT }, () => inputs).flat();
+}
