@@ -201,10 +201,11 @@ export function isStringArray(value: unknown): value is readonly string[] {
 
 /** Looks up a key, ignoring case and underscores, without validating its value. */
 export function rawValue(object: unknown, key: string): unknown {
-  const pairs = isObject(object) ? Object.entries(object).slice(0, KEY_LIMIT) : [];
-  return pairs.find(
-    ([given, value]) => !isAbsent(value) && normaliseKey(given) === normaliseKey(key),
-  )?.[1];
+  if (!isObject(object)) return undefined;
+  const spelling = Object.keys(object)
+    .slice(0, KEY_LIMIT)
+    .find((given) => !isAbsent(object[given]) && normaliseKey(given) === normaliseKey(key));
+  return spelling === undefined ? undefined : object[spelling];
 }
 
 /**
