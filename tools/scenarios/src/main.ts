@@ -21,7 +21,7 @@ const USAGE = `Usage: pnpm sim [scenario.json] [flags]         run a scenario
        pnpm sim tuning                          failure detection at three probe intervals
        pnpm sim explore [--seeds N] [--from SEED]
        pnpm sim explore --exhaustive [--states N]
-       pnpm sim fuzz [--cases N]
+       pnpm sim fuzz [--cases N] [--seconds N] [--enlarge N]
 All keys of a scenario, and all flags: tools/scenarios/README.md
 `;
 

@@ -8,7 +8,7 @@ import {
   StreamReader,
   WireError,
 } from "@x/swim/wire";
-import { compressIfShorter } from "../../../../packages/swim/src/wire/compression.ts";
+import { compressEnvelope } from "../../../../packages/swim/src/wire/compression.ts";
 import { packetSettings } from "../../../../packages/swim/test/support/packet-settings.ts";
 import { allowing } from "./fuzz-target.ts";
 import { enlargeMsgpack, largeCount } from "./value-enlarger.ts";
@@ -31,11 +31,8 @@ export function enlargeDatagram(bytes: Uint8Array, random: SeededRandom): Uint8A
   const maxBytes = random.pick([DATAGRAM_BYTES, PART_BYTES]);
   const part = enlargeMsgpack(message, { start, maxBytes }, random);
   const length = part.length > PART_BYTES ? 1 : Math.min(255, DATAGRAM_BYTES / part.length);
-  return sealPacket(
-    Array.from({ length }, () => part),
-    SETTINGS,
-    { compress: true, checksum: false },
-  );
+  const parts = Array.from({ length }, () => part);
+  return compressEnvelope(sealPacket(parts, SETTINGS, { compress: false, checksum: false }));
 }
 
 export function enlargeStream(bytes: Uint8Array, random: SeededRandom): Uint8Array {
@@ -46,7 +43,7 @@ export function enlargeStream(bytes: Uint8Array, random: SeededRandom): Uint8Arr
   let message = reader.message();
   if (message?.kind === "user") message = { ...message, payload: enlarge(message.payload) };
   else if (message?.kind !== "push-pull" || random.chance(0.1))
-    return compressIfShorter(enlarge(bytes));
+    return compressEnvelope(enlarge(bytes));
   else if (random.chance(0.9)) message = { ...message, userState: enlarge(message.userState) };
   else {
     const length = largeCount(8_192, random);

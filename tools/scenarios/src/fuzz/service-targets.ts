@@ -23,7 +23,7 @@ export const DEFINITIONS: readonly Uint8Array[] = [
   '["web:80:/health",{"name":"db","port":5432},"cache:6379"]',
   '[{"name":"web","id":"web-1","address":"fd00::1","port":80,"tags":["v2","blue"],"meta":{"a":"b","c":"d"},"checks":[{"tcp":":80"},{"http":"https://localhost/health?a=1","header":{"Accept":["a","b"]},"interval":"1m30s","rise":2}]}]',
   '[{"service":{"Name":"web","Port":80,"Weights":{"Passing":3,"Warning":1},"Check":{"TTL":"10s","DeregisterCriticalServiceAfter":"1h"}}}]',
-  '[{"check":{"name":"disk","args":["df","-h"],"interval":"10s","timeout":"1s"}}]',
+  '[{"check":{"name":"disk","args":["df","-h"],"interval":"10s","timeout":"1s"}},{"check":{"name":"job","ttl":"1m"}}]',
 ].map(encodeName);
 
 export const definitionTarget: FuzzTarget = (bytes) => {
