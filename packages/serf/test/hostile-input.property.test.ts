@@ -7,7 +7,8 @@
 import { Keyring } from "@x/swim";
 import fc from "fast-check";
 import { readFileSync } from "node:fs";
-import { describe, expect, it } from "vitest";
+import { beforeAll, describe, expect, it } from "vitest";
+import { rethrowDecoderBugs } from "@x/swim/wire/internal";
 import { encodeSerfMessage } from "../src/wire/message-codec.ts";
 import { SerfParts } from "./support/serf-parts.ts";
 
@@ -38,6 +39,8 @@ const mutated = fc
     const kept = truncateAt === null ? bytes : bytes.slice(0, truncateAt);
     return Uint8Array.from([...kept, ...tail]);
   });
+
+beforeAll(() => rethrowDecoderBugs(true));
 
 describe("hostile input", () => {
   it("arbitrary bytes never make message dispatch, push/pull or query replies throw", () => {

@@ -1,5 +1,6 @@
 import fc from "fast-check";
-import { describe, expect, it } from "vitest";
+import { beforeAll, describe, expect, it } from "vitest";
+import { rethrowDecoderBugs } from "../src/wire/error-boundary.ts";
 import { encodeMessage, type DatagramMessage } from "@x/swim/wire";
 import { aliveOf, endpoint, CoreHarness } from "./support/core-harness.ts";
 
@@ -56,6 +57,8 @@ const message: fc.Arbitrary<DatagramMessage> = fc.oneof(
   u32.map((sequenceNumber) => ({ kind: "nack" as const, sequenceNumber })),
   fc.uint8Array({ maxLength: 50 }).map((payload) => ({ kind: "user" as const, payload })),
 );
+
+beforeAll(() => rethrowDecoderBugs(true));
 
 describe("a core", () => {
   it("stays alive and never lowers an incarnation for any message sequence", () => {

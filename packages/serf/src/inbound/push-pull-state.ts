@@ -22,7 +22,7 @@ import { PushPullEvents } from "./push-pull-events.ts";
 interface WaitingJoins {
   readonly entries: Iterator<readonly [node: string, lamportTime: LamportTime]>;
   /** Members that have left, according to the state. */
-  readonly left: ReadonlySet<string>;
+  readonly left: ReadonlyMap<string, LamportTime>;
   /** What the state adds to the backlog until its last intent is merged. */
   readonly intentCount: number;
   readonly stateBytes: number;
@@ -159,8 +159,8 @@ export class PushPullState {
   }
 
   #mergeIntents(state: PushPullStateMessage, stateBytes: number, nowMs: number): void {
-    const left = new Set(state.leftMembers ?? []);
-    for (const [node, lamportTime] of leaveTimesOf(left, state)) {
+    const left = leaveTimesOf(state);
+    for (const [node, lamportTime] of left) {
       this.#membership.handlePushPullLeave(
         { kind: "leave", lamportTime, node, prune: false },
         nowMs,
@@ -214,15 +214,16 @@ function advertisedStatusTime({ status, statusTime }: RegistryEntry): LamportTim
 }
 
 /**
- * Returns the Lamport time at which each member in `left` left the cluster, or 0 if the state has
+ * Returns the Lamport time at which each of `leftMembers` left the cluster, or 0 if the state has
  * no time for that member.
  */
-function leaveTimesOf(
-  left: ReadonlySet<string>,
-  { statusTimes }: PushPullStateMessage,
-): ReadonlyMap<string, LamportTime> {
-  const times = new Map<string, LamportTime>([...left].map((node) => [node, 0n]));
-  if (left.size === 0) return times;
-  for (const [node, time] of statusTimes ?? []) if (left.has(node)) times.set(node, time);
+function leaveTimesOf({
+  leftMembers = [],
+  statusTimes,
+}: PushPullStateMessage): ReadonlyMap<string, LamportTime> {
+  const times = new Map<string, LamportTime>();
+  for (const node of leftMembers) times.set(node, 0n);
+  if (times.size === 0) return times;
+  for (const [node, time] of statusTimes ?? []) if (times.has(node)) times.set(node, time);
   return times;
 }

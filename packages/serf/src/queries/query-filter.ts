@@ -10,7 +10,7 @@
  *
  * Source: Serf specification §3.6, §10.2.
  */
-import { WireError } from "@x/swim/wire";
+import { toWireError } from "@x/swim/wire/internal";
 import { setBounded } from "../core/bounded-map.ts";
 import type { Tags } from "../member.ts";
 import type { ChargeWork } from "./filter-cpu-budget.ts";
@@ -194,8 +194,8 @@ class InvalidFilterError extends Error {}
 function readFilter(encoded: Uint8Array): QueryFilter {
   try {
     return decodeFilter(encoded);
-  } catch (error) {
-    if (!(error instanceof WireError)) throw error;
+  } catch (thrown) {
+    const error = toWireError(thrown);
     const [type] = encoded;
     if (type === 0)
       throw new InvalidFilterError(`failed to decode filterNodeType: ${error.message}`);

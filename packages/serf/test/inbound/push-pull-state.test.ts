@@ -234,6 +234,40 @@ describe("PushPullState (Serf specification §8.4, §8.5)", () => {
     expect(parts.statusTime("last")).toBe(7n);
   });
 
+  it("merges synchronously when waiting joins retain too many bytes", () => {
+    const parts = new SerfParts().joined("last");
+    const names = Array.from({ length: 2_000 }, (_, index) => `n${index}`);
+    const padded = new Uint8Array(20 * 1_048_576);
+    padded.set(state({ statusTimes: new Map([...names, "last"].map((name) => [name, 7n])) }));
+
+    const times = [1, 2, 3, 4].map(() => {
+      parts.pushPull.merge(padded, false, parts.nowMs);
+      return parts.statusTime("last");
+    });
+
+    expect(times).toEqual([0n, 0n, 0n, 7n]);
+  });
+
+  it("skips over-long names and keeps the rest of the state", () => {
+    const parts = new SerfParts().joined("bar");
+    const names = ["bar", "x".repeat(9 * 1_048_576)];
+    const leftMembers = ["x".repeat(513), "gone"];
+    const times = new Map(leftMembers.map((name) => [name, 1n]));
+    const events = [
+      { lamportTime: 1n, events: names.map((name) => ({ name, payload: undefined })) },
+    ];
+    const bytes = state({ statusTimes: times, prunedMembers: times, leftMembers, events });
+
+    const decoded = decodeMessageOf("push-pull", bytes);
+    parts.pushPull.merge(bytes, false, parts.nowMs);
+
+    expect(decoded.leftMembers).toEqual(["gone"]);
+    for (const entries of [decoded.statusTimes, decoded.statusTimes, decoded.prunedMembers]) {
+      expect([...(entries ?? [])]).toEqual([["gone", 1n]]);
+    }
+    expect(parts.settle().reported("state-events-dropped")).toMatchObject([{ droppedCount: 1 }]);
+  });
+
   it("reports a cluster merge, but not for single new members or during cluster formation", () => {
     const names = (...list: readonly string[]): Uint8Array =>
       state({ statusTimes: new Map(list.map((name) => [name, 1n])), leftMembers: ["gone"] });

@@ -1,6 +1,7 @@
 import { MsgpackWriter } from "@x/swim/wire";
 import fc from "fast-check";
-import { describe, expect, it } from "vitest";
+import { beforeAll, describe, expect, it } from "vitest";
+import { rethrowDecoderBugs } from "@x/swim/wire/internal";
 import { QueryFilterMatcher } from "../../src/queries/query-filter.ts";
 import { compileRe2 } from "../../src/queries/re2-expression.ts";
 import { encodeFilter, encodeFilters } from "../../src/wire/filter-codec.ts";
@@ -13,6 +14,8 @@ const tagFilter = (tag: string, expression: string): Uint8Array =>
 /** Evaluates filters with a new matcher, whose cache is empty. */
 const matchesFilters: QueryFilterMatcher["matches"] = (...query) =>
   new QueryFilterMatcher().matches(...query);
+
+beforeAll(() => rethrowDecoderBugs(true));
 
 describe("QueryFilterMatcher, with an empty cache", () => {
   it("is compared with all 16 decisions recorded from HashiCorp Serf", () => {

@@ -125,7 +125,8 @@ describe("decodeSerfMessage", () => {
         writer.writeMapHeader(1);
         writer.writeString("Events");
         writer.writeArrayHeader(count);
-        writer.writeBytes(new Uint8Array(count).fill(0xc0));
+        // The shortest event that is within the decoding budget has a nil name and a nil payload.
+        writer.writeBytes(Buffer.alloc(3 * count, Buffer.of(0x92, 0xc0, 0xc0)));
       }
       return writer.finish();
     };

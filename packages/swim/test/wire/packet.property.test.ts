@@ -1,5 +1,6 @@
 import fc from "fast-check";
-import { describe, expect, it } from "vitest";
+import { beforeAll, describe, expect, it } from "vitest";
+import { rethrowDecoderBugs } from "../../src/wire/error-boundary.ts";
 import { WireError } from "../../src/wire/errors.ts";
 import type { DatagramMessage } from "../../src/wire/message.ts";
 import { encodeMessage } from "../../src/wire/message-codec.ts";
@@ -40,6 +41,8 @@ function open(
   });
   return { messages, errors };
 }
+
+beforeAll(() => rethrowDecoderBugs(true));
 
 describe("packets", () => {
   it("round-trip under all settings", () => {

@@ -1,4 +1,5 @@
-import { describe, expect, it } from "vitest";
+import { beforeAll, describe, expect, it } from "vitest";
+import { rethrowDecoderBugs } from "../../src/wire/error-boundary.ts";
 import { maxCompoundParts } from "../../src/wire/compound.ts";
 import { compressEnvelope } from "../../src/wire/compression.ts";
 import type { WireError } from "../../src/wire/errors.ts";
@@ -40,6 +41,8 @@ function compound(...parts: Uint8Array[]): Uint8Array {
   const lengths = parts.flatMap((part) => [part.length >>> 8, part.length & 0xff]);
   return Uint8Array.of(7, parts.length, ...lengths, ...parts.flatMap((part) => [...part]));
 }
+
+beforeAll(() => rethrowDecoderBugs(true));
 
 describe("sealPacket (wire specification §2)", () => {
   it("sends one part as it is, and several as one compound message", () => {

@@ -177,7 +177,10 @@ export class JoinTimes {
    * `enteredMs`, the time of the join.
    */
   noteStandardSeed({ leftMembers, statusTimes }: PushPullStateMessage, enteredMs: number): void {
+    // Later entries would evict the excess anyway.
+    let excessCount = (statusTimes?.size ?? 0) - SEED_MEMBER_LIMIT;
     for (const [name] of statusTimes ?? []) {
+      if ((excessCount -= 1) >= 0) continue;
       const hash = nameHash(name);
       setBounded(
         this.#listedBySeed,
