@@ -45,6 +45,9 @@ interface DecodeErrors {
   readonly durations: string[];
 }
 
+/** The number of unknown keys that get a suggestion. Each is compared with every valid key. */
+const ADVICE_LIMIT = 128;
+
 type JsonObject = { readonly [key: string]: JsonValue };
 
 /**
@@ -102,12 +105,11 @@ function decodeGroup(
   errors: DecodeErrors,
 ): void {
   const unused = new Set(Object.keys(object));
+  // Reversed, so that the first of several spellings of a key wins.
+  const spellings = new Map([...unused].reverse().map((key) => [key.toLowerCase(), key]));
   const take = (key: string): JsonValue => {
-    const spelling = unused.has(key)
-      ? key
-      : [...unused].find((candidate) => candidate.toLowerCase() === key.toLowerCase());
-    if (spelling === undefined) return null;
-    unused.delete(spelling);
+    const spelling = unused.has(key) ? key : spellings.get(key.toLowerCase());
+    if (spelling === undefined || !unused.delete(spelling)) return null;
     return object[spelling] ?? null;
   };
   const isInGroup = ({ key }: ConfigKey): boolean =>
@@ -139,6 +141,7 @@ function decodeGroup(
       .map(({ key }) => key.slice(prefix.length))
       .filter((key) => !(key in object));
     const advice = names
+      .slice(0, ADVICE_LIMIT)
       .map(
         (name) =>
           (prefix === "" ? consulKeyAdvice(name) : undefined) ?? didYouMean(name, absentKeys),

@@ -13,6 +13,11 @@ import type { Membership } from "../claims/membership.ts";
 import type { Endpoint } from "../endpoint.ts";
 import { WireState, type PushPullMessage, type PushPullNode } from "../wire/index.ts";
 
+/** The maximum memory for queued states. It fits about 40 states of 10,000 members. */
+export const MERGE_BYTES_LIMIT: number = 256 * 1_048_576;
+/** The approximate memory use of a decoded member record, apart from its contents. */
+const RECORD_OVERHEAD_BYTES = 512;
+
 /** Validated remote state that is ready to merge. */
 export interface IncomingState {
   readonly message: PushPullMessage;
@@ -27,7 +32,17 @@ export interface IncomingState {
 }
 
 interface Merge extends IncomingState {
+  readonly bytes: number;
   next: number;
+}
+
+/** Estimates the memory use of a decoded state. */
+function stateBytes({ nodes, userState }: PushPullMessage): number {
+  let bytes = userState.length;
+  for (const { meta, name, versions } of nodes) {
+    bytes += RECORD_OVERHEAD_BYTES + name.length + meta.length + versions.length;
+  }
+  return bytes;
 }
 
 /** Merges remote states sequentially, in order of arrival. */
@@ -45,11 +60,21 @@ export class MergeQueue {
     return this.#merges.length;
   }
 
-  /** The total number of records in the queued states, which is used to bound memory. */
-  get memberCount(): number {
-    let count = 0;
-    for (const { message } of this.#merges) count += message.nodes.length;
-    return count;
+  /** Whether the state fits in the queue. An empty queue has room for any state. */
+  hasRoomFor(message: PushPullMessage): boolean {
+    if (this.size === 0) return true;
+    const { options, settings } = this.#context;
+    let bytes = stateBytes(message);
+    let memberCount = message.nodes.length;
+    for (const merge of this.#merges) {
+      bytes += merge.bytes;
+      memberCount += merge.message.nodes.length;
+    }
+    return (
+      this.size < options.pushPullServeLimit &&
+      memberCount <= settings.limits.pushPullNodes &&
+      bytes <= MERGE_BYTES_LIMIT
+    );
   }
 
   /**
@@ -59,7 +84,7 @@ export class MergeQueue {
    * @param incoming.merged - called once, after all records and the delegate state are merged.
    */
   add(incoming: IncomingState, nowMs: number): void {
-    this.#merges.push({ ...incoming, next: 0 });
+    this.#merges.push({ ...incoming, bytes: stateBytes(incoming.message), next: 0 });
     if (this.#merges.length > 1) return;
     // The caller has just validated the state, which takes a while if it is large. Yield to the
     // driver before merging the first batch of records.

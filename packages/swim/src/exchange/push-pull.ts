@@ -221,15 +221,9 @@ export class PushPull {
    *   `undefined`, and the connection is closed without a response.
    */
   accept(request: PushPullMessage, remote: Endpoint, nowMs: number): StreamMessage | undefined {
-    const { options, outbox, settings } = this.#context;
-    // `pushPullNodes` limits the member records in one message. Apply the same limit to the total
-    // in the merge queue, in order to bound its memory.
-    const memberCount = this.#merges.memberCount + request.nodes.length;
-    if (
-      this.#merges.size >= options.pushPullServeLimit ||
-      memberCount > settings.limits.pushPullNodes
-    ) {
-      const message = `${this.#merges.size} exchanges of ${memberCount} members are being merged`;
+    const { outbox } = this.#context;
+    if (!this.#merges.hasRoomFor(request)) {
+      const message = `the merge queue is full, with ${this.#merges.size} push/pulls`;
       outbox.report({ kind: "stream-rejected", remote, code: "limit-reached", message });
       return undefined;
     }

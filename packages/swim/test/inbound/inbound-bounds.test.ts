@@ -2,6 +2,9 @@ import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { HELD_NODE_LIMIT, StreamTable } from "../../src/streams/stream-table.ts";
 import type { CoreContext } from "../../src/core-context.ts";
 import { Outbox } from "../../src/core/outbox.ts";
+import { MERGE_BYTES_LIMIT, MergeQueue } from "../../src/exchange/merge-queue.ts";
+import type { Membership } from "../../src/claims/membership.ts";
+import { TimerTable } from "../../src/core/timer-table.ts";
 import { INBOUND_BYTES_LIMIT, InboundQueue } from "../../src/inbound/inbound-queue.ts";
 import { resolveSwimOptions } from "../../src/index.ts";
 import { compressEnvelope } from "../../src/wire/compression.ts";
@@ -87,6 +90,30 @@ describe("the member records of a push/pull", () => {
     }
 
     expect(failed).toEqual([6]);
+  });
+});
+
+describe("the merge queue", () => {
+  it("is limited by the size of the queued states", () => {
+    const options = resolveSwimOptions({
+      name: "self",
+      advertiseEndpoint: endpoint(1),
+      mergeSliceLimit: 1,
+    });
+    const queue = new MergeQueue(
+      { options, settings, timers: new TimerTable() } as CoreContext,
+      {} as Membership,
+    );
+    const userState = new Uint8Array(20 * MEBIBYTE);
+    const nodes = [entryOf("a", 2), entryOf("b", 3)];
+    const message = { kind: "push-pull", isJoin: false, nodes, userState } as const;
+
+    while (queue.hasRoomFor(message)) {
+      queue.add({ message, endpoint: endpoint(2), isSkipped: () => false, merged() {} }, 0);
+    }
+
+    expect(queue.size).toBe(Math.floor(MERGE_BYTES_LIMIT / userState.length));
+    expect(queue.hasRoomFor({ ...message, userState: new Uint8Array(100) })).toBe(true);
   });
 });
 
