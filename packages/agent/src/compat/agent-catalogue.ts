@@ -86,7 +86,7 @@ export class AgentCatalogue<Member extends TaggedMember> {
   }
   observe({ knowledge, verdict, ...news }: AgentView<Member>): AgentLink {
     this.#reader.observe(
-      { ...news, suspects: knowledge?.suspects ?? [] },
+      { ...news, suspects: knowledge?.suspects ?? [], suspicions: undefined },
       agentFacts(knowledge, news.members?.length),
       verdict && toUpstreamStatus(verdict),
     );

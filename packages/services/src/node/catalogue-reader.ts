@@ -120,7 +120,7 @@ export class CatalogueReader<Member extends TaggedMember> {
       sliceSize: SLICE_SIZE,
     });
     const onProgress = (): void => this.lookAgain();
-    const readers = { memberCount: () => core.members().length, random: Math.random };
+    const readers = { memberCount: () => core.memberCount, random: Math.random };
     const warnings = new TokenBucket(WARNINGS_PER_SECOND);
     const warnRarely = (text: string): void => {
       if (warnings.take(clock.nowMs())) warn(text);

@@ -16,14 +16,14 @@ import {
  * @returns a function to call with the services that have changed.
  */
 export function catalogueWarnings(
-  catalogue: Pick<Catalogue, "presumedAlive" | "leftOut" | "lastResortOf">,
+  catalogue: Pick<Catalogue, "hasPresumedAlive" | "leftOut" | "lastResortOf">,
   { warn, warnRarely }: Readonly<Record<"warn" | "warnRarely", (text: string) => void>>,
 ): (services: Iterable<string>) => void {
   const loggedLastResorts = new Map<string, LastResort>();
   let [hasLoggedIsolation, hasLoggedLimit] = [false, false];
 
   function logIsolation(): void {
-    const isIsolated = catalogue.presumedAlive().length > 0;
+    const isIsolated = catalogue.hasPresumedAlive;
     if (isIsolated === hasLoggedIsolation) return;
     hasLoggedIsolation = isIsolated;
     warn(

@@ -104,4 +104,9 @@ export interface MemberNews<Member extends TaggedMember = TaggedMember> {
   readonly removed?: Iterable<string> | undefined;
   /** The names of all members that the agent currently suspects. */
   readonly suspects?: Iterable<string> | undefined;
+  /**
+   * The incremental form of `suspects`: pairs of a member's name and whether the agent now suspects
+   * that member. Other members are unaffected. If this field is set, `suspects` is not read.
+   */
+  readonly suspicions?: Iterable<readonly [string, boolean]> | undefined;
 }

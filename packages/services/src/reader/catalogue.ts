@@ -91,6 +91,16 @@ export class Catalogue<
     return this.#isAlone;
   }
 
+  /** The length of `members()`, without sorting them. @internal */
+  get memberCount(): number {
+    return this.#members.size;
+  }
+
+  /** Whether `presumedAlive()` has any members, without sorting them. @internal */
+  get hasPresumedAlive(): boolean {
+    return this.#isAlone && this.#members.recentlyLost.size > 0;
+  }
+
   get suspects(): ReadonlySet<string> {
     return this.#members.suspects;
   }
@@ -193,6 +203,11 @@ export class Catalogue<
     return () => void this.#listeners.delete(listener);
   }
 
+  /** Looks up a name in `suspects`, without taking a snapshot of that set. @internal */
+  isSuspected(name: string): boolean {
+    return this.#members.isSuspected(name);
+  }
+
   /** Returns the fallback that a service is using, if any. This is cheaper than `service`. */
   lastResortOf(name: string): LastResort | undefined {
     return this.#services.find(name)?.lastResort;
@@ -236,7 +251,8 @@ export class Catalogue<
     }
     for (const name of membership.removed ?? []) if (!given.has(name)) entries.remove(name, nowMs);
     if (membership.isComplete === true) this.#keepOnly(given, nowMs);
-    if (membership.suspects !== undefined) this.#setSuspects(new Set(membership.suspects), nowMs);
+    for (const [name, isSuspected] of this.#suspicionsIn(membership))
+      entries.setSuspected(name, isSuspected, nowMs);
     this.#publish();
   }
 
@@ -423,13 +439,13 @@ export class Catalogue<
     this.#hasRestarted = false;
   }
 
-  #setSuspects(suspects: ReadonlySet<string>, nowMs: number): void {
-    const before = this.#members.suspects;
-    const changed = [...before, ...suspects].filter(
-      (name) => before.has(name) !== suspects.has(name),
-    );
-    if (changed.length > 0) this.#members.suspects = suspects;
-    for (const name of changed) this.#members.refresh(name, nowMs);
+  #suspicionsIn({
+    suspicions,
+    suspects,
+  }: MemberNews<Member>): Iterable<readonly [string, boolean]> {
+    if (suspicions !== undefined || suspects === undefined) return suspicions ?? [];
+    const now = new Set(suspects);
+    return [...this.#members.suspects, ...now].map((name) => [name, now.has(name)]);
   }
 
   /**
@@ -438,9 +454,8 @@ export class Catalogue<
    * would detect the partition late.
    */
   #isIsolated(): boolean {
-    const { alive, self, suspects } = this.#members;
-    for (const name of alive) if (name !== self && !suspects.has(name)) return false;
-    return self !== "";
+    const { responsive, self } = this.#members;
+    return self !== "" && responsive.size === (responsive.has(self) ? 1 : 0);
   }
 
   #publish(): void {

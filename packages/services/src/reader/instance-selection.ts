@@ -82,6 +82,7 @@ export class ServiceTraffic<Member extends TaggedMember> {
   /** The number of usable instances, including deprioritised ones. */
   #usableCount = 0;
   #heldCount = 0;
+  #failOpenCount = 0;
   #usableSinceMs = 0;
   /**
    * The earliest failure time in `#byFailedMember`. Removing an entry does not always update this
@@ -105,9 +106,13 @@ export class ServiceTraffic<Member extends TaggedMember> {
     return this.#usableCount + this.#heldCount === 0 && this.#byFailedMember.size > 0;
   }
 
-  /** Equivalent to `service.lastResort`, but avoids sorting if an instance is usable. */
+  /** The fallback in use. It is read after every change, so it must not sort the instances. */
   get lastResort(): LastResort | undefined {
-    return this.#usableCount > 0 ? undefined : this.service.lastResort;
+    if (this.#usableCount > 0) return undefined;
+    if (this.#heldCount > 0) return "held";
+    for (const { instances } of this.#byFailedMember.values())
+      if (instances.some(this.#isListed)) return "failed-member";
+    return this.#failOpenCount > 0 ? "fail-open" : undefined;
   }
 
   get service(): CatalogueService<Member> {
@@ -152,6 +157,7 @@ export class ServiceTraffic<Member extends TaggedMember> {
     const wasUsable = this.#usableCount > 0;
     this.#usableCount += instances.filter(isUsable).length - before.filter(isUsable).length;
     this.#heldCount += instances.filter(isHeld).length - before.filter(isHeld).length;
+    this.#failOpenCount += instances.filter(failsOpen).length - before.filter(failsOpen).length;
     if (instances.length > 0) this.#byMember.set(member, instances);
     else this.#byMember.delete(member);
     // If a member already had failed instances but is not in the fallback, it was removed earlier
@@ -213,17 +219,10 @@ export class ServiceTraffic<Member extends TaggedMember> {
       instances,
       usableCount: usable.length,
     };
-    if (usable.length > 0) return { ...service, serving: usable, lastResort: undefined };
-    const rules = [
-      ["held", isHeld],
-      ["failed-member", this.lists],
-      ["fail-open", failsOpen],
-    ] as const;
-    for (const [lastResort, applies] of rules) {
-      const serving = instances.filter(applies);
-      if (serving.length > 0) return { ...service, serving, lastResort };
-    }
-    return { ...service, serving: [], lastResort: undefined };
+    const { lastResort } = this;
+    if (lastResort === undefined) return { ...service, serving: usable, lastResort };
+    const rules = { held: isHeld, "failed-member": this.lists, "fail-open": failsOpen };
+    return { ...service, serving: instances.filter(rules[lastResort]), lastResort };
   }
 }
 

@@ -68,6 +68,8 @@ export interface EntrySettings {
 export class CatalogueMemberTable<Member extends TaggedMember> {
   readonly documentCache: DocumentCache = new DocumentCache();
   readonly alive: Set<string> = new Set();
+  /** Live members that are not suspected. */
+  readonly responsive: Set<string> = new Set();
   /** Members that failed or went missing within the last `PRESUMED_ALIVE_MS`. */
   readonly recentlyLost: Set<string> = new Set();
   readonly missing: Set<string> = new Set();
@@ -87,13 +89,14 @@ export class CatalogueMemberTable<Member extends TaggedMember> {
   /** The changes accumulated since the last `takeChange`. */
   change: PendingChange = { services: new Set(), members: new Set() };
   self = "";
-  suspects: ReadonlySet<string> = new Set();
   /** How long a missing member is retained after its failure. */
   reconnectTimeoutMs: number = RECONNECT_TIMEOUT_MS;
   readonly #entries = new Map<string, MemberEntry<Member>>();
   readonly #deadlines = new Deadlines();
   readonly #services: ServiceTable<Member>;
   readonly #settings: EntrySettings;
+  readonly #suspects = new Set<string>();
+  #suspectsSnapshot: ReadonlySet<string> | undefined;
   #sorted: readonly Member[] | undefined;
   #builtInstanceCount = 0;
   #keepsMissing = false;
@@ -119,6 +122,15 @@ export class CatalogueMemberTable<Member extends TaggedMember> {
     if (this.#keepsMissing && !keepsMissing)
       for (const name of [...this.missing, ...this.inherited]) this.#deadlines.set(name, 0);
     this.#keepsMissing = keepsMissing;
+  }
+
+  get size(): number {
+    return this.#entries.size;
+  }
+
+  /** An immutable snapshot, which keeps its identity until a suspicion changes. */
+  get suspects(): ReadonlySet<string> {
+    return (this.#suspectsSnapshot ??= new Set(this.#suspects));
   }
 
   get(name: string): MemberEntry<Member> | undefined {
@@ -178,6 +190,19 @@ export class CatalogueMemberTable<Member extends TaggedMember> {
       if (this.#entries.get(name)?.missedMs === undefined) this.setRefused(name, undefined);
   }
 
+  isSuspected(name: string): boolean {
+    return this.#suspects.has(name);
+  }
+
+  setSuspected(name: string, isSuspected: boolean, nowMs: number): void {
+    if (this.#suspects.has(name) === isSuspected) return;
+    setIncluded(this.#suspects, name, isSuspected);
+    this.#suspectsSnapshot = undefined;
+    // Replicas need the change even if rebuilding the member's instances is deferred.
+    if (this.#entries.has(name)) this.change.members.add(name);
+    this.refresh(name, nowMs);
+  }
+
   refresh(name: string, nowMs: number): void {
     const entry = this.#entries.get(name);
     if (entry !== undefined) this.put(entry, nowMs);
@@ -187,7 +212,7 @@ export class CatalogueMemberTable<Member extends TaggedMember> {
     const { name, status } = facts.heard.member;
     const before = this.#entries.get(name);
     const newest = advanceAnnouncements(facts.heard, this.documentCache, nowMs);
-    const next = this.suspects.has(name) ? asSuspected(newest) : newest;
+    const next = this.#suspects.has(name) ? asSuspected(newest) : newest;
     const heard = this.#settings.fetchesDocuments ? next : withoutWait(next);
     const hasFailed = status === "failed" || heard.shown?.member.status === "failed";
     // A live member can already have a `failedMs`, for example because its document timed out. If
@@ -213,6 +238,7 @@ export class CatalogueMemberTable<Member extends TaggedMember> {
       ),
     );
     setIncluded(this.alive, name, status === "alive");
+    setIncluded(this.responsive, name, status === "alive" && !this.#suspects.has(name));
     setIncluded(this.recentlyLost, name, isRecentlyLost);
     setIncluded(this.missing, name, isMissing && !isInherited);
     setIncluded(this.inherited, name, isMissing && isInherited);
@@ -236,15 +262,15 @@ export class CatalogueMemberTable<Member extends TaggedMember> {
     if (before === undefined) return;
     this.documentCache.updateReferences(name, hashesOf(before.heard), []);
     this.#deadlines.set(name, Infinity);
-    const { alive, recentlyLost, missing, inherited, awaitingDocument, deferred, leftOut } = this;
     for (const names of [
-      alive,
-      recentlyLost,
-      missing,
-      inherited,
-      awaitingDocument,
-      deferred,
-      leftOut,
+      this.alive,
+      this.responsive,
+      this.recentlyLost,
+      this.missing,
+      this.inherited,
+      this.awaitingDocument,
+      this.deferred,
+      this.leftOut,
     ])
       names.delete(name);
     this.#entries.delete(name);
@@ -274,7 +300,7 @@ export class CatalogueMemberTable<Member extends TaggedMember> {
   #withInstances(entry: MemberEntry<Member>, nowMs: number): MemberEntry<Member> {
     const { heard, failedMs, forgotten, instances: before } = entry;
     const { name } = heard.member;
-    const isSuspected = this.suspects.has(name);
+    const isSuspected = this.#suspects.has(name);
     const madeOf = [
       heard.shown,
       heard.isOverdue === true && heard.member,

@@ -77,6 +77,7 @@ export class MemberNewsFeed {
       members: changed.flatMap(([, member]) => member ?? []),
       removed: changed.filter(([, member]) => member === undefined).map(([name]) => name),
       suspects: this.#suspects,
+      suspicions: changed.map(([name]) => [name, this.#suspects.has(name)]),
     });
   }
 
