@@ -50,9 +50,9 @@ export function callsPage(): string {
       httpCall(`${method.toUpperCase()} ${path}`, operation),
     ),
   );
-  const commands = Object.entries(rpcCommands).map(([name, { request, response }]) => [
+  const commands = Object.entries(rpcCommands).map(([name, { request, optional, response }]) => [
     `\`${name}\``,
-    fieldList(request),
+    fieldList(request) + (optional ? `; optionally ${fieldList(optional)}` : ""),
     fieldList(response),
   ]);
   return [

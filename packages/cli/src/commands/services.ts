@@ -2,9 +2,9 @@
 import { jsonText } from "@x/agent/formats";
 import { didYouMean } from "@x/agent/formats/internal";
 import type { RpcClient, RpcMember } from "@x/agent/rpc-client";
-import { fetchInstanceDetails } from "@x/agent/readers/internal";
+import { fetchInstanceDetails, followAgent } from "@x/agent/readers/internal";
 import { type InstanceJson, isSameService, serviceJson, shownState } from "@x/services/internal";
-import { type CatalogueView, followServices, ServiceError } from "@x/agent/services";
+import { type CatalogueView, ServiceError } from "@x/agent/services";
 import { connectionFlags, fail, withAgent } from "../agent-connection.ts";
 import {
   booleanFlag,
@@ -61,7 +61,7 @@ export const servicesCommand: Command = {
         writeLog(terminal, "ERR", `Error: ${lineText(text)}`);
         return exitFailure;
       }
-      const catalogue = await readCatalogue(client, terminal);
+      const catalogue = await readCatalogue(client, terminal, name);
       return name === undefined
         ? listServices(catalogue, invocation)
         : listInstances({ client, catalogue, name }, invocation);
@@ -84,8 +84,9 @@ async function isPending({ services }: RpcClient, name: string): Promise<boolean
 async function readCatalogue(
   client: RpcClient,
   terminal: Terminal,
+  service: string | undefined,
 ): Promise<CatalogueView<RpcMember>> {
-  const catalogue = await followServices(client, { waitMs: DOCUMENT_TIMEOUT_MS });
+  const catalogue = await followAgent(client, { waitMs: DOCUMENT_TIMEOUT_MS }, service);
   const { incomplete, missing = [] } = catalogue;
   await catalogue.close();
   const warn = (text: string): void => terminal.writeErr(`Warning: ${lineText(text)}\n`);

@@ -10,7 +10,7 @@ import {
   unsigned64,
 } from "@x/swim/wire/internal";
 import { REQUEST_LIST_LIMIT } from "./frame-codec.ts";
-import { bin, nullable, str, textMap } from "./rpc-values.ts";
+import { bin, decodeValue, nullable, str, textMap } from "./rpc-values.ts";
 
 /** Maps each schema type name to its TypeScript type. */
 interface Types {
@@ -44,7 +44,7 @@ interface Types {
  * The schema of a record, which maps each field name to a type name. List the fields in the order
  * in which HashiCorp Serf encodes them.
  */
-type Fields = Readonly<Record<string, keyof Types>>;
+export type Fields = Readonly<Record<string, keyof Types>>;
 
 /**
  * The schema of a message body: a type name, the fields of a record, or `null` if the message has
@@ -161,8 +161,24 @@ function recordOf<Named extends Fields>(
   return record<ValueOf<Named>>(Object.fromEntries(entries));
 }
 
-/** Builds the codec for a schema, or returns `null` if there is no body. */
-export function codecOf(body: BodySchema, types: typeof codecs = codecs): Format<unknown> | null {
+/**
+ * Builds the codec for a schema, or returns `null` if there is no body.
+ *
+ * @param optional - further fields of a record, which are written as zero values if omitted.
+ */
+export function codecOf(
+  body: BodySchema,
+  types: typeof codecs = codecs,
+  optional?: Fields,
+): Format<unknown> | null {
   if (typeof body === "string") return types[body];
-  return body === null ? null : recordOf(body, types);
+  if (body === null) return null;
+  const codec: Format<object> = recordOf({ ...body, ...optional }, types);
+  if (optional === undefined) return codec;
+  const emptyMap = Uint8Array.of(0x80);
+  return {
+    read: (reader) => codec.read(reader),
+    write: (writer, value) =>
+      codec.write(writer, Object.assign(decodeValue(codec, emptyMap), value)),
+  };
 }

@@ -38,7 +38,7 @@ export interface CallHost {
   };
   readonly services: Required<ServiceCalls>;
   readonly catalogue: {
-    page(cursor: string): Required<Page>;
+    page(cursor: string, hints?: { service: string; wantsDeltas: boolean }): Required<Page>;
     waitAfter(cursor: string): Promise<void>;
   };
   /**
@@ -111,13 +111,16 @@ export const calls = {
   catalogue: {
     needs: "read",
     request: { Cursor: "text", Wait: "boolean" },
+    /** These fields ask for smaller pages. See `PageHints`. */
+    optional: { Service: "text", Deltas: "boolean" },
     response: "json",
     run(host: CallHost, sent: Sent<"catalogue">): Page | Promise<Page> {
       const { catalogue } = host;
-      const { Cursor, Wait } = sent.fields;
+      const fields: typeof sent.fields & { Service?: string; Deltas?: boolean } = sent.fields;
+      const { Cursor, Wait, Service = "", Deltas = false } = fields;
       if (Wait) return catalogue.waitAfter(Cursor).then(() => ({}));
       host.noteCatalogueReader();
-      return catalogue.page(Cursor);
+      return catalogue.page(Cursor, { service: Service, wantsDeltas: Deltas });
     },
     hide({ knowledge, ...page }: Page): Page {
       if (knowledge === undefined) return page;

@@ -7,7 +7,13 @@
  * Source: RPC specification §5 to §8.
  */
 import { type Format, MsgpackFields, MsgpackReader } from "@x/swim/wire/internal";
-import { codecOf, requestCodecs, type BodySchema, type ValueOf } from "../codec/body-schema.ts";
+import {
+  codecOf,
+  requestCodecs,
+  type BodySchema,
+  type Fields,
+  type ValueOf,
+} from "../codec/body-schema.ts";
 import { decodeValue } from "../codec/rpc-values.ts";
 import { calls, type CallWith, type Permission } from "./calls.ts";
 
@@ -140,6 +146,8 @@ type Bodies = typeof hashicorpCommands & typeof calls;
 interface Command {
   readonly needs: Permission;
   readonly request: BodySchema;
+  /** Request fields that were added after a release. Older agents ignore them. */
+  readonly optional?: Fields;
   readonly response: BodySchema;
 }
 
@@ -166,9 +174,9 @@ interface CommandCodecs<C extends CommandName> {
 
 /** The codecs for the bodies of each command. */
 export const commandCodecs: { readonly [C in CommandName]: CommandCodecs<C> } = Object.fromEntries(
-  Object.entries(commands).map(([name, { request, response }]) => [
+  Object.entries(commands).map(([name, { request, optional, response }]) => [
     name,
-    { request: codecOf(request, requestCodecs), response: codecOf(response) },
+    { request: codecOf(request, requestCodecs, optional), response: codecOf(response) },
   ]),
 ) as never;
 

@@ -5,12 +5,28 @@ import type { RpcMember } from "../../rpc/client/client-records.ts";
 import type { LoggedChanges } from "./change-log.ts";
 import type { ListVerdict } from "./list-state-conversion.ts";
 
+/** A consumer's requests for smaller pages. */
+export interface PageHints {
+  /**
+   * The only service that the consumer reads. If the page is not `isFiltered`, it starts a full
+   * sync, and the consumer must stop sending this hint.
+   */
+  readonly service?: string;
+  /** Whether the consumer has the suspects as of its cursor, and needs only the changes. */
+  readonly wantsDeltas?: boolean;
+}
+
 /** One page of the catalogue changes that follow a consumer's cursor. */
 export interface CataloguePage extends Omit<LoggedChanges, "names"> {
   readonly self: string;
   readonly memories: Memories<RpcMember>;
   readonly removed: readonly string[];
+  /** All suspected members. Empty if the page has `suspicions`. */
   readonly suspects: readonly string[];
+  /** Whether each member on this page is suspected, if the consumer asked for deltas. */
+  readonly suspicions?: readonly (readonly [string, boolean])[] | undefined;
+  /** Whether the members that do not affect the requested service are reported as removed. */
+  readonly isFiltered?: boolean | undefined;
   /**
    * How long a missing member stays in the catalogue, in milliseconds. This is the agent's
    * `reconnect_timeout`.

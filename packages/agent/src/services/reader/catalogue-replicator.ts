@@ -48,6 +48,8 @@ const COALESCE_MS = 10;
 export interface CatalogueReplicatorOptions extends Dialer {
   /** Whether to test TCP connections to the instances of failed members. Default `true`. */
   readonly makesTries?: boolean | undefined;
+  /** The only service that will be read. The copy may then lack the members of other services. */
+  readonly service?: string | undefined;
   /** Receives the catalogue's warnings. */
   readonly warn: (text: string) => void;
   /** Called for each new connection, before the members are read. */
@@ -77,6 +79,8 @@ export class CatalogueReplicator {
    * agent has no catalogue.
    */
   #cursor = "";
+  /** The service by which pages are filtered. Empty once the agent has sent an unfiltered page. */
+  #service: string;
   /** The member names received so far during a full sync. */
   #listed: Set<string> | undefined;
   /**
@@ -93,6 +97,7 @@ export class CatalogueReplicator {
   constructor(options: CatalogueReplicatorOptions) {
     const { makesTries = true, warn } = options;
     this.#options = options;
+    this.#service = options.service ?? "";
     this.reader = new CatalogueReader({
       clock: systemClock,
       // Queries can share the main connection without blocking it, because the agent accepts them
@@ -262,8 +267,9 @@ export class CatalogueReplicator {
     const [connection, askedMs] = [this.#connection, systemClock.nowMs()];
     if (connection === undefined) throw new RpcError("dial-failed", this.remote.disconnectReason);
     for (let hasMore = true; hasMore;) {
+      const hints = { Service: this.#service, Deltas: this.#listed === undefined };
       const page = (await connection.call((client) =>
-        client.catalogue({ Cursor: this.#cursor, Wait: false }, {}),
+        client.catalogue({ Cursor: this.#cursor, Wait: false, ...hints }, {}),
       )) as CataloguePage | undefined;
       if (page === undefined) await this.#fetchMemberList(connection);
       else this.#applyPage(page);
@@ -279,11 +285,14 @@ export class CatalogueReplicator {
       page;
     if (!isSameEpoch(cursor, this.#cursor)) this.#noteRestart();
     [this.#cursor, this.#members] = [cursor, undefined];
-    this.reader.setDuties({ fetches: false, isRead: true });
+    const { isFiltered = false, suspicions } = page;
+    if (!isFiltered) this.#service = "";
+    // In a filtered copy, other services can appear to be down, which must not start connection tests.
+    this.reader.setDuties({ fetches: false, isRead: !isFiltered });
     if (isFirst) this.#listed = new Set();
     const memories = withAddressBytes(page.memories);
     for (const { member } of memories.members) this.#listed?.add(member.name);
-    const update = { self, memories, removed, absentMs };
+    const update = { self, memories, removed, absentMs, suspicions };
     if (hasMore) return this.reader.update(update);
     const listed = this.#listed;
     this.#listed = undefined;

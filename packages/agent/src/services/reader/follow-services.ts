@@ -41,12 +41,26 @@ export async function followServices(
 ): Promise<FollowedServices> {
   if ("localMember" in source || !("members" in source)) return followMember(source, options);
   checkFollowOptions(options);
-  const { waitMs = START_WAIT_MS, makesTries, onWarning } = options;
+  return followAgent(source, options);
+}
+
+/**
+ * Implements `followServices` for an RPC client.
+ *
+ * @param service - the only service that the caller reads. Other services may then be incomplete,
+ *   unless this service does not exist.
+ */
+export async function followAgent(
+  source: RpcClient,
+  { waitMs = START_WAIT_MS, makesTries, onWarning }: FollowServicesOptions,
+  service?: string,
+): Promise<FollowedServices<RpcMember>> {
   let hasWarned = true;
   const replicator = new CatalogueReplicator({
     borrowed: source,
     dial: (signal) => source.connectAgain({ signal }),
     makesTries,
+    service,
     warn: (text) => onWarning?.(text),
     onLink({ isAnswering, fault }) {
       if (!isAnswering && !hasWarned)

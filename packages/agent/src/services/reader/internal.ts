@@ -5,6 +5,7 @@
  * @packageDocumentation
  */
 export { LocalCatalogue, toRpcMember } from "./local-catalogue.ts";
+export { followAgent } from "./follow-services.ts";
 export { missingMembersOf } from "./missing-members.ts";
 export { ReconnectingClient } from "./reconnecting-client.ts";
 export { CatalogueReplicator } from "./catalogue-replicator.ts";

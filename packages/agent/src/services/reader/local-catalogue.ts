@@ -25,10 +25,11 @@ import { harmless } from "../../formats/escape-unprintable.ts";
 import type { AgentKnowledge } from "../../readiness.ts";
 import { addressText, type RpcMember } from "../../rpc/client/client-records.ts";
 import type { SavedCatalogue } from "./catalogue-file.ts";
-import type { CataloguePage } from "./catalogue-page.ts";
+import type { CataloguePage, PageHints } from "./catalogue-page.ts";
 import { ChangeLog } from "./change-log.ts";
 import { missingMembersOf, snapshotMemories } from "./missing-members.ts";
 import { agentFacts, toVerdict } from "./list-state-conversion.ts";
+import { membersAffecting } from "./service-filter.ts";
 
 /**
  * Pages are limited in member count and document bytes, so that each page is quick to serialise.
@@ -108,16 +109,26 @@ export class LocalCatalogue {
   }
 
   /** Returns the next page of changes after an RPC client's cursor. */
-  page(cursor: string): CataloguePage {
+  page(cursor: string, { service = "", wantsDeltas = false }: PageHints = {}): CataloguePage {
     const reader = this.read();
-    const { catalogue } = reader;
-    const { names, ...place } = this.#changeLog.after(cursor, this.#pageBudget());
+    const { core } = reader;
+    const filter = service === "" ? undefined : membersAffecting(service, reader);
+    const isWanted = (name: string): boolean => filter?.has(name) ?? true;
+    const takes = this.#pageBudget();
+    const { names, ...place } = this.#changeLog.after(
+      // If the filter no longer applies, the consumer needs the members that it has skipped.
+      service !== "" && filter === undefined ? "" : cursor,
+      (name) => !isWanted(name) || takes(name),
+    );
     return {
       ...place,
-      self: catalogue.self,
-      memories: this.#memoriesOf(names),
-      removed: names.filter((name) => catalogue.member(name) === undefined),
-      suspects: [...catalogue.suspects],
+      ...(filter && { isFiltered: true }),
+      self: core.self,
+      memories: this.#memoriesOf(names.filter(isWanted)),
+      removed: names.filter((name) => !isWanted(name) || core.member(name) === undefined),
+      ...(wantsDeltas && !place.isFirst
+        ? { suspects: [], suspicions: names.map((name) => [name, core.isSuspected(name)] as const) }
+        : { suspects: [...core.suspects] }),
       absentMs: this.#ports.reconnectTimeoutMs ?? DAY_MS,
       knowledge: this.#knowledge,
       verdict: toVerdict(reader),
