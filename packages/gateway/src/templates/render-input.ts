@@ -1,11 +1,14 @@
 /**
  * Builds a template's input from the catalogue. Also derives modified inputs for trial renders,
  * which show how a member affects the output.
+ *
+ * An input is a lazy view, so it is valid only until the catalogue changes.
  */
 import type { LastResort } from "@x/serf/services";
 import { isDrainTag } from "@x/services/internal";
 import type { ClusterCatalogue, ClusterMember } from "../agent/cluster-agent.ts";
 import { asServed, type ClusterInstance, lastResortMembers } from "../agent/last-resort-view.ts";
+import { memoised } from "./memoised.ts";
 import type { TaintOwner } from "./tainted-string.ts";
 
 /** A member with its instances. */
@@ -13,10 +16,13 @@ export interface RenderMember {
   readonly member: ClusterMember;
   readonly instances: readonly ClusterInstance[];
   /**
-   * The instances that receive traffic. An instance that is only a fallback (last resort) is paired
-   * with the reason for the fallback, and any other instance with `undefined`.
+   * Returns the instances that receive the traffic of a service, given its lower-case name. An
+   * instance that is only a fallback (last resort) is paired with the reason for the fallback, and
+   * any other instance with `undefined`.
    */
-  readonly serving: readonly (readonly [ClusterInstance, LastResort | undefined])[];
+  readonly serving: (
+    service: string,
+  ) => readonly (readonly [ClusterInstance, LastResort | undefined])[];
   /**
    * Whether the member is listed as failed but may be alive beyond a partition. It is shown as
    * alive if the output would otherwise list no live member.
@@ -24,36 +30,67 @@ export interface RenderMember {
   readonly isLastResort: boolean;
 }
 
+/** Looks up the members that a caller needs in the catalogue's indexes, sorted by name. */
+type IndexHint = (catalogue: ClusterCatalogue) => readonly { readonly name: string }[];
+
 export interface RenderInput {
-  /** Sorted by name. */
-  readonly members: readonly RenderMember[];
+  /** Returns the members, sorted by name. It may omit those that `hint` does not list. */
+  readonly members: (hint?: IndexHint) => readonly RenderMember[];
   /** The local member. It remains available as `self` if it is omitted from `members`. */
   readonly self: RenderMember | undefined;
 }
 
 export function renderInputOf(catalogue: ClusterCatalogue): RenderInput {
-  const lastResorts = new Map(
-    catalogue
-      .services()
-      .flatMap(({ serving, lastResort }) => serving.map((each) => [each, lastResort] as const)),
-  );
+  const servingOf = memoised((service: string) => new Set(catalogue.service(service)?.serving));
   const presumed = new Set(lastResortMembers(catalogue));
-  const members = catalogue.members().map((member) => {
-    const instances = catalogue.instancesOn(member.name);
-    const serving = instances
-      .filter((instance) => lastResorts.has(instance))
-      .map((instance) => [asServed(instance), lastResorts.get(instance)] as const);
+  const find = (name: string): RenderMember | undefined => {
+    const member = catalogue.member(name);
+    if (member === undefined) return undefined;
+    const instances = catalogue.instancesOn(name);
+    const serving: RenderMember["serving"] = (service) =>
+      instances
+        .filter((instance) => servingOf(service).has(instance))
+        .map((instance) => [asServed(instance), catalogue.service(service)?.lastResort]);
     return { member, instances, serving, isLastResort: presumed.has(member) };
-  });
-  return { members, self: members.find(({ member }) => member.name === catalogue.self) };
+  };
+  return {
+    members(hint) {
+      const names = new Set((hint?.(catalogue) ?? catalogue.members()).map(({ name }) => name));
+      return [...names].flatMap((name) => find(name) ?? []);
+    },
+    self: find(catalogue.self),
+  };
+}
+
+/** Returns the members that have an instance of a service, given its lower-case name. */
+export function hostsOf({ members }: RenderInput, service: string): readonly RenderMember[] {
+  return members(
+    (catalogue) => catalogue.service(service)?.instances.map(({ member }) => member) ?? [],
+  ).filter(({ instances }) => instances.some((each) => serviceKey(each) === service));
+}
+
+/** Returns the local member's entry in `members`, unless it has been omitted. */
+export function listedSelf({ members, self }: RenderInput): RenderMember | undefined {
+  return (
+    self && members(() => [self.member]).find(({ member }) => member.name === self.member.name)
+  );
+}
+
+export function hasLastResortMember({ members }: RenderInput): boolean {
+  return members(lastResortMembers).some(({ isLastResort }) => isLastResort);
+}
+
+/** Returns the name under which the `services` variable lists an instance. */
+export function serviceKey({ service }: ClusterInstance): string {
+  return service.toLowerCase();
 }
 
 /** Filters the members by name. */
-export function only(renderInput: RenderInput, isKept: (name: string) => boolean): RenderInput {
-  return {
-    ...renderInput,
-    members: renderInput.members.filter(({ member }) => isKept(member.name)),
-  };
+export function only(
+  { members, self }: RenderInput,
+  isKept: (name: string) => boolean,
+): RenderInput {
+  return { members: (hint) => members(hint).filter(({ member }) => isKept(member.name)), self };
 }
 
 /**
@@ -65,8 +102,7 @@ export function without(renderInput: RenderInput, owners: readonly TaintOwner[])
   const keys = new Set(owners.map(({ member, instance }) => keyOf(member, instance)));
   const own = renderInput.self?.member.name;
   const isSelfAtFault =
-    owners.some(({ member }) => member === own) &&
-    !renderInput.members.some(({ member }) => member.name === own);
+    owners.some(({ member }) => member === own) && listedSelf(renderInput) === undefined;
   return withMembersReplaced(
     only(
       isSelfAtFault ? { ...renderInput, self: undefined } : renderInput,
@@ -79,7 +115,11 @@ export function without(renderInput: RenderInput, owners: readonly TaintOwner[])
 /** Filters a member's instances by ID. */
 export function withInstances(shown: RenderMember, isKept: (id: string) => boolean): RenderMember {
   const instances = shown.instances.filter(({ id }) => isKept(id));
-  return { ...shown, instances, serving: shown.serving.filter(([{ id }]) => isKept(id)) };
+  return {
+    ...shown,
+    instances,
+    serving: (service) => shown.serving(service).filter(([{ id }]) => isKept(id)),
+  };
 }
 
 /** Applies `vary` to every member. */
@@ -88,7 +128,7 @@ export function withMembersReplaced(
   vary: (shown: RenderMember) => RenderMember,
 ): RenderInput {
   const { members, self } = renderInput;
-  return { members: members.map(vary), self: self && vary(self) };
+  return { members: (hint) => members(hint).map(vary), self: self && vary(self) };
 }
 
 /**
@@ -113,5 +153,7 @@ export function asUndrained(shown: RenderMember): RenderMember {
   const member = { ...shown.member, tags: Object.fromEntries(tags) };
   const instances = shown.instances.map((each) => ({ ...each, member, state: each.check }));
   const usable = instances.filter(({ check }) => check !== "critical");
-  return { ...shown, member, instances, serving: usable.map((each) => [each, undefined]) };
+  const serving: RenderMember["serving"] = (service) =>
+    usable.filter((each) => serviceKey(each) === service).map((each) => [each, undefined]);
+  return { ...shown, member, instances, serving };
 }

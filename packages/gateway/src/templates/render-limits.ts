@@ -24,10 +24,27 @@ export const templateLimits = {
 type Limiters = NonNullable<ConstructorParameters<typeof Context>[3]>;
 
 /**
+ * Builds a lazy variable with the render's clock stopped, because that time depends on the cluster
+ * and not on the template. Calls must not be nested.
+ */
+export type Untimed = <Value>(build: () => Value) => Value;
+
+/**
  * Creates the Liquid context for one render. The render throws if it exceeds the time limit or the
  * memory limits.
  */
-export function limitedContext(engine: Liquid, scope: object, withinMs: number): Context {
+export function limitedContext(
+  engine: Liquid,
+  scopeOf: (untimed: Untimed) => object,
+  withinMs: number,
+): Context {
+  let untimedMs = 0;
+  const scope = scopeOf((build) => {
+    const startMs = performance.now();
+    const value = build();
+    untimedMs += performance.now() - startMs;
+    return value;
+  });
   const endMs = performance.now() + withinMs;
   let total = 0;
   const use = (length: number): void => {
@@ -37,7 +54,8 @@ export function limitedContext(engine: Liquid, scope: object, withinMs: number):
     }
   };
   const check = (): void => {
-    if (performance.now() > endMs) throw new RangeError("the template exceeded its render timeout");
+    if (performance.now() > endMs + untimedMs)
+      throw new RangeError("the template exceeded its render timeout");
   };
   // Use our own limiter objects, with just the methods that Liquid calls. Liquid's limiter class is
   // not exported, and it cannot limit the length of a single value.

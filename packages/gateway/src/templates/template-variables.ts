@@ -11,8 +11,16 @@ import {
   type TaintOrigin,
   type TaintOwner,
 } from "./tainted-string.ts";
+import { memoised } from "./memoised.ts";
 import type { MissingFields } from "./missing-fields.ts";
-import type { RenderInput, RenderMember } from "./render-input.ts";
+import {
+  hostsOf,
+  listedSelf,
+  type RenderInput,
+  type RenderMember,
+  serviceKey,
+} from "./render-input.ts";
+import type { Untimed } from "./render-limits.ts";
 
 type Text = string | TaintedString;
 
@@ -103,28 +111,41 @@ export class MemberServices implements Iterable<TemplateInstance> {
   }
 }
 
+export interface ScopeOptions {
+  /**
+   * The service names that the template uses, such as `Web` in `services.Web`. Each name is matched
+   * case-insensitively. A name that matches no service yields an empty array.
+   */
+  readonly spellings: ReadonlySet<string>;
+  readonly missing: MissingFields;
+  readonly untimed: Untimed;
+}
+
 /**
- * Builds the variables of a template.
- *
- * @param spellings - the service names that the template uses, such as `Web` in `services.Web`.
- *   Each name is matched case-insensitively. A name that matches no service yields an empty array.
+ * Creates the variables for one render. `members` and each service are built when the template
+ * first reads them. Nothing is built twice, because Liquid compares objects by identity.
  */
 export function templateScope(
-  { members: shown, self }: RenderInput,
-  spellings: readonly string[],
-  missing: MissingFields,
+  renderInput: RenderInput,
+  options: ScopeOptions,
 ): {
-  readonly members: readonly TemplateMember[];
-  readonly services: Table<readonly TemplateInstance[]>;
+  /** Liquid calls a function to get the variable's value. */
+  readonly members: () => readonly TemplateMember[];
+  readonly services: object;
   readonly self: TemplateMember | null;
 } {
-  const members = shown.map((each) => templateMember(each, missing));
+  const { missing, untimed } = options;
+  const memberOf = memoised(
+    (shown: RenderMember) => templateMember(shown, missing),
+    ({ member }) => member.name,
+  );
+  const self = listedSelf(renderInput) ?? renderInput.self;
   return {
-    members: missing.watch("the list of members", members),
-    services: templateServices(shown, spellings, missing),
-    self:
-      members[shown.findIndex(({ member }) => member.name === self?.member.name)] ??
-      (self === undefined ? null : templateMember(self, missing)),
+    members: memoised(() =>
+      untimed(() => missing.watch("the list of members", renderInput.members().map(memberOf))),
+    ),
+    services: templateServices(renderInput, options),
+    self: self === undefined ? null : memberOf(self),
   };
 }
 
@@ -156,41 +177,65 @@ function templateMember(
  * Builds the `services` variable, which maps each lower-case service name to the instances that
  * receive its traffic.
  */
-function templateServices(
-  members: readonly RenderMember[],
-  spellings: readonly string[],
-  missing: MissingFields,
-): Table<readonly TemplateInstance[]> {
-  const groups = new Map<string, { origins: TaintOrigin[]; given: TemplateInstance[] }>();
-  for (const { member, instances, serving } of members) {
-    for (const instance of instances) {
-      const text = instance.service.toLowerCase();
-      const group = groups.get(text) ?? { origins: [], given: [] };
-      group.origins.push({ ...ownerOf(instance), place: "role", text });
-      groups.set(text, group);
-    }
-    const owner = { member: member.name };
-    const name = taint(owner, member.name, "name");
-    const tags = taintedTable(owner, member.tags, "tag");
-    for (const [instance, lastResort] of serving) {
-      const given = templateInstance(instance, { name, tags, lastResort }, missing);
-      groups.get(instance.service.toLowerCase())?.given.push(given);
-    }
-  }
-  const entries = Array.from(groups, ([name, { origins, given }]) => {
-    const pair = [
-      taintIfUnsafe(name, origins),
-      missing.watch("a list of instances", given),
-    ] as const;
-    return missing.watch("a pair of a service's name and its instances", pair);
+function templateServices(renderInput: RenderInput, options: ScopeOptions): object {
+  const { spellings, missing, untimed } = options;
+  const fieldsOf = memoised(
+    ({ name, tags }: RenderMember["member"]) => ({
+      name: taint({ member: name }, name, "name"),
+      tags: taintedTable({ member: name }, tags, "tag"),
+    }),
+    ({ name }) => name,
+  );
+  const build = (service: string, hosts: readonly RenderMember[]): readonly TemplateInstance[] => {
+    const instances = hosts.flatMap(({ member, serving }) =>
+      serving(service).map(([instance, lastResort]) =>
+        templateInstance(instance, { ...fieldsOf(member), lastResort }, missing),
+      ),
+    );
+    return missing.watch("a list of instances", instances);
+  };
+  const instancesOf = memoised((service: string) => {
+    const hosts = hostsOf(renderInput, service);
+    return hosts.length === 0 ? undefined : untimed(() => build(service, hosts));
   });
-  const byName = new Map(entries.map(([name, given]) => [String(name), given]));
-  const services = table(entries);
-  for (const name of spellings) {
-    if (byName.has(name) || name === "size") continue;
-    Object.defineProperty(services, name, { value: byName.get(name.toLowerCase()) ?? [] });
+  const names = memoised(() => untimed(() => serviceNames(renderInput)));
+  const pairs = memoised(() =>
+    names().map((name) =>
+      missing.watch("a pair of a service's name and its instances", [
+        name,
+        instancesOf(String(name)),
+      ]),
+    ),
+  );
+  const describe = memoised((key: string | symbol): PropertyDescriptor | undefined => {
+    if (typeof key === "symbol") return undefined;
+    const value = instancesOf(key);
+    if (value !== undefined) return { value, configurable: true, enumerable: true };
+    if (!spellings.has(key) || key === "size") return undefined;
+    return { value: instancesOf(key.toLowerCase()) ?? [], configurable: true };
+  });
+  return new Proxy(
+    { [Symbol.iterator]: () => pairs().values() },
+    {
+      get: (target, key): unknown => describe(key)?.value ?? Reflect.get(target, key),
+      has: (target, key) => describe(key) !== undefined || key in target,
+      getOwnPropertyDescriptor: (_, key) => describe(key),
+      // As in any other object, integer keys come first.
+      ownKeys: () => Object.keys(table(names().map((name) => [name, undefined]))),
+    },
+  );
+}
+
+/** Returns the lower-case service names, in the order in which they first appear on a member. */
+function serviceNames({ members }: RenderInput): readonly Text[] {
+  const byName = new Map<string, TaintOrigin[]>();
+  for (const instance of members().flatMap(({ instances }) => instances)) {
+    const text = serviceKey(instance);
+    const origins = byName.get(text) ?? [];
+    origins.push({ ...ownerOf(instance), place: "role", text });
+    byName.set(text, origins);
   }
-  return services;
+  return Array.from(byName, ([name, origins]) => taintIfUnsafe(name, origins));
 }
 
 function templateInstance(

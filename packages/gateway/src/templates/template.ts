@@ -17,6 +17,7 @@ import {
   asAlive,
   asLeft,
   asUndrained,
+  hasLastResortMember,
   only,
   type RenderInput,
   type RenderMember,
@@ -156,7 +157,7 @@ export class Template {
       return { ...this.#renderGuarded(renderInput), failures: [] };
     } catch (error) {
       const self = this.#selfForTrials(renderInput);
-      const withoutMembers = this.#renderGuarded({ members: [], self });
+      const withoutMembers = this.#renderGuarded({ members: () => [], self });
       const errors = this.#findErrors({ ...renderInput, self });
       if (errors.length === 0) throw error;
       const rest = this.#renderGuarded(without(renderInput, errors));
@@ -173,7 +174,7 @@ export class Template {
   /** Returns the local member, without its instances if they would make every trial render fail. */
   #selfForTrials({ self }: RenderInput): RenderInput["self"] {
     try {
-      this.#renderGuarded({ members: [], self });
+      this.#renderGuarded({ members: () => [], self });
       return self;
     } catch {
       return self && withInstances(self, () => false);
@@ -189,7 +190,7 @@ export class Template {
     const endMs = performance.now() + SEARCH_RENDERINGS * this.#renderMs;
     const errorOf = (shown: RenderMember): Error | undefined => {
       try {
-        this.#renderGuarded({ members: [asAlive(shown)], self });
+        this.#renderGuarded({ members: () => [asAlive(shown)], self });
         return undefined;
       } catch (error) {
         return error as Error;
@@ -197,7 +198,7 @@ export class Template {
     };
     const errors: AttributedError[] = [];
     const failing: (readonly [RenderMember, Error])[] = [];
-    for (const shown of members) {
+    for (const shown of members()) {
       if (performance.now() > endMs) return [];
       const error = errorOf(shown);
       if (error !== undefined) failing.push([shown, error]);
@@ -227,7 +228,9 @@ export class Template {
       const text = this.#renderList(left);
       if (this.#taintedOutput.length === 0) return { text, refused };
       for (const origin of this.#taintedOutput) refused.push(origin);
-      left = without(left, this.#taintedOutput);
+      // Filter the original members, so that lazy filters do not pile up with each round.
+      const { members } = without(renderInput, refused);
+      left = { members, self: without(left, this.#taintedOutput).self };
     }
   }
 
@@ -239,8 +242,7 @@ export class Template {
    * every member has left.
    */
   #renderList(renderInput: RenderInput): string {
-    if (!renderInput.members.some(({ isLastResort }) => isLastResort))
-      return this.#renderOnce(renderInput);
+    if (!hasLastResortMember(renderInput)) return this.#renderOnce(renderInput);
     const withoutAnybody = this.#renderOnce(withMembersReplaced(renderInput, asLeft));
     const text = this.#renderOnce(renderInput);
     return text === withoutAnybody
@@ -252,9 +254,13 @@ export class Template {
     const spellings = this.#names.fields.flatMap(([variable, field]) =>
       variable === "services" ? [field] : [],
     );
-    const scope = templateScope(renderInput, [...new Set(spellings)], this.#missing);
+    const options = { spellings: new Set(spellings), missing: this.#missing };
     this.#taintedOutput = [];
-    const context = limitedContext(this.#engine, scope, this.#renderMs);
+    const context = limitedContext(
+      this.#engine,
+      (untimed) => templateScope(renderInput, { ...options, untimed }),
+      this.#renderMs,
+    );
     const text = String(this.#engine.renderSync(this.#parsed, context));
     if (text.length <= templateLimits.resultLength) return text;
     throw new RangeError(`the output exceeds ${templateLimits.resultLength} characters`);
