@@ -6,16 +6,20 @@ import type { ClusterAgent } from "./cluster-agent.ts";
 const ACK_TIMEOUT_MS = 1_500;
 
 /**
- * Asks every alive member for an ack, as `serf reachability` does.
+ * Asks alive members for an ack, as `serf reachability` does.
  *
+ * @param nodes - the members to ask. An empty array selects all members.
  * @returns the names of the members that sent no ack, or an empty array if the query fails.
  */
-export async function findUnresponsiveMembers(agent: ClusterAgent): Promise<readonly string[]> {
+export async function findUnresponsiveMembers(
+  agent: ClusterAgent,
+  nodes: readonly string[] = [],
+): Promise<readonly string[]> {
   try {
     const answers = await agent.query({
       name: "_serf_ping",
       payload: undefined,
-      nodes: [],
+      nodes,
       tags: {},
       ack: true,
       relayFactor: 0,

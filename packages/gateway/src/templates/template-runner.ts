@@ -12,7 +12,7 @@ import {
   POLL_INTERVAL_MS,
   waitWhilePending,
 } from "../agent/list-state-policy.ts";
-import { findUnresponsiveMembers } from "../agent/unresponsive-members.ts";
+import { expectsMoreFailures } from "./correlated-failures.ts";
 import { TemplateHeartbeat } from "./template-heartbeat.ts";
 import { TemplateJob } from "./template-job.ts";
 
@@ -190,8 +190,9 @@ export class TemplateRunner {
       if (nowMs - changedMs < wait.minMs && nowMs - startMs < wait.maxMs) continue;
       // If a member has just failed, keep waiting while other members are unresponsive. They are
       // likely to be declared failed too, and a single update can then cover all the failures.
-      const mayFollow = nowMs - startMs < SILENCE_MS && hasNewFailure(now, this.#last);
-      if (!mayFollow || (await findUnresponsiveMembers(this.#agent)).length === 0) return;
+      const failed = nowMs - startMs < SILENCE_MS ? newlyFailed(now, this.#last) : [];
+      if (failed.length === 0 || !(await expectsMoreFailures(this.#agent, now.catalogue, failed)))
+        return;
     }
   }
 
@@ -238,9 +239,12 @@ function isSame(now: ListSnapshot, before: ListSnapshot | undefined): boolean {
   );
 }
 
-function hasNewFailure(now: ListSnapshot, before: ListSnapshot | undefined): boolean {
+function newlyFailed(
+  now: ListSnapshot,
+  before: ListSnapshot | undefined,
+): readonly ClusterMember[] {
   const alive = new Set(
     before?.members.filter(({ status }) => status === "alive").map(({ name }) => name),
   );
-  return now.members.some(({ name, status }) => status === "failed" && alive.has(name));
+  return now.members.filter(({ name, status }) => status === "failed" && alive.has(name));
 }
