@@ -32,8 +32,10 @@ export class LogFeeds {
    * disconnected, and is empty while the source is connected.
    */
   async read(level: string): Promise<{ readonly feed: RecordFeed; readonly fault: string }> {
-    const { feed, source } = this.#logs.get(level) ?? this.#start(level);
-    return { feed, fault: (await source).disconnectReason };
+    const log = this.#logs.get(level) ?? this.#start(level);
+    // A client that polls has no open reader between its requests.
+    log.unreadSinceMs = performance.now();
+    return { feed: log.feed, fault: (await log.source).disconnectReason };
   }
 
   async close(): Promise<void> {

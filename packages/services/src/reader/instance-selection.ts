@@ -90,6 +90,8 @@ export class ServiceTraffic<Member extends TaggedMember> {
    */
   #earliestFailedMs = Infinity;
   #service: CatalogueService<Member> | undefined;
+  /** The sorted keys of `#byMember`, which a change of health does not affect. */
+  #sortedMembers: readonly string[] | undefined;
 
   /** @param isListed - returns whether an instance on a failed member may get fallback traffic. */
   constructor(key: string, isListed: (stranded: Instance<Member>) => boolean) {
@@ -160,6 +162,7 @@ export class ServiceTraffic<Member extends TaggedMember> {
     this.#failOpenCount += instances.filter(failsOpen).length - before.filter(failsOpen).length;
     if (instances.length > 0) this.#byMember.set(member, instances);
     else this.#byMember.delete(member);
+    if (this.#sortedMembers?.length !== this.#byMember.size) this.#sortedMembers = undefined;
     // If a member already had failed instances but is not in the fallback, it was removed earlier
     // and must stay out. The exception is a new failure, which turns a usable instance into a
     // failed one. A member can have failed and usable instances at once: while its new document is
@@ -208,8 +211,9 @@ export class ServiceTraffic<Member extends TaggedMember> {
   }
 
   #selectInstances(): CatalogueService<Member> {
-    const members = [...this.#byMember.keys()].sort(compare);
-    const instances = members.flatMap((member) => this.#byMember.get(member) ?? []);
+    this.#sortedMembers ??= [...this.#byMember.keys()].sort(compare);
+    const instances: Instance<Member>[] = [];
+    for (const member of this.#sortedMembers) instances.push(...(this.#byMember.get(member) ?? []));
     // If the instances capitalise the service name differently, such as `Web` and `WEB`, use the
     // lower-case name instead of favouring one instance's spelling.
     const [name = this.key, other] = new Set(instances.map(({ service }) => service));

@@ -14,4 +14,3 @@ export {
 } from "../commands/calls.ts";
 export { hasReachedNoPeer } from "../../readiness.ts";
 export type { TokenSource } from "./token-source.ts";
-export { ChangeLog } from "../../services/reader/change-log.ts";

@@ -7,6 +7,7 @@
 export { LocalCatalogue, toRpcMember } from "./local-catalogue.ts";
 export { followAgent } from "./follow-services.ts";
 export { missingMembersOf } from "./missing-members.ts";
+export { ChangeLog } from "./change-log.ts";
 export { ReconnectingClient } from "./reconnecting-client.ts";
 export { CatalogueReplicator } from "./catalogue-replicator.ts";
 export type { ConnectionWatchdog } from "./connection-watchdog.ts";
