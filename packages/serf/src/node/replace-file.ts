@@ -229,7 +229,13 @@ export async function copyOwnerAndMode(existing: Stats, file: FileHandle): Promi
   await file.chmod(existing.mode & 0o777);
 }
 
-async function writeInPlace(path: string, content: Buffer): Promise<void> {
+/**
+ * Overwrites and syncs an existing file. The file is truncated last, because on a full disk another
+ * process could take the freed space.
+ *
+ * @throws the system's error, after trying to restore the old content.
+ */
+export async function writeInPlace(path: string, content: Uint8Array): Promise<void> {
   const before = await readFile(path);
   const file = await open(path, "r+");
   try {
@@ -246,7 +252,7 @@ async function writeInPlace(path: string, content: Buffer): Promise<void> {
   }
 }
 
-async function overwrite(file: FileHandle, content: Buffer): Promise<void> {
+async function overwrite(file: FileHandle, content: Uint8Array): Promise<void> {
   let written = 0;
   while (written < content.length) {
     written += (await file.write(content, written, content.length - written, written)).bytesWritten;

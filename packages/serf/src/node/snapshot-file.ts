@@ -422,15 +422,20 @@ export class SnapshotFile {
       if (!isRenameRefused(error)) throw error;
     }
     try {
-      await this.#handle.truncate(0);
-      await this.#handle.append(content);
-      await this.#handle.sync();
+      await this.#overwrite(content);
     } catch (error) {
-      // The old content may already be gone, so force another rewrite instead of appending.
+      // The old content may be damaged, so force another rewrite instead of appending.
       this.#log.markLost();
       throw error;
     }
     return this.#handle;
+  }
+
+  async #overwrite(content: Uint8Array): Promise<void> {
+    if (this.#filesystem.writeInPlace) return this.#filesystem.writeInPlace(this.#path, content);
+    await this.#handle.truncate(0);
+    await this.#handle.append(content);
+    await this.#handle.sync();
   }
 
   async #replace(content: Uint8Array): Promise<SnapshotHandle> {

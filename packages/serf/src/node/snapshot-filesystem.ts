@@ -9,6 +9,7 @@ import {
   removeLeftovers,
   statOf,
   syncDirectory,
+  writeInPlace,
 } from "./replace-file.ts";
 import { refuseSpecialFile } from "./special-file.ts";
 
@@ -46,6 +47,11 @@ export interface SnapshotFilesystem {
   syncDirectory(path: string): Promise<void>;
   /** Resolves symbolic links, so that a compaction replaces the target instead of the link. */
   followLinks?(path: string): Promise<string>;
+  /**
+   * Overwrites and syncs a file that cannot be replaced by a rename, and keeps its old content if the
+   * disk is full. Without this method, the file is truncated and then appended to.
+   */
+  writeInPlace?(path: string, content: Uint8Array): Promise<void>;
   /** Removes temporary files that a killed process has left beside `path`. */
   removeLeftovers?(path: string): Promise<void>;
 }
@@ -99,6 +105,7 @@ export function snapshotFilesystemOn(platform: NodeJS.Platform): SnapshotFilesys
     },
     syncDirectory: (path) => syncDirectory(dirname(path)),
     followLinks,
+    writeInPlace,
     // Remove temporary files however recent they are. Only one member uses a snapshot at a time, so
     // no other process can still be writing them.
     removeLeftovers: (path) => removeLeftovers(path, 0),
