@@ -41,12 +41,18 @@ interface RunningSuspicion {
    * deadline, so that the suspect is guaranteed that much time to refute.
    */
   hasNewConfirmation: boolean;
-  /** Whether the accusation has been resent to the suspect because no confirmation arrived. */
-  wasReminded: boolean;
+  /**
+   * Whether a resent accusation has started a push/pull with the suspect. These push/pulls are rate
+   * limited, so each resend asks for one until it is granted.
+   */
+  hasPushPulled: boolean;
 }
 
-/** Sends a suspect message directly to the member in the given table row. */
-export type SendAccusation = (row: number, isFirst: boolean, nowMs: number) => void;
+/**
+ * Sends a suspect message directly to the member in the given table row. Returns whether it has also
+ * started a push/pull with that member.
+ */
+export type SendAccusation = (row: number, wantsPushPull: boolean, nowMs: number) => boolean;
 
 /** Holds at most one active suspicion per member. */
 export class SuspicionTable {
@@ -102,7 +108,7 @@ export class SuspicionTable {
       suspicion,
       timer,
       hasNewConfirmation: false,
-      wasReminded: false,
+      hasPushPulled: false,
     };
     this.#running.set(key.number, running);
   }
@@ -174,11 +180,10 @@ export class SuspicionTable {
    * suspect and returns true.
    */
   #remindSuspect(running: RunningSuspicion, row: number, nowMs: number): boolean {
-    const { suspicion, timer, wasReminded } = running;
+    const { suspicion, timer } = running;
     if (!suspicion.isUnconfirmed || nowMs >= suspicion.deadlineMs) return false;
-    running.wasReminded = true;
     this.#context.timers.move(timer, Math.min(nowMs + this.#intervalMs, suspicion.deadlineMs));
-    this.#sendAccusation(row, !wasReminded, nowMs);
+    if (this.#sendAccusation(row, !running.hasPushPulled, nowMs)) running.hasPushPulled = true;
     return true;
   }
 }

@@ -91,14 +91,17 @@ export class Prober {
   }
 
   /**
-   * Sends the accusation directly to the suspect, so that it can refute. The first attempt also
-   * starts a push/pull, because TCP may get through when UDP packets are being lost.
+   * Sends the accusation directly to the suspect, so that it can refute.
+   *
+   * @param wantsPushPull - also start a push/pull if the rate limit allows, because TCP may get
+   *   through when UDP packets are being lost.
+   * @returns whether a push/pull was started.
    */
-  sendAccusation(row: number, isFirst: boolean, nowMs: number): void {
+  sendAccusation(row: number, wantsPushPull: boolean, nowMs: number): boolean {
     const { dissemination, membership, pushPull } = this.#parts;
     const record = this.#context.table.record(row);
     dissemination.sendToMember(record, [encodeMessage(membership.accusation(row))]);
-    if (isFirst) pushPull.exchange(record, false, nowMs, () => {});
+    return wantsPushPull && pushPull.exchangeWithSuspect(record, nowMs);
   }
 
   handleDatagramFailure(failure: DatagramFailure, nowMs: number): void {

@@ -24,6 +24,7 @@ import { claimedMember } from "../members/self-description.ts";
 import { StreamExchange, type ExchangeFailure } from "../streams/stream-exchange.ts";
 import type { StreamTable } from "../streams/stream-table.ts";
 import type { Timer } from "../core/timer-table.ts";
+import { TokenBucket } from "../core/token-bucket.ts";
 import { Repair } from "./repair.ts";
 import { recordsForResponse, recordsToSend } from "./push-pull-records.ts";
 import { UnknownPingerSync } from "./unknown-pinger-sync.ts";
@@ -50,6 +51,12 @@ const SCALE_THRESHOLD_MEMBERS = 32;
  * Deviation: memberlist rebroadcasts every record, as we do when eager gossip is disabled.
  */
 const REBROADCAST_RECORD_LIMIT = 256;
+/**
+ * The rate limit for push/pulls with suspects. It counts member records, because each push/pull
+ * sends the whole table. The burst covers every peer in a cluster of 64, and five among 1,000.
+ */
+const SUSPECT_RECORDS_BURST = 4_096;
+const SUSPECT_RECORDS_PER_SECOND = 256;
 /** The reason for starting a push/pull. */
 type ExchangePurpose = "join" | "catch-up" | "repair" | "regular";
 
@@ -89,6 +96,9 @@ export class PushPull {
   readonly #streams: StreamTable;
   readonly #strategy: GossipStrategy;
   readonly #merges: MergeQueue;
+  readonly #suspectRecords = new TokenBucket(SUSPECT_RECORDS_PER_SECOND, {
+    burst: SUSPECT_RECORDS_BURST,
+  });
   #hasRegularExchanges = false;
   #catchUpTimer: Timer | undefined;
   /**
@@ -138,6 +148,14 @@ export class PushPull {
   /** Exchanges state with one member. `settled` is called once, after the merge. */
   exchange(partner: ExchangePartner, isJoin: boolean, nowMs: number, settled: Settled): void {
     this.#exchange(partner, isJoin ? "join" : "regular", nowMs, settled);
+  }
+
+  /** Runs a push/pull that lets a suspect refute. Returns false if the rate limit prevents it. */
+  exchangeWithSuspect(suspect: ExchangePartner, nowMs: number): boolean {
+    if (this.#suspectRecords.left(nowMs) <= 0) return false;
+    this.#suspectRecords.charge(this.#context.table.size, nowMs);
+    this.#exchange(suspect, "regular", nowMs, () => {});
+    return true;
   }
 
   /** Runs a push/pull with a random live peer. Does nothing if there are no live peers. */
