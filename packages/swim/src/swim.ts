@@ -15,7 +15,7 @@ import { createGossip } from "./gossip/strategies/create-gossip.ts";
 import { InvariantError, SwimError } from "./errors.ts";
 import { InboundDatagrams } from "./inbound/inbound-datagrams.ts";
 import { InboundStream } from "./inbound/inbound-streams.ts";
-import { joinCluster, type JoinOutcome, type JoinTarget } from "./exchange/join.ts";
+import { beginJoin, type JoinOutcome, type JoinTarget } from "./exchange/join.ts";
 import type { Keyring } from "./keyring.ts";
 import { SelfAnnouncer, type AnnouncementSettled } from "./calls/self-announcer.ts";
 import type { Member } from "./member.ts";
@@ -71,7 +71,8 @@ export class Swim implements ProtocolCore<SwimEvent, SwimReport> {
       (pinger, nowMs) => this.#pushPull.unknownPingerSync.note(pinger, nowMs),
     );
     this.#membership = new Membership(context, this.#dissemination, order, {
-      sendAccusation: (row, isFirst, nowMs) => this.#prober.sendAccusation(row, isFirst, nowMs),
+      sendAccusation: (row, wantsPushPull, nowMs) =>
+        this.#prober.sendAccusation(row, wantsPushPull, nowMs),
       refuted: (nowMs) => this.#pushPull.repairSoon(nowMs),
       suspicionReceived: (suspect) => this.#prober.prioritise(suspect),
       memberDeparted: () => this.#selfAnnouncer.handleDeparture(),
@@ -134,9 +135,23 @@ export class Swim implements ProtocolCore<SwimEvent, SwimReport> {
     nowMs: number,
     settled: (outcome: JoinOutcome) => void,
   ): void {
+    this.beginJoin(nowMs, settled)(targets, nowMs);
+  }
+
+  /**
+   * Like `join`, for targets that become known over time. Returns a function that adds targets,
+   * which must not be called after `shutdown`.
+   *
+   * @param onIdle - called with the outcome so far, whenever all added targets have been dealt with.
+   * @internal
+   */
+  beginJoin(
+    nowMs: number,
+    onIdle: (outcome: JoinOutcome) => void,
+  ): (targets: readonly JoinTarget[], nowMs: number) => void {
     this.#requireRunning();
     if (this.#membership.isLeaving) this.#membership.announceSelf(this.localMember.meta, nowMs);
-    joinCluster(this.#context, this.#pushPull, targets, nowMs, settled);
+    return beginJoin(this.#context, this.#pushPull, onIdle);
   }
 
   /**

@@ -6,7 +6,6 @@
 import type { AgentEventHandler, LossEvent } from "../events/agent-event.ts";
 import { SerfError, type QueryEvent, type Tags } from "@x/serf";
 import type { JoinOptions, RunningQuery, RunningSerf } from "@x/serf/node";
-import type { AddressOutcome } from "@x/swim/node";
 import type { Coordinate } from "@x/vivaldi";
 import { AgentError } from "../agent-error.ts";
 import { AgentStats } from "./agent-stats.ts";
@@ -107,12 +106,13 @@ export class AgentBackend {
     const replay = !options.ignoreOldEvents;
     this.#log("INFO", `joining: [${addresses.join(" ")}] replay: ${replay}`);
     if (addresses.length === 0) return 0;
-    let unresolved: readonly AddressOutcome[] = [];
     try {
       const count = await this.#parts.serf.join(addresses, {
         ...options,
         onOutcomes: (outcomes) => {
-          unresolved = outcomes.filter(({ kind }) => kind === "unresolved");
+          for (const { text, message } of outcomes.filter(({ kind }) => kind === "unresolved")) {
+            this.#log("WARN", `Failed to resolve ${text}: ${message}`, "memberlist");
+          }
           options.onOutcomes?.(outcomes);
           this.#parts.onJoinOutcomes(outcomes);
         },
@@ -121,9 +121,6 @@ export class AgentBackend {
       if (count > 0) this.#parts.onJoined();
       return count;
     } catch (error) {
-      for (const { text, message } of unresolved) {
-        this.#log("WARN", `Failed to resolve ${text}: ${message}`, "memberlist");
-      }
       const failure = joinFailure(error);
       this.#log("WARN", `error joining: ${failure.message}`);
       throw failure;

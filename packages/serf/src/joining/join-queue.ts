@@ -1,5 +1,5 @@
 /** Serialises `join` calls, like `joinLock` in HashiCorp Serf. Source: Serf specification §6.2. */
-import type { JoinOutcome, JoinTarget } from "@x/swim";
+import type { JoinOutcome, JoinTarget, Swim } from "@x/swim";
 import { SerfError } from "../errors.ts";
 import type { LocalSession } from "../events/local-session.ts";
 import type { Membership } from "../members/membership.ts";
@@ -10,11 +10,37 @@ import { TargetClusterDetector } from "./target-cluster-detector.ts";
 /** The maximum number of `join` calls that may be queued. */
 const WAITING_LIMIT = 1_024;
 
-interface WaitingJoin {
-  readonly targets: readonly JoinTarget[];
-  readonly ignoresOldEvents: boolean;
-  readonly isPolled: boolean;
-  readonly settled: (outcome: JoinOutcome) => void;
+/** The options of `Serf.join`. */
+export interface JoinRequest {
+  readonly ignoreOldEvents: boolean;
+  readonly isPolled?: boolean;
+  /**
+   * Whether some seeds are still being resolved. The next call with the same `settled` callback
+   * then adds its targets to this join.
+   */
+  readonly hasMore?: boolean;
+}
+
+type Settled = (outcome: JoinOutcome) => void;
+
+/** What this member knew when a join began. */
+interface StateBeforeJoin {
+  /** Whether any join had reached a peer. */
+  readonly hasJoined: boolean;
+  readonly memberCount: number;
+  /** The names of the failed members. */
+  readonly failed: ReadonlySet<string>;
+}
+
+interface Join {
+  request: JoinRequest;
+  readonly settled: Settled;
+  readonly targets: JoinTarget[];
+  /** How many of `targets` have been passed to the SWIM layer. */
+  passedCount: number;
+  joinedCount: number;
+  before?: StateBeforeJoin;
+  add?: ReturnType<Swim["beginJoin"]>;
 }
 
 /** How to handle the past user events contained in a join's push/pull state. */
@@ -40,19 +66,21 @@ export type OldEventPolicy =
    */
   | "leave-out";
 
-/** Runs joins one at a time, in FIFO order. */
+/**
+ * Runs joins one at a time, in FIFO order. A join that is only waiting for lookups gives up its
+ * turn, and queues again with its next targets, so that a DNS outage does not block other joins.
+ */
 export class JoinQueue {
   /** The seeds that did not respond to an otherwise successful join and are being retried. */
   readonly seeds: UnreachableSeeds;
   readonly targetCluster: TargetClusterDetector;
   readonly #context: SerfContext;
   readonly #membership: Membership;
-  readonly #waiting: WaitingJoin[] = [];
-  #current: WaitingJoin | undefined;
-  /**
-   * The number of known members and the names of the failed members when the current join began.
-   */
-  #before = { memberCount: 0, failed: new Set<string>() };
+  readonly #waiting: Join[] = [];
+  /** The joins that expect more targets. */
+  readonly #incomplete = new WeakMap<Settled, Join>();
+  #current: Join | undefined;
+  #before: StateBeforeJoin = { hasJoined: false, memberCount: 0, failed: new Set() };
   /** Whether any join has reached a peer. */
   #hasJoined = false;
   /**
@@ -79,14 +107,14 @@ export class JoinQueue {
    */
   takeOldEventPolicy(listed: Iterable<readonly [name: string, ...unknown[]]>): OldEventPolicy {
     const { size } = this.#context.registry;
-    const isIgnoring = this.#current?.ignoresOldEvents ?? this.#stillIgnoresOldEvents;
+    const isIgnoring = this.#current?.request.ignoreOldEvents ?? this.#stillIgnoresOldEvents;
     if (size > 1) this.#stillIgnoresOldEvents = false;
     if (!isIgnoring) {
       if (this.#current !== undefined) return "replay";
       return this.#membership.isReconnecting ? "leave-out" : "deliver";
     }
-    const { failed, memberCount } = this.#before;
-    if (!this.#hasJoined || memberCount <= 1) return "skip-all";
+    const { failed, hasJoined, memberCount } = this.#before;
+    if (!hasJoined || memberCount <= 1) return "skip-all";
     const isOwnCluster = size <= memberCount || [...listed].some(([name]) => failed.has(name));
     return isOwnCluster ? "leave-out" : "skip-listed";
   }
@@ -98,18 +126,24 @@ export class JoinQueue {
    */
   join(
     targets: readonly JoinTarget[],
-    options: { readonly ignoreOldEvents: boolean; readonly isPolled?: boolean },
+    request: JoinRequest,
     nowMs: number,
-    settled: (outcome: JoinOutcome) => void,
+    settled: Settled,
   ): void {
     if (this.#context.state !== "alive") {
       throw new SerfError("not-alive", "Serf can't Join after Leave or Shutdown");
     }
-    if (this.#waiting.length >= WAITING_LIMIT) {
+    const earlier = this.#incomplete.get(settled);
+    if (earlier === undefined && this.#waiting.length >= WAITING_LIMIT) {
       throw new SerfError("join-failed", `${WAITING_LIMIT} joins are already pending`);
     }
-    const { ignoreOldEvents, isPolled = false } = options;
-    this.#waiting.push({ targets, ignoresOldEvents: ignoreOldEvents, isPolled, settled });
+    const join: Join = earlier ?? { request, settled, targets: [], passedCount: 0, joinedCount: 0 };
+    join.request = { ...request };
+    for (const target of targets) join.targets.push(target);
+    if (request.hasMore === true) this.#incomplete.set(settled, join);
+    else this.#incomplete.delete(settled);
+    if (join === this.#current) return this.#contactNewTargets(join, nowMs);
+    if (!this.#waiting.includes(join)) this.#waiting.push(join);
     if (this.#current === undefined) this.#startNext(nowMs);
   }
 
@@ -119,27 +153,45 @@ export class JoinQueue {
     if (join === undefined) return;
     if (this.#context.state === "shutdown") {
       // After shutdown, queued joins complete without contacting any address.
-      join.settled({ joinedCount: 0, failures: [] });
+      if (join.request.hasMore !== true)
+        join.settled({ joinedCount: join.joinedCount, failures: [] });
       return this.#startNext(nowMs);
     }
     const { registry } = this.#context;
-    this.#before = {
+    this.#before = join.before ??= {
+      hasJoined: this.#hasJoined,
       memberCount: registry.size,
       failed: new Set([...registry.failed].map(({ name }) => name)),
     };
-    this.targetCluster.noteTargets(join.targets);
-    this.#context.swim.join(join.targets, nowMs, (outcome) => {
-      const { clocks, state } = this.#context;
-      this.#hasJoined ||= outcome.joinedCount > 0 && registry.size > 1;
-      this.#stillIgnoresOldEvents = join.ignoresOldEvents && registry.size <= 1;
-      if (!join.isPolled) this.seeds.noteJoinOutcome(join.targets, outcome, this.#context.nowMs);
-      if (outcome.joinedCount > 0 && state === "alive") {
-        this.#membership.announce(clocks.member.time, this.#context.nowMs);
-      }
-      this.targetCluster.noteOutcome(join.targets, outcome, this.#context.nowMs);
-      this.#current = undefined;
+    this.#contactNewTargets(join, nowMs);
+  }
+
+  #contactNewTargets(join: Join, nowMs: number): void {
+    const targets = join.targets.slice(join.passedCount);
+    join.passedCount = join.targets.length;
+    if (join.add === undefined) this.targetCluster.noteTargets(targets);
+    else this.targetCluster.noteLateTargets(targets, nowMs);
+    if (join.request.hasMore !== true) this.targetCluster.noteAllTargets(join.targets);
+    join.add ??= this.#context.swim.beginJoin(nowMs, (outcome) => this.#endTurn(join, outcome));
+    join.add(targets, nowMs);
+  }
+
+  #endTurn(join: Join, outcome: JoinOutcome): void {
+    const { clocks, nowMs, registry, state } = this.#context;
+    const { hasMore = false, ignoreOldEvents, isPolled = false } = join.request;
+    this.#hasJoined ||= outcome.joinedCount > 0 && registry.size > 1;
+    this.#stillIgnoresOldEvents = ignoreOldEvents && registry.size <= 1;
+    if (!isPolled && !hasMore) this.seeds.noteJoinOutcome(join.targets, outcome, nowMs);
+    if (outcome.joinedCount > join.joinedCount && state === "alive") {
+      this.#membership.announce(clocks.member.time, nowMs);
+    }
+    join.joinedCount = outcome.joinedCount;
+    this.targetCluster.noteOutcome(join.targets, outcome, nowMs);
+    this.#current = undefined;
+    if (!hasMore) {
+      this.targetCluster.noteEnd();
       join.settled(outcome);
-      if (this.#current === undefined) this.#startNext(this.#context.nowMs);
-    });
+    }
+    if (this.#current === undefined) this.#startNext(this.#context.nowMs);
   }
 }

@@ -41,14 +41,20 @@ export class TargetClusterDetector {
   /** Records the seeds of a join that is starting. */
   noteTargets(targets: readonly JoinTarget[]): void {
     this.#markJoining();
-    if (!this.#localSession.isJoining || targets.length === 0) return;
-    const others = this.#withoutSelf(targets).map(({ endpoint }) => endpointText(endpoint));
-    const known = knownAddresses(this.#context);
-    // Stop waiting for the target cluster if this member is the only seed, or if one of the seeds
-    // is already in the member list.
-    if (others.length === 0 || others.some((one) => known.has(one)))
+    // There is no cluster to wait for if one of the seeds is already in the member list.
+    if (this.#track(targets)) this.#localSession.isJoining = false;
+  }
+
+  /** Records seeds that resolved after their join had started, and so may have appeared already. */
+  noteLateTargets(targets: readonly JoinTarget[], nowMs: number): void {
+    if (targets.length > 0) this.#markJoining();
+    if (this.#track(targets)) this.#localSession.markJoined(nowMs);
+  }
+
+  /** Stops waiting for the target cluster if this member is the only seed of a join. */
+  noteAllTargets(targets: readonly JoinTarget[]): void {
+    if (targets.length > 0 && this.#withoutSelf(targets).length === 0)
       this.#localSession.isJoining = false;
-    for (const address of others) setBounded(this.#addresses, address, true, ADDRESS_LIMIT);
   }
 
   /**
@@ -60,7 +66,11 @@ export class TargetClusterDetector {
     const failed = new Set(failures.map(({ target }) => target));
     const hasResponse = this.#withoutSelf(targets).some((target) => !failed.has(target));
     if (hasResponse && this.#context.registry.size > 1) this.#localSession.markJoined(nowMs);
-    else if (!this.#willRetry) this.#localSession.isJoining = false;
+  }
+
+  /** Stops waiting for the target cluster when a join ends, unless the caller will retry. */
+  noteEnd(): void {
+    if (!this.#willRetry) this.#localSession.isJoining = false;
   }
 
   /** Marks the target cluster as reached if a new member has a seed's address. */
@@ -78,6 +88,15 @@ export class TargetClusterDetector {
     const { alive = [], failed = [] } = environment.recovered ?? {};
     if (registry.size > 1 || [...alive, ...failed].some(([other]) => other !== name)) return;
     this.#localSession.isJoining = true;
+  }
+
+  /** Tracks the seeds' addresses while joining, and returns whether a member has one of them. */
+  #track(targets: readonly JoinTarget[]): boolean {
+    if (!this.#localSession.isJoining) return false;
+    const others = this.#withoutSelf(targets).map(({ endpoint }) => endpointText(endpoint));
+    for (const address of others) setBounded(this.#addresses, address, true, ADDRESS_LIMIT);
+    const known = knownAddresses(this.#context);
+    return others.some((address) => known.has(address));
   }
 
   #withoutSelf(targets: readonly JoinTarget[]): readonly JoinTarget[] {

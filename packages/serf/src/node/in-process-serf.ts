@@ -6,15 +6,14 @@
  *
  * Read next: `running-serf.ts` (the interface), `start-serf.ts` (construction).
  */
-import { type JoinOutcome, type SwimReport, SwimError, type JoinTarget } from "@x/swim";
+import type { JoinTarget, SwimReport } from "@x/swim";
 import {
   addressOutcomes,
-  groupedTargets,
+  joinSeeds,
   type ReadinessGate,
   type NodeDriver,
   PauseRecovery,
   PendingCalls,
-  unresolvedOutcome,
 } from "@x/swim/internal";
 import { type AddressOutcome, type Clock, endpointText } from "@x/swim/node";
 import type { Coordinate } from "@x/vivaldi";
@@ -27,6 +26,7 @@ import {
   payloadBytes,
 } from "../core/arguments.ts";
 import { SerfError, type SerfErrorCode } from "../errors.ts";
+import type { JoinRequest } from "../joining/join-queue.ts";
 import type { KeyOutcome } from "../keys/key-manager.ts";
 import type { Member, Tags } from "../member.ts";
 import type { MissingMember } from "../members/missing-members.ts";
@@ -168,12 +168,18 @@ export class InProcessSerf implements LocalSerf {
     const addresses = typeof given === "string" ? [given] : given;
     if (addresses.length === 0) return 0;
     if (options.willRetry === true) this.#call((nowMs) => this.#core.expectCluster(nowMs));
-    const { targets: resolved, unresolved } = await resolveAll(this.#resolve, addresses, abort);
-    const targets = groupedTargets(resolved, listed);
     const isPolled = listed?.isPolled === true;
-    const outcome = await this.#wait<JoinOutcome>(abort, (nowMs, settled) =>
-      this.#core.join(targets, { ignoreOldEvents, isPolled }, nowMs, settled),
-    );
+    const { outcome, targets, unresolved } = await joinSeeds(addresses, {
+      resolve: this.#resolve,
+      pending: this.#pending,
+      listed,
+      signal: abort,
+      contact: (batch, hasMore, settled) => {
+        const request: JoinRequest = { ignoreOldEvents, isPolled, hasMore };
+        this.#call((nowMs) => this.#core.join(batch, request, nowMs, settled));
+      },
+      canJoin: () => this.state === "alive",
+    });
     const { localMember, memberCount } = this.#core.swim;
     const self = { endpoint: localMember.endpoint, hasCompany: memberCount > 1 };
     const outcomes = [...unresolved, ...addressOutcomes(targets, outcome, self)];
@@ -399,26 +405,6 @@ function closedError(): SerfError {
 
 /** Resolves one seed address to its join targets. */
 type Resolve = (text: string, signal: AbortSignal | undefined) => Promise<readonly JoinTarget[]>;
-
-/** Resolves every address, collecting lookup failures instead of stopping at the first. */
-async function resolveAll(
-  resolve: Resolve,
-  texts: readonly string[],
-  signal: AbortSignal | undefined,
-): Promise<{ targets: JoinTarget[]; unresolved: AddressOutcome[] }> {
-  const targets: JoinTarget[] = [];
-  const unresolved: AddressOutcome[] = [];
-  for (const text of texts) {
-    try {
-      targets.push(...(await resolve(text, signal)));
-    } catch (error) {
-      signal?.throwIfAborted();
-      if (!(error instanceof SwimError)) throw error;
-      unresolved.push(unresolvedOutcome(text, error.message));
-    }
-  }
-  return { targets, unresolved };
-}
 
 const ERROR_HINTS: Partial<Record<SerfErrorCode, string>> = {
   "event-too-large": "reduce the payload, or raise the userEventSizeLimit option (at most 9216)",

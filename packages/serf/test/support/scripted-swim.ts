@@ -95,6 +95,10 @@ export class ScriptedSwim {
     this.joins.push({ targets, settled });
   }
 
+  beginJoin(_nowMs: number, onIdle: (outcome: JoinOutcome) => void): ReturnType<Swim["beginJoin"]> {
+    return (targets, nowMs) => this.join(targets, nowMs, onIdle);
+  }
+
   ping(_target: Recipient, _nowMs: number, settled: Parameters<Swim["ping"]>[2]): void {
     settled(this.answersPings ? { rttMs: 1 } : { timedOut: true });
   }

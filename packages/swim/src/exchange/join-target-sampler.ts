@@ -26,13 +26,22 @@ export class JoinTargetSampler<
   Target extends { readonly endpoint: Endpoint; readonly group?: string },
 > {
   readonly #context: CoreContext;
-  readonly #targets: Iterator<Target, undefined>;
+  readonly #targets: Target[] = [];
+  #nextIndex = 0;
   readonly #groups = new Map<string | undefined, Group<Target>>();
 
-  constructor(context: CoreContext, targets: readonly Target[]) {
+  constructor(context: CoreContext) {
     this.#context = context;
-    this.#targets = targets.values();
+  }
+
+  /** All targets, in the order in which they were added. */
+  get targets(): readonly Target[] {
+    return this.#targets;
+  }
+
+  add(targets: readonly Target[]): void {
     for (const target of targets) {
+      this.#targets.push(target);
       if (target.group === undefined) continue;
       const group = this.#groups.get(target.group) ?? { waiting: [], responseCount: 0 };
       group.waiting.push(target);
@@ -52,8 +61,10 @@ export class JoinTargetSampler<
    */
   takeNext(): Target | undefined {
     for (;;) {
-      const target = this.#targets.next().value;
-      const group = this.#groups.get(target?.group);
+      const target = this.#targets[this.#nextIndex];
+      if (target === undefined) return undefined;
+      this.#nextIndex += 1;
+      const group = this.#groups.get(target.group);
       if (group === undefined) return target;
       const { responseCount, waiting } = group;
       if (responseCount >= RESPONSES_PER_GROUP) continue;

@@ -50,26 +50,28 @@ export interface JoinOutcome {
 }
 
 /**
- * Contacts each target at most once. Calls `settled` when every exchange has succeeded or failed.
+ * Begins a join, and returns a function that adds targets to it. Each target is contacted at most
+ * once.
+ *
+ * @param onIdle - called with the outcome so far, whenever all added targets have been dealt with.
  */
-export function joinCluster(
+export function beginJoin(
   context: CoreContext,
   pushPull: PushPull,
-  targets: readonly JoinTarget[],
-  nowMs: number,
-  settled: (outcome: JoinOutcome) => void,
-): void {
-  const sampler = new JoinTargetSampler(context, targets);
+  onIdle: (outcome: JoinOutcome) => void,
+): (targets: readonly JoinTarget[], nowMs: number) => void {
+  const { joinParallelism } = context.options;
+  const sampler = new JoinTargetSampler<JoinTarget>(context);
   const failureOf = new Map<JoinTarget, JoinFailure>();
   let joinedCount = 0;
-  let workerCount = context.options.joinParallelism;
+  let workerCount = 0;
 
   const endWorker = (): void => {
     workerCount -= 1;
     if (workerCount > 0) return;
-    const { skipped } = sampler;
+    const { skipped, targets } = sampler;
     const failures = targets.flatMap((target) => failureOf.get(target) ?? []);
-    settled({ joinedCount, failures, ...(skipped.length > 0 && { skipped }) });
+    onIdle({ joinedCount, failures, ...(skipped.length > 0 && { skipped }) });
   };
   const contactNext = (atMs: number): void => {
     const target = sampler.takeNext();
@@ -83,7 +85,12 @@ export function joinCluster(
       contactNext(settledMs);
     });
   };
-  for (let count = workerCount; count > 0; count -= 1) contactNext(nowMs);
+  return (targets, nowMs) => {
+    sampler.add(targets);
+    const idleCount = joinParallelism - workerCount;
+    workerCount = joinParallelism;
+    for (let count = idleCount; count > 0; count -= 1) contactNext(nowMs);
+  };
 }
 
 function failureAt(target: JoinTarget, { code, message, wireCode }: ExchangeFailure): JoinFailure {

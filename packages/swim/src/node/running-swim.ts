@@ -14,7 +14,6 @@ import {
   shownValue,
 } from "../core/argument-validation.ts";
 import { SwimError, type SeedFailure } from "../errors.ts";
-import type { JoinOutcome, JoinTarget } from "../exchange/join.ts";
 import type { Keyring } from "../keyring.ts";
 import type { Member } from "../member.ts";
 import type { Endpoint } from "../core/protocol-core.ts";
@@ -27,10 +26,10 @@ import { ReadinessGate } from "./joining/readiness-gate.ts";
 import {
   type AddressOutcome,
   addressOutcomes,
-  unresolvedOutcome,
   type AddressOutcomeKind,
 } from "./joining/address-outcome.ts";
-import { groupedTargets, type SeedListInfo } from "./joining/seed-groups.ts";
+import { joinSeeds, type SeedJoin } from "./joining/join-seeds.ts";
+import type { SeedListInfo } from "./joining/seed-groups.ts";
 import type { EventBuffer, Overflow, SubscribeOptions } from "./driver/event-buffer.ts";
 import type { JoinResolver } from "./lookup/join-resolver.ts";
 import type { LoopDelay } from "./driver/event-loop-delay.ts";
@@ -80,8 +79,6 @@ export interface RunningSwimParts {
 }
 
 const DEFAULT_BROADCAST_TIMEOUT_MS = 5_000;
-/** The maximum number of concurrent host name lookups. */
-const RESOLVE_PARALLELISM = 16;
 
 /** A running cluster member, as returned by `startSwim`. */
 export class RunningSwim implements AsyncDisposable {
@@ -208,17 +205,25 @@ export class RunningSwim implements AsyncDisposable {
     });
     const addresses = typeof given === "string" ? [given] : given;
     if (addresses.length === 0) return 0;
-    const { targets: resolved, failures } = await this.#resolveAll(addresses, options.signal);
-    const targets = groupedTargets(resolved, options.listed);
-    const outcome = await this.#wait<JoinOutcome>(options.signal, (nowMs, settled) =>
-      this.#core.join(targets, nowMs, settled),
-    );
+    this.#checkOpen();
+    const { outcome, targets, unresolved } = await joinSeeds(addresses, {
+      resolve: this.#resolve,
+      pending: this.#pending,
+      listed: options.listed,
+      signal: options.signal,
+      contact: this.#joinInBatches(),
+      canJoin: () => !this.isClosed,
+    });
     const self = { endpoint: this.localMember.endpoint, hasCompany: this.#core.memberCount > 1 };
-    const unresolved = failures.map(({ text, message }) => unresolvedOutcome(text, message));
     const outcomes = [...unresolved, ...addressOutcomes(targets, outcome, self)];
     this.#log?.handleJoin(outcomes);
     options.onOutcomes?.(outcomes);
     if (outcome.joinedCount > 0) return outcome.joinedCount;
+    const failures = unresolved.map(({ text, message }): SeedFailure => ({
+      kind: "unresolved",
+      text,
+      message,
+    }));
     for (const { target, message } of outcome.failures) {
       const { text, endpoint } = target;
       failures.push({ kind: "unanswered", text, endpoint, message });
@@ -347,30 +352,20 @@ export class RunningSwim implements AsyncDisposable {
     this.#events.close();
   }
 
-  async #resolveAll(
-    texts: readonly string[],
-    signal: AbortSignal | undefined,
-  ): Promise<{ targets: JoinTarget[]; failures: SeedFailure[] }> {
-    this.#checkOpen();
-    const targets: JoinTarget[] = [];
-    const failures: SeedFailure[] = [];
-    const resolveOne = async (text: string): Promise<readonly JoinTarget[] | SeedFailure> => {
-      try {
-        return await this.#resolve(text, signal);
-      } catch (error) {
-        signal?.throwIfAborted();
-        if (!(error instanceof SwimError)) throw error;
-        return { kind: "unresolved", text, message: error.message };
-      }
+  /** Returns a function that adds each batch of targets to the same join. */
+  #joinInBatches(): SeedJoin["contact"] {
+    let add: ReturnType<Swim["beginJoin"]> | undefined;
+    let isComplete = false;
+    return (targets, hasMore, settled) => {
+      this.#checkOpen();
+      isComplete = !hasMore;
+      this.#driver.call((nowMs) => {
+        add ??= this.#core.beginJoin(nowMs, (outcome) => {
+          if (isComplete) settled(outcome);
+        });
+        add(targets, nowMs);
+      });
     };
-    for (let start = 0; start < texts.length; start += RESOLVE_PARALLELISM) {
-      const slice = texts.slice(start, start + RESOLVE_PARALLELISM);
-      for (const outcome of await Promise.all(slice.map(resolveOne))) {
-        if ("kind" in outcome) failures.push(outcome);
-        else targets.push(...outcome);
-      }
-    }
-    return { targets, failures };
   }
 
   #wait<Outcome>(

@@ -19,7 +19,7 @@ export class PendingCalls {
    */
   add<Outcome>(
     signal: AbortSignal | undefined,
-    begin: (settled: (outcome: Outcome) => void) => void,
+    begin: (settled: (outcome: Outcome) => void, fail: (reason: unknown) => void) => void,
   ): Promise<Outcome> {
     return new Promise((resolve, reject) => {
       signal?.throwIfAborted();
@@ -38,7 +38,7 @@ export class PendingCalls {
         begin((outcome) => {
           finish();
           resolve(outcome);
-        });
+        }, fail);
       } catch (error) {
         fail(error);
       }

@@ -24,7 +24,8 @@ export {
 } from "../runtime/logger.ts";
 
 // Joining a cluster.
-export { groupedTargets, type SeedListInfo } from "../joining/seed-groups.ts";
+export { joinSeeds } from "../joining/join-seeds.ts";
+export type { SeedListInfo } from "../joining/seed-groups.ts";
 export { addressOutcomes, unresolvedOutcome } from "../joining/address-outcome.ts";
 export { ReadinessGate } from "../joining/readiness-gate.ts";
 export { configuredAddresses } from "../addresses/configured-addresses.ts";

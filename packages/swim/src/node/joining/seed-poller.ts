@@ -12,18 +12,20 @@
  *
  * Deviation: HashiCorp Serf never uses the seed list again after it has joined.
  */
-import { setMaxListeners } from "node:events";
 import type { Endpoint } from "../../endpoint.ts";
 import type { JoinTarget } from "../../exchange/join.ts";
 import { endpointText } from "../../address.ts";
+import { SwimError } from "../../errors.ts";
+import { messageOf } from "../runtime/error-inspection.ts";
 import { addressKey } from "../../exchange/address-key.ts";
-import { type AddressOutcome, unresolvedOutcome } from "./address-outcome.ts";
+import type { AddressOutcome } from "./address-outcome.ts";
 import {
   type AttemptStep,
   type RetryTiming,
   JoinBackoff,
   joinWithBackoff,
 } from "./join-backoff.ts";
+import { lookupController, resolveSeeds } from "./resolve-seeds.ts";
 import type { SeedListInfo } from "./seed-groups.ts";
 import { SeedTracker } from "./seed-tracker.ts";
 
@@ -124,13 +126,6 @@ export interface SeedPollerOptions extends RetryTiming {
 /** The average number of members in a cluster that poll the seeds in each round. */
 const POLLERS_PER_ROUND = 2;
 
-/** Creates a controller whose signal can have one listener per seed, for concurrent lookups. */
-function lookupController(): AbortController {
-  const controller = new AbortController();
-  setMaxListeners(0, controller.signal);
-  return controller;
-}
-
 /** Joins and polls the seeds in the background, from construction until `stop` is called. */
 export class SeedPoller {
   readonly #options: SeedPollerOptions;
@@ -213,17 +208,16 @@ export class SeedPoller {
     const { member, onRound, random } = this.#options;
     const { signal } = this.#running;
     const list = await readList(signal);
-    const unresolved = [...list.unresolved];
-    const targets = await Promise.all(
-      list.addresses.map((text) =>
-        member.resolve(text, signal).catch((error: unknown) => {
-          unresolved.push(unresolvedOutcome(text, (error as Error).message));
-          return [];
+    const resolved = await resolveSeeds(list.addresses, {
+      // No caller could receive an error from a polling round, so any error is a failed lookup.
+      resolve: (text) =>
+        member.resolve(text, signal).catch((cause: unknown) => {
+          throw new SwimError("unresolved-address", messageOf(cause), { cause });
         }),
-      ),
-    );
+    });
     if (signal.aborted) return;
-    const candidates = seeds.refreshCandidates(targets.flat(), member.endpoints());
+    const unresolved = [...list.unresolved, ...resolved.unresolved];
+    const candidates = seeds.refreshCandidates(resolved.targets, member.endpoints());
     const chosen = this.#hasPeers() ? seeds.choose(candidates, random) : candidates;
     const contacted = await this.#contact(chosen, list);
     if (signal.aborted) return;

@@ -1,0 +1,106 @@
+/** Resolves a seed list concurrently, so that a slow lookup does not delay the other seeds. */
+import { setMaxListeners } from "node:events";
+import { isIP } from "node:net";
+import { parseJoinAddress } from "../../calls/parse-join-address.ts";
+import { SwimError } from "../../errors.ts";
+import type { JoinTarget } from "../../exchange/join.ts";
+import { type AddressOutcome, unresolvedOutcome } from "./address-outcome.ts";
+import type { SeedListInfo } from "./seed-groups.ts";
+
+/** The maximum number of concurrent host name lookups for one seed list. */
+const LOOKUP_LIMIT = 16;
+
+/** The results of the lookups, in the order of the seed list. */
+export interface ResolvedSeeds {
+  readonly targets: readonly JoinTarget[];
+  readonly unresolved: readonly AddressOutcome[];
+}
+
+export interface SeedResolution {
+  /** Resolves one seed. A `SwimError` is a failed lookup, and any other error is passed on. */
+  readonly resolve: (text: string) => Promise<readonly JoinTarget[]>;
+  /** Maps a seed to the SRV name that it was resolved from. */
+  readonly origins?: SeedListInfo["origins"];
+  /**
+   * Receives the targets as they become known: one batch for all IP addresses, and one for each
+   * name. The hosts of an SRV name share a batch, so that a sample of them is random instead of
+   * favouring those that resolve first. Only the last batch can be empty.
+   */
+  readonly onBatch?: (targets: readonly JoinTarget[], hasMore: boolean) => void;
+}
+
+interface Batch {
+  readonly seeds: Seed[];
+  pendingCount: number;
+}
+
+interface Seed {
+  readonly text: string;
+  readonly isName: boolean;
+  readonly batch: Batch;
+  targets: readonly JoinTarget[];
+  failure?: AddressOutcome;
+}
+
+/** Resolves every seed, collecting failed lookups instead of stopping at the first. */
+export async function resolveSeeds(
+  texts: readonly string[],
+  { onBatch, origins, resolve }: SeedResolution,
+): Promise<ResolvedSeeds> {
+  const seeds = batchedSeeds(texts, origins);
+  let pendingCount = seeds.length;
+  const resolveSeed = async (seed: Seed): Promise<void> => {
+    try {
+      seed.targets = await resolve(seed.text);
+    } catch (error) {
+      if (!(error instanceof SwimError)) throw error;
+      seed.failure = unresolvedOutcome(seed.text, error.message);
+    }
+    pendingCount -= 1;
+    seed.batch.pendingCount -= 1;
+    if (seed.batch.pendingCount > 0) return;
+    const found = seed.batch.seeds.flatMap(({ targets }) => targets);
+    if (found.length > 0 || pendingCount === 0) onBatch?.(found, pendingCount > 0);
+  };
+  const names = seeds.filter(({ isName }) => isName).values();
+  await Promise.all([
+    ...seeds.filter(({ isName }) => !isName).map(resolveSeed),
+    ...Array.from({ length: LOOKUP_LIMIT }, async () => {
+      for (const seed of names) await resolveSeed(seed);
+    }),
+  ]);
+  return {
+    targets: seeds.flatMap(({ targets }) => targets),
+    unresolved: seeds.flatMap(({ failure }) => failure ?? []),
+  };
+}
+
+/** Creates a controller whose signal can have one listener per seed, for concurrent lookups. */
+export function lookupController(): AbortController {
+  const controller = new AbortController();
+  setMaxListeners(0, controller.signal);
+  return controller;
+}
+
+function batchedSeeds(texts: readonly string[], origins: SeedListInfo["origins"]): Seed[] {
+  const batches = new Map<string | undefined, Batch>();
+  return texts.map((text) => {
+    const isName = hasHostName(text);
+    const key = isName ? (origins?.get(text) ?? text) : undefined;
+    const batch = batches.get(key) ?? { seeds: [], pendingCount: 0 };
+    const seed = { text, isName, batch, targets: [] };
+    batches.set(key, batch);
+    batch.seeds.push(seed);
+    batch.pendingCount += 1;
+    return seed;
+  });
+}
+
+function hasHostName(text: string): boolean {
+  try {
+    return isIP(parseJoinAddress(text, 0).host) === 0;
+  } catch {
+    // The resolver reports a malformed address, and needs no lookup to do so.
+    return false;
+  }
+}
