@@ -4,7 +4,7 @@
  * Members that join simultaneously can miss each other's alive messages. In a cluster of more than
  * 32 members, the next periodic push/pull can be minutes away. A new member therefore runs a
  * catch-up about a second after joining, and repeats it until two in a row find no new members.
- * Existing members also run a catch-up after a mass join or a partition
+ * Existing members also run a catch-up after a mass join
  * (`gossip/strategies/catch-up-trigger.ts`).
  *
  * A catch-up is not a full push/pull. Its request contains only the local record, since peers

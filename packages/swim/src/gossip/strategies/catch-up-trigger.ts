@@ -1,14 +1,11 @@
 /**
- * Triggers an extra push/pull (`exchange/catch-up-schedule.ts`) when many members are likely to
- * have missed updates. There are two triggers:
- *
- * - A mass join, in which a tenth of the cluster joins within about a second. Members then disagree
- *   about the broadcast tree, so broadcasts miss some of them.
- * - A burst of accusations and refutations, typically after a partition. The push/pulls help the
- *   refutations to reach every member before the suspicions expire.
+ * Triggers an extra push/pull (`exchange/catch-up-schedule.ts`) after a mass join, in which a tenth
+ * of the cluster joins within about a second. Members then disagree about the broadcast tree, so
+ * broadcasts miss some of them.
  *
  * A catch-up costs one full state transfer per member. Tag changes, leaves and a few joins in a
- * large cluster therefore do not trigger it, since the tree delivers these updates reliably.
+ * large cluster therefore do not trigger it, since the tree delivers these updates reliably. A burst
+ * of accusations only postpones a catch-up, because a catch-up does not prevent false positives.
  *
  * Measurements: docs/evidence.md#eager-gossip-under-load. This test fails without the mechanism:
  * `packages/swim/test/push-pull-scheduling.test.ts`,
@@ -44,7 +41,7 @@ export class CatchUpTrigger {
     this.#catchUp = catchUp;
   }
 
-  /** Counts a membership update about a peer, and triggers a catch-up if it is part of a burst. */
+  /** Counts a membership update about a peer, and triggers a catch-up if it is part of a mass join. */
   note(topic: UpdateTopic, memberCount: number, nowMs: number): void {
     if (topic === "update" || topic === "change") return;
     (topic === "join" ? this.#joins : this.#accusations).note(nowMs);
@@ -55,7 +52,7 @@ export class CatchUpTrigger {
     }
     this.lastBurstMs = nowMs;
     if (this.#hasTriggered || memberCount <= SMALL_CLUSTER) return;
-    this.#hasTriggered = accusations > BURST_THRESHOLD || joins > MASS_JOIN_SHARE * memberCount;
+    this.#hasTriggered = joins > MASS_JOIN_SHARE * memberCount;
     if (this.#hasTriggered) this.#catchUp(nowMs);
   }
 }

@@ -10,7 +10,7 @@ import { StandardGossip } from "./standard-gossip.ts";
 /**
  * Creates the gossip layer, with the eager or standard strategy as the options require.
  *
- * @param catchUp - schedules an extra push/pull. Called after a mass join or a partition.
+ * @param catchUp - schedules an extra push/pull. Called after a mass join.
  */
 export function createGossip(
   context: CoreContext,

@@ -11,7 +11,7 @@
  * - `burst-batcher.ts` batches a sudden burst of events at each hop.
  * - `packet-loss-throttle.ts` defers frequent suspicions and failures to periodic rounds.
  * - `churn-throttle.ts` batches frequent joins and leaves.
- * - `catch-up-trigger.ts` starts an extra push/pull after a mass join or a partition.
+ * - `catch-up-trigger.ts` starts an extra push/pull after a mass join.
  *
  * Deviation: in memberlist, every hop waits for a gossip round.
  *
@@ -95,7 +95,7 @@ export class EagerGossip implements GossipStrategy {
    */
   #sendsToCollector = false;
 
-  /** @param catchUp - schedules an extra push/pull. Called after a mass join or a partition. */
+  /** @param catchUp - schedules an extra push/pull. Called after a mass join. */
   constructor(
     context: CoreContext,
     { broadcasts, eagerPeers, sender }: EagerGossipParts,
