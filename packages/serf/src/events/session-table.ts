@@ -55,9 +55,8 @@ export class SessionTable {
     if (this.isActive(session)) return;
     this.#retired.delete(session.id);
     this.#snapshotOnlyIds.delete(session.id);
-    if (this.#active.set(session.id, session).size <= SESSION_LIMIT) return;
-    const [oldest = session] = this.#active.values();
-    this.retire(oldest);
+    const evicted = setBounded(this.#active, session.id, session, SESSION_LIMIT);
+    if (evicted !== undefined) this.retire(evicted[1]);
   }
 
   retire(session: SenderSession): void {

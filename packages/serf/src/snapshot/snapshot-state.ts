@@ -151,9 +151,9 @@ export class SnapshotState implements RecoveredSnapshot {
         return;
       case "call":
         this.directQueryNumbers.delete(line.run);
-        return setBounded(this.directQueryNumbers, line.run, line.number, SESSION_LIMIT);
+        return void setBounded(this.directQueryNumbers, line.run, line.number, SESSION_LIMIT);
       case "copy":
-        return setBounded(this.copyHashes, line.hash, true, COPY_LIMIT);
+        return void setBounded(this.copyHashes, line.hash, true, COPY_LIMIT);
       case "query-clock":
         this.queryLamportTime = line.lamportTime;
         return;
@@ -235,10 +235,8 @@ export class SnapshotState implements RecoveredSnapshot {
     limit: number,
   ): void {
     this.absentDates.delete(name);
-    members.set(name, address);
-    if (members.size <= limit) return;
-    const [oldest = name] = members.keys();
-    this.#removeMember(members, oldest);
+    const evicted = setBounded(members, name, address, limit);
+    if (evicted !== undefined) this.absentDates.delete(evicted[0]);
   }
 
   #removeMember(members: Map<string, string>, name: string): void {

@@ -17,9 +17,9 @@ describe("setBounded", () => {
             map.delete(key);
             keys = keys.filter((each) => each !== key);
           } else {
-            setBounded(map, key, true, limit);
+            const evicted = setBounded(map, key, true, limit);
             if (!keys.includes(key)) keys.push(key);
-            if (keys.length > limit) keys.shift();
+            expect(evicted?.[0]).toBe(keys.length > limit ? keys.shift() : undefined);
           }
         }
         expect([...map.keys()]).toEqual(keys);
@@ -29,7 +29,7 @@ describe("setBounded", () => {
 
   it("does not search from the start of the map for each eviction", () => {
     const map = new Map<number, true>();
-    const searches = vi.spyOn(map, "keys");
+    const searches = vi.spyOn(map, "entries");
 
     for (let key = 0; key < 10_000; key += 1) setBounded(map, key, true, 2);
 

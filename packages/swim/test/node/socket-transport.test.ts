@@ -290,6 +290,18 @@ describe("SocketTransport", () => {
     ]);
   });
 
+  it("lets the event loop continue before it reports a missing route", async () => {
+    const { transport, heard } = await recorded();
+    const nextIteration = new Promise((resolve) => setImmediate(resolve));
+
+    // The kernel rejects a TCP connection to a multicast address without sending anything.
+    transport.openStream(1, { address: "224.0.0.1", port: 1 }, 10_000);
+    await nextIteration;
+
+    expect(heard.kindsOf(1)).toEqual([]);
+    await heard.heard(1, "failed");
+  });
+
   it("handles IPv4 when bound to :: and reports unmapped addresses", async () => {
     const both = await SocketTransport.bind({ bindAddress: "::", bindPort: 0 }).catch(
       () => undefined,

@@ -260,7 +260,11 @@ export class TcpStreams {
     if (!this.#streams.has(stream.id)) return;
     const isUnexpected = !stream.isClosing;
     this.#discard(stream);
-    if (isUnexpected) this.#emit({ kind: "failed", streamId: stream.id, failure });
+    if (!isUnexpected) return;
+    // Without a route, connecting fails before the event loop continues. A join with thousands of
+    // such seeds would block the member if each failure led straight to the next attempt.
+    if (stream.phase === "dial") this.#failLater(stream.id, failure);
+    else this.#emit({ kind: "failed", streamId: stream.id, failure });
   }
 
   /**
