@@ -202,6 +202,12 @@ export class Serf implements ProtocolCore<SerfEvent, SerfReport | SwimReport> {
        * itself. Default `false`.
        */
       readonly isPolled?: boolean;
+      /**
+       * Whether the next call with the same `settled` callback adds targets to this join.
+       *
+       * @internal
+       */
+      readonly hasMore?: boolean;
     },
     nowMs: number,
     settled: (outcome: JoinOutcome) => void,
