@@ -4,7 +4,7 @@ import { IDLE_TIMEOUT_MS, LogFeeds } from "../../src/agent/log-feeds.ts";
 it("keeps a log feed open while it is polled, and closes it afterwards", async () => {
   vi.useFakeTimers();
   onTestFinished(() => void vi.useRealTimers());
-  const close = vi.fn(async () => {});
+  const close = vi.fn<() => Promise<void>>(async () => {});
   const feeds = new LogFeeds(async () => ({ disconnectReason: "", close }));
 
   for (let count = 0; count < 4; count += 1) {
