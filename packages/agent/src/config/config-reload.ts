@@ -3,6 +3,7 @@ import { isDeepStrictEqual } from "node:util";
 import type { AgentConfig, CompleteAgentConfig } from "./agent-config.ts";
 import { completeConfig } from "./complete-config.ts";
 import { type ConfigKey, fieldKeys } from "./config-keys.ts";
+import { detectionTiming } from "./detection-timing.ts";
 
 /** The settings that differ between two configurations. */
 export interface ConfigChanges {
@@ -45,7 +46,13 @@ export function configChanges(
   running: CompleteAgentConfig,
   next: CompleteAgentConfig,
 ): ConfigChanges {
-  const changed = fieldKeys.filter(({ field }) => !isDeepStrictEqual(running[field], next[field]));
+  // Writing out a default timing, as `serf config` does, is not a change.
+  const before = { ...running, ...detectionTiming(running) };
+  const after = { ...next, ...detectionTiming({ ...next, profile: running.profile }) };
+  const changed = fieldKeys.filter(
+    ({ field }) =>
+      !isDeepStrictEqual(running[field], next[field]) && before[field] !== after[field],
+  );
   return {
     reloadedKeys: changed.filter((key) => isApplied(key, running, next)).map(({ key }) => key),
     restartKeys: changed.filter((key) => !isApplied(key, running, next)).map(({ key }) => key),

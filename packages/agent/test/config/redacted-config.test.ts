@@ -1,6 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { decodeConfig } from "../../src/config/config-decode.ts";
 import { defaultAgentConfig, fieldKeys } from "../../src/config/config-keys.ts";
+import { configChanges } from "../../src/config/config-reload.ts";
 import { detectionErrors, detectionTiming } from "../../src/config/detection-timing.ts";
 import { maskSecrets } from "../../src/config/secret-args.ts";
 import { shownConfig } from "../../src/config/redacted-config.ts";
@@ -32,6 +33,18 @@ describe("shownConfig", () => {
       suspicion_mult: mult,
     });
     expect(detectionErrors({ ...defaultAgentConfig, ...decodeConfig(shown) }).size).toBe(0);
+  });
+
+  it("needs no restart when it is reloaded, unless the timing has changed", () => {
+    const running = defaultAgentConfig;
+    const shown = { ...running, ...decodeConfig(shownConfig(running)) };
+
+    expect(configChanges(running, shown).restartKeys).toEqual([]);
+    expect(configChanges(running, { ...shown, probeIntervalMs: 2_000 }).restartKeys).toEqual([
+      "probe_interval",
+    ]);
+    for (const profile of ["wan", "unknown"])
+      expect(configChanges(running, { ...running, profile }).restartKeys).toEqual(["profile"]);
   });
 
   it("redacts keys, tokens, and passwords in URLs", () => {
