@@ -162,6 +162,26 @@ export class SnapshotRejoin implements ReconnectSource<KnownMember> {
   #startReconnecting(): void {
     this.#backoff = FIRST_DELAY_SHARE;
     startReconnectLoop(this.#context, this);
+    this.#sweepExpired();
+  }
+
+  /**
+   * Gives each peer that expired during the downtime a round of its own, within half a grace period.
+   * The backoff leaves time for only about a dozen random attempts, which would miss a few live peers
+   * among hundreds of dead ones.
+   */
+  #sweepExpired(): void {
+    const { missing, options } = this.#context;
+    const waiting = this.#members.filter(({ name }) => missing.hasExpiredInDowntime(name));
+    const waitMs = Math.min(options.rejoinRetryMs, missing.graceMs / 2 / waiting.length);
+    startReconnectLoop<KnownMember>(this.#context, {
+      nextWaitMs: () => (waiting.length > 0 ? waitMs : 0),
+      // The main loop drops a member whose address is now known under another name.
+      due: () =>
+        waiting.splice(-1).filter((one) => missing.has(one.name) && this.#members.includes(one)),
+      attemptsPerRound: () => MAX_ATTEMPTS_PER_ROUND,
+      contact: (member, nowMs) => this.contact(member, nowMs),
+    });
   }
 
   /**

@@ -62,6 +62,11 @@ export class MissingMembers {
     this.#context = context;
   }
 
+  /** The length of the grace period. */
+  get graceMs(): number {
+    return Math.min(GRACE_MS, this.#context.options.reconnectTimeoutMs);
+  }
+
   start(members: readonly KnownMember[]): void {
     this.#startedMs = this.#context.nowMs;
     for (const member of members) this.#byName.set(member.name, member);
@@ -80,7 +85,7 @@ export class MissingMembers {
       if (this.isInGracePeriod(name)) {
         // Keep the peer only in memory, so that a restart cannot renew its grace period.
         snapshot?.recordGone(name);
-        timers.set(nowMs + Math.min(GRACE_MS, options.reconnectTimeoutMs), expire);
+        timers.set(nowMs + this.graceMs, expire);
       } else {
         snapshot?.recordAbsent(name);
         timers.set(Math.max(nowMs, absentSinceMs + options.reconnectTimeoutMs), expire);
@@ -97,14 +102,14 @@ export class MissingMembers {
     if (this.#hasExchanged) return;
     const { nowMs, options } = this.#context;
     for (const { name, absentSinceMs = Infinity } of this.#byName.values()) {
-      const sinceMs = this.#hasExpiredInDowntime(name) ? this.#startedMs : absentSinceMs;
+      const sinceMs = this.hasExpiredInDowntime(name) ? this.#startedMs : absentSinceMs;
       if (nowMs >= sinceMs + options.reconnectTimeoutMs) this.remove(name);
     }
   }
 
   /** Whether the peer expired during the downtime, and its grace period is now running. */
   isInGracePeriod(name: string): boolean {
-    return this.#hasExchanged && this.#hasExpiredInDowntime(name);
+    return this.#hasExchanged && this.hasExpiredInDowntime(name);
   }
 
   has(name: string): boolean {
@@ -133,7 +138,7 @@ export class MissingMembers {
     if (this.#byName.delete(name)) this.#context.snapshot?.recordGone(name);
   }
 
-  #hasExpiredInDowntime(name: string): boolean {
+  hasExpiredInDowntime(name: string): boolean {
     const absentSinceMs = this.#byName.get(name)?.absentSinceMs ?? Infinity;
     return absentSinceMs + this.#context.options.reconnectTimeoutMs <= this.#startedMs;
   }

@@ -249,6 +249,24 @@ describe("a peer that expired during the downtime", () => {
     },
   );
 
+  it("is tried even among hundreds of dead peers", async () => {
+    const rack = [await start("x"), await start("y"), await start("z")];
+    const peers = [
+      ...Array.from({ length: 300 }, (_, index) => [`spot-${index}`, `198.19.0.1:${index + 1}`]),
+      ...rack.map(({ localMember: { name, endpoint } }) => [name, `${endpoint.address}:7946`]),
+    ];
+    const lines = peers.map(([name, at]) => `# failed: ${name} ${at}\n# absent: 0 ${name}\n`);
+    await network.advance(reconnectTimeoutMs + MINUTE_MS);
+    const { address } = (await start("b")).localMember.endpoint;
+    writeFileSync(join(directory, "a"), `alive: b ${address}:7946\n${lines.join("")}`);
+
+    const a = await startWithSnapshot("a");
+    await network.advance(reconnectTimeoutMs + MINUTE_MS);
+
+    expect(alive(a)).toBe("a,b,x,y,z");
+    expect(a.missingMembers).toEqual([]);
+  });
+
   it("gets no second grace period after a restart", async () => {
     const a = await restartAfterDowntime();
     await start("b", { join: "a" });
