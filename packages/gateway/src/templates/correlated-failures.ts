@@ -6,8 +6,10 @@
  * can become empty only if all its members are unresponsive, so pinging any one of them reveals it.
  */
 import { DIRECT_MEMBER_LIMIT } from "@x/serf/internal";
+import { isDrained } from "@x/serf/services";
 import type { ClusterAgent, ClusterCatalogue, ClusterMember } from "../agent/cluster-agent.ts";
 import { findUnresponsiveMembers } from "../agent/unresponsive-members.ts";
+import { memoised } from "./memoised.ts";
 import { serviceKey } from "./render-input.ts";
 
 /** The maximum number of other members that one check pings. */
@@ -45,13 +47,6 @@ function sample(
   catalogue: ClusterCatalogue,
   { peers, failed }: Readonly<Record<"peers" | "failed", readonly ClusterMember[]>>,
 ): readonly string[] {
-  const groupsOf = ({ name, tags }: ClusterMember): readonly string[] => [
-    ...catalogue.instancesOn(name).map((each) => `service ${serviceKey(each)}`),
-    ...Object.entries(tags).map(([key, value]) => `tag ${key}=${value}`),
-  ];
-  const groups = new Map<string, string[]>(failed.flatMap(groupsOf).map((key) => [key, []]));
-  for (const peer of peers) for (const key of groupsOf(peer)) groups.get(key)?.push(peer.name);
-
   const picked = new Set<string>();
   const fillFrom = (candidates: string[], size: number): void => {
     while (picked.size < Math.min(size, PINGED_MEMBER_LIMIT)) {
@@ -65,10 +60,39 @@ function sample(
     names.filter((name) => catalogue.suspects.has(name)),
     PINGED_SUSPECT_LIMIT,
   );
-  for (const group of [...groups.values()].sort((left, right) => left.length - right.length))
+  for (const group of affectedGroups(catalogue, { peers, failed }).toSorted(
+    (left, right) => left.length - right.length,
+  ))
     if (!group.some((name) => picked.has(name))) fillFrom(group, picked.size + 1);
   fillFrom(names, DIRECT_MEMBER_LIMIT);
   return [...picked];
+}
+
+/**
+ * Returns the peers of each service, service tag and tag value that has lost a member. Peers that
+ * get no traffic count only in a group without others, because templates usually omit them.
+ */
+function affectedGroups(
+  catalogue: ClusterCatalogue,
+  { peers, failed }: Readonly<Record<"peers" | "failed", readonly ClusterMember[]>>,
+): readonly string[][] {
+  const servingOf = memoised((service: string) => new Set(catalogue.service(service)?.serving));
+  function* groupsOf(member: ClusterMember): Generator<[key: string, isServing: boolean]> {
+    for (const instance of catalogue.instancesOn(member.name)) {
+      const service = serviceKey(instance);
+      for (const tag of ["", ...instance.serviceTags])
+        yield [`service ${service} ${tag}`, servingOf(service).has(instance)];
+    }
+    for (const [key, value] of Object.entries(member.tags))
+      yield [`tag ${key}=${value}`, !isDrained(member)];
+  }
+  const groups = new Map<string, Record<"serving" | "idle", string[]>>();
+  for (const member of failed)
+    for (const [key] of groupsOf(member)) groups.set(key, { serving: [], idle: [] });
+  for (const peer of peers)
+    for (const [key, isServing] of groupsOf(peer))
+      groups.get(key)?.[isServing ? "serving" : "idle"].push(peer.name);
+  return Array.from(groups.values(), ({ serving, idle }) => (serving.length > 0 ? serving : idle));
 }
 
 /** Splits the names into batches that our agent queries by unicast instead of gossip. */

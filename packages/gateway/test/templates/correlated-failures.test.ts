@@ -6,7 +6,7 @@ import {
   expectsMoreFailures,
   PINGED_MEMBER_LIMIT,
 } from "../../src/templates/correlated-failures.ts";
-import { member } from "../support/members.ts";
+import { enter, member } from "../support/members.ts";
 import { ScriptedAgent } from "../support/scripted-agent.ts";
 
 const FAILED = { status: "failed" };
@@ -21,8 +21,8 @@ async function check(
   members: readonly ClusterMember[],
   silent: readonly string[],
   suspects: readonly string[] = [],
+  agent = new ScriptedAgent(),
 ) {
-  const agent = new ScriptedAgent();
   agent.known.update({ self: "own", members, suspects }, 0);
   const batches: (readonly string[])[] = [];
   agent.query = async (query) => {
@@ -55,6 +55,31 @@ it.each([{ "service.db": "5432:passing" }, { tier: "db" }])(
     expect((await check(members, [])).waits).toBe(false);
   },
 );
+
+it.each([
+  [{ "service.db": "5432:passing" }, { "service.db": "5432:critical" }, {}],
+  [{ tier: "db" }, { tier: "db", "serf.drain": "" }, { tier: "db" }],
+])("waits for the last peer with %j, although peers with %j respond", async (tags, idle, lost) => {
+  const members = [
+    ...fleet.map(({ name }) => member(name, idle)),
+    member("db-1", { "service.db": "5433:passing", ...lost }, FAILED),
+    member("db-2", tags),
+  ];
+
+  expect((await check(members, ["db-2"])).waits).toBe(true);
+});
+
+it("waits if the last peer with a service tag is unresponsive", async () => {
+  const agent = new ScriptedAgent();
+  const web = { service: "web", port: 80, serviceTags: ["canary"] };
+  for (const peer of fleet) enter(agent.known, peer, [{ ...web, serviceTags: [] }]);
+  for (const id of ["web-1", "web-2"]) enter(agent.known, member(id), [{ ...web, id }]);
+  const members = agent.known
+    .members()
+    .map((each) => (each.name === "web-1" ? { ...each, ...FAILED } : each));
+
+  expect((await check(members, ["web-2"], [], agent)).waits).toBe(true);
+});
 
 it("waits in a partition, even if the failed member has nothing in common with the others", async () => {
   const silent = fleet.map(({ name }) => name);
