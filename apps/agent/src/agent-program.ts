@@ -175,7 +175,9 @@ class AgentProgram {
     setImmediate(() => agent.prepareEncryption());
     // Joining can be slow, so a stop must be able to interrupt it.
     const joined = await Promise.race([this.#join(node), signals.stopped]);
-    if (joined === false || joined === "SIGINT" || joined === "SIGTERM") return 1;
+    if (typeof joined === "object") return this.#reportFailedJoin(joined.error);
+    // If one seed has responded while others are still pending, there is a cluster to leave.
+    if ((joined === "SIGINT" || joined === "SIGTERM") && agent.serf.members.length <= 1) return 1;
     if (joined !== true) return this.#stop(node, joined);
     output.write("\n==> Log data will now stream in as it occurs:\n\n");
     const logGateTimer = setTimeout(() => this.#log.openGate(), LOG_GATE_DELAY_MS);
@@ -192,7 +194,7 @@ class AgentProgram {
     return this.#stop(node, await signals.stopped);
   }
 
-  async #join(node: FullNode): Promise<boolean> {
+  async #join(node: FullNode): Promise<true | { readonly error: Error }> {
     const { startJoin, replayOnJoin } = node.agent.config;
     if (startJoin.length > 0)
       this.#output.printStatus(`Joining cluster...(replay: ${replayOnJoin})`);
@@ -202,12 +204,16 @@ class AgentProgram {
         this.#output.write(`    Join completed. Synced with ${count} initial agents\n`);
       return true;
     } catch (error) {
-      this.#output.printStatus((error as Error).message, "ERR");
-      const advice = "-join makes one attempt; use -retry-join to retry until a member responds";
-      this.#log.log("INFO", "agent", advice);
-      this.#log.openGate();
-      return false;
+      return { error: error as Error };
     }
+  }
+
+  #reportFailedJoin(error: Error): number {
+    this.#output.printStatus(error.message, "ERR");
+    const advice = "-join makes one attempt; use -retry-join to retry until a member responds";
+    this.#log.log("INFO", "agent", advice);
+    this.#log.openGate();
+    return 1;
   }
 
   /**

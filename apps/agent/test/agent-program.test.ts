@@ -3,7 +3,8 @@ import { mkdtempSync, rmSync, truncateSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Agent } from "@x/agent";
-import { freePort } from "@x/test-support";
+import { connectRpc } from "@x/agent/rpc-client";
+import { freePort, until } from "@x/test-support";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import { runAgentProgram } from "../src/agent-program.ts";
 import { FakeWorld } from "./support/fake-world.ts";
@@ -176,6 +177,33 @@ describe("runAgentProgram", () => {
 
     expect(await running).toBe(1);
     expect(world.stdout).not.toContain("Log data will now stream in");
+    silent.close();
+  });
+
+  it("leaves gracefully if it is interrupted after one of its seeds has responded", async () => {
+    const silent = createServer((socket) => socket.on("error", () => {}));
+    await new Promise<void>((resolve) => silent.listen(0, "127.0.0.1", resolve));
+    const { port } = silent.address() as AddressInfo;
+    const [bind, address] = [`127.0.0.1:${await freePort()}`, `127.0.0.1:${await freePort()}`];
+    const [seedWorld, world] = [new FakeWorld(), new FakeWorld()];
+    const seed = runAgentProgram([...words, "-node=seed", `-bind=${bind}`], seedWorld);
+    await seedWorld.prints("Log data will now");
+    const joins = [`-join=${bind}`, `-join=127.0.0.1:${port}`];
+    const running = runAgentProgram(
+      [...words, "-profile=lan", `-rpc-addr=${address}`, ...joins],
+      world,
+    );
+    await world.prints("==> Joining cluster...");
+    await using client = await connectRpc({ address });
+    await until(async () => (await client.members()).length === 2);
+
+    world.send("SIGINT");
+
+    expect(await running).toBe(0);
+    await seedWorld.prints("EventMemberLeave: foo");
+    expect(world.stdout).not.toContain("-join makes one attempt");
+    seedWorld.send("SIGTERM");
+    await seed;
     silent.close();
   });
 

@@ -6,8 +6,9 @@
  */
 import { Base64Error, decodeBase64 } from "@x/serf/internal";
 import type { AgentConfig, CompleteAgentConfig } from "./agent-config.ts";
-import { settings } from "./config-keys.ts";
+import { fieldKeys, settings } from "./config-keys.ts";
 import { detectionErrors } from "./detection-timing.ts";
+import { REDACTED } from "./redacted-config.ts";
 import { PACKET_BYTES } from "./settings/network.ts";
 import type { ValueOrigins } from "./value-origin.ts";
 import { interfaceAdvice } from "./interface-advice.ts";
@@ -77,8 +78,15 @@ export function findConfigErrors(
     if (error !== undefined)
       add(field, `Invalid ${field} address: ${error}${interfaceAdvice(config[field])}`);
   }
+  for (const { field, isSecret, key } of fieldKeys) {
+    if (isSecret !== true || config[field] !== REDACTED) continue;
+    add(
+      field,
+      `Invalid ${key}: ${REDACTED} is a placeholder from 'serf config'. Use the real secret`,
+    );
+  }
   const keyError = parserError(() => decodeBase64(config.encryptKey), Base64Error);
-  if (keyError !== undefined) {
+  if (keyError !== undefined && config.encryptKey !== REDACTED) {
     add("encryptKey", `Invalid encryption key: ${keyError}. 'serf keygen' generates a valid key`);
   }
   checkChoice("profile", "Unknown", "profile");

@@ -2,6 +2,7 @@ import { describe, expect, it } from "vitest";
 import { decodeConfig } from "../../src/config/config-decode.ts";
 import { defaultAgentConfig, fieldKeys } from "../../src/config/config-keys.ts";
 import { configChanges } from "../../src/config/config-reload.ts";
+import { findConfigErrors } from "../../src/config/config-validation.ts";
 import { detectionErrors, detectionTiming } from "../../src/config/detection-timing.ts";
 import { maskSecrets } from "../../src/config/secret-args.ts";
 import { shownConfig } from "../../src/config/redacted-config.ts";
@@ -33,6 +34,16 @@ describe("shownConfig", () => {
       suspicion_mult: mult,
     });
     expect(detectionErrors({ ...defaultAgentConfig, ...decodeConfig(shown) }).size).toBe(0);
+  });
+
+  it("cannot be loaded with placeholders as its secrets", () => {
+    const shown = shownConfig({ ...defaultAgentConfig, rpcAuth: "a", encryptKey: "b" });
+    const loaded = { ...defaultAgentConfig, ...decodeConfig(shown) };
+
+    expect(findConfigErrors(loaded, { of: () => "" } as never).toSorted()).toEqual([
+      expect.stringContaining("encrypt_key: (hidden) is a placeholder"),
+      expect.stringContaining("rpc_auth: (hidden) is a placeholder"),
+    ]);
   });
 
   it("needs no restart when it is reloaded, unless the timing has changed", () => {

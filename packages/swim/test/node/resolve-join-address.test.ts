@@ -119,6 +119,25 @@ describe("resolveJoinAddress", () => {
     expect(addressesOf(targets)).toEqual(["10.9.9.9", "fd00::9"]);
   });
 
+  it("occupies only one thread of the system resolver while the server is silent", async () => {
+    await using server = await FakeDnsServer.start({ behaviour: "silent" });
+    const dnsConfigPath = join(directory, "resolv-silent");
+    await writeFile(dnsConfigPath, `nameserver 127.0.0.1:${server.endpoint.port}\n`);
+    const pending: (() => void)[] = [];
+    const systemLookup = () =>
+      new Promise<string[]>((resolve) => pending.push(() => resolve(["10.9.9.9"])));
+    const options = { defaultPort: 1, dnsConfigPath, dnsTimeoutMs: 30, systemLookup };
+
+    const lookups = ["a.test", "b.test", "c.test"].map((name) => resolveJoinAddress(name, options));
+
+    for (const _ of lookups) {
+      await until(() => pending.length > 0);
+      expect(pending).toHaveLength(1);
+      pending.pop()?.();
+    }
+    expect((await Promise.all(lookups)).flat()).toHaveLength(3);
+  });
+
   it("uses only the system resolver for a name without a dot", async () => {
     const { targets, server } = await resolveWith({ records: [A(10, 0, 0, 1)] }, "seed", {
       systemLookup: systemKnows("10.9.9.9"),

@@ -89,10 +89,12 @@ async function resolveHost(
     }
   }
   try {
-    const addresses = await unlessAborted(
-      (options.systemLookup ?? lookupHost)(host),
-      options.signal,
-    );
+    const lookUp = (): Promise<readonly string[]> => {
+      options.signal?.throwIfAborted();
+      return (options.systemLookup ?? lookupHost)(host);
+    };
+    const isLikelySlow = ["ETIMEOUT", "ECANCELLED"].includes(errorCode(errors[0]));
+    const addresses = await unlessAborted(isLikelySlow ? inTurn(lookUp) : lookUp(), options.signal);
     if (addresses.length > 0) return addresses;
   } catch (error) {
     options.signal?.throwIfAborted();
@@ -106,6 +108,18 @@ async function resolveHost(
       cause: new AggregateError(errors, "all resolvers failed"),
     },
   );
+}
+
+let lastSlowLookup: Promise<unknown> = Promise.resolve();
+
+/**
+ * Runs system lookups one at a time. Node runs only two at once, so during a DNS outage a few seeds
+ * would otherwise block every other lookup in the process, even that of `localhost`.
+ */
+function inTurn<Result>(lookUp: () => Promise<Result>): Promise<Result> {
+  const result = lastSlowLookup.then(lookUp, lookUp);
+  lastSlowLookup = result;
+  return result;
 }
 
 async function queryNameServer(
