@@ -106,7 +106,7 @@ if (options.write) await requireIdleMachine();
 const ours = ourProgram();
 const reference = referenceProgram();
 let results = earlierResults();
-const hosts = createHosts(Math.max(memberCount, SITES_HOST_COUNT));
+const hosts = createHosts(Math.max(memberCount, 2 * SITES_HOST_COUNT));
 for (let run = 1; run <= runs; run += 1) {
   for (const kind of clusters.filter((each) => each !== "consul" && each !== "tuned")) {
     const missing = chosen.filter(({ name }) => countOf(results, kind, name) < run);
@@ -143,11 +143,20 @@ async function reportRequests(): Promise<void> {
 
 async function reportDetection(): Promise<void> {
   const conditions = consul && { ...(await currentConditions(programOf("reference", 0))), consul };
-  const plan = { hosts, clusters, chosen: chosenTimed, folder: logDirectory };
-  const values = await measureDetection({
-    ...plan,
-    runs: Number(options.runs ?? DETECTION_RUNS_MIN),
-  });
+  // Faults of services and of machines get separate sites, which halves the running time.
+  const parts = ["services", "machines"].map((part, index) =>
+    measureDetection({
+      hosts: hosts.slice(index * SITES_HOST_COUNT),
+      clusters,
+      chosen: chosenTimed.filter(({ name }) => name.startsWith("service-") === (index === 0)),
+      folder: join(logDirectory, part),
+      runs: Number(options.runs ?? DETECTION_RUNS_MIN),
+    }),
+  );
+  // Let all sites shut down before an error ends the process.
+  await Promise.allSettled(parts);
+  const [ofServices, ofMachines] = await Promise.all(parts);
+  const values = { ...ofServices, ...ofMachines };
   console.log(`${serviceDetectionTable(values)}\n`);
   if (!conditions) return;
   await requireIdleMachine();

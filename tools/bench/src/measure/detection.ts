@@ -8,7 +8,12 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { BenchCluster } from "../bench-cluster.ts";
-import { type FigureName, GONE_LIMIT_MS, TUNED_CONFIG } from "../metric-definitions.ts";
+import {
+  DETECTION_RUNS_MIN,
+  type FigureName,
+  GONE_LIMIT_MS,
+  TUNED_CONFIG,
+} from "../metric-definitions.ts";
 import { temporaryFolder } from "../install-package.ts";
 import { type Measurement, type Turn, wait } from "./measurement.ts";
 
@@ -21,7 +26,7 @@ const SETTLE_MS = 3_000;
 const JITTER_MS = 1_000;
 
 export const detectionMeasurements: readonly Measurement[] = [
-  { ...detection("killed-of-6", 6, "SIGKILL"), runs: 60 },
+  detection("killed-of-6", 6, "SIGKILL"),
   detection("killed", 16, "SIGKILL"),
   detection("frozen", 16, "SIGSTOP"),
 ];
@@ -30,7 +35,7 @@ function detection(name: FigureName, memberCount: number, signal: NodeJS.Signals
   let healthy: BenchCluster | undefined;
   return {
     name,
-    runs: 30,
+    runs: DETECTION_RUNS_MIN,
     runSeconds: 11,
     isConcurrent: true,
     subjects: ["ours", "tuned", "reference"],
