@@ -88,7 +88,8 @@ function issue(directory: string, name: string, contents: Contents): Certificate
     der(TAG.integer, Buffer.of(1), randomBytes(8)),
     ECDSA_WITH_SHA256,
     distinguishedName(issuer ? commonNameOf(issuer) : name),
-    sequence(daysFromNow(days > 0 ? 0 : days - 1), daysFromNow(days)),
+    // Backdate the start, because OpenSSL reads a coarse clock that can lag behind `Date.now`.
+    sequence(daysFromNow(days > 0 ? -0.001 : days - 1), daysFromNow(days)),
     distinguishedName(name),
     publicKey,
     der(TAG.extensions, sequence(extension)),
