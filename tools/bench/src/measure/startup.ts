@@ -12,6 +12,7 @@ const subjects = ["ours", "reference", "one-file", "node"] as const;
  * does not compete with the command for CPU.
  */
 const BEFORE_COMMAND_MS = 300;
+const CACHE_SAVED_MS = 1_500;
 /** Idle time before the agent's memory is measured. */
 const IDLE_MS = 5_000;
 
@@ -20,14 +21,17 @@ export const start: Measurement = {
   runs: 15,
   runSeconds: subjects.length * (0.25 + BEFORE_COMMAND_MS / 1_000),
   subjects,
-  measure: (turn) =>
-    withAgent(turn, async (agent, readyMs) => {
+  async measure(turn) {
+    // The timed agents are killed too soon to save a code cache, so let one agent run for longer.
+    if (turn.run === 0) await withAgent(turn, () => wait(CACHE_SAVED_MS).then(() => ({})));
+    return withAgent(turn, async (agent, readyMs) => {
       await wait(BEFORE_COMMAND_MS);
       const startMs = performance.now();
       const { exitCode, stderr } = await agent.command(turn.program, ["members"]);
       if (exitCode !== 0) throw new Error(`serf members failed: ${stderr}`);
       return { start: [readyMs], command: [performance.now() - startMs] };
-    }),
+    });
+  },
 };
 
 export const memory: Measurement = {

@@ -1,5 +1,6 @@
 /** The work that is measured in a large cluster. `docs/bench/gateway.md` describes the method. */
-import { Resolver } from "node:dns/promises";
+import { createSocket } from "node:dgram";
+import { once } from "node:events";
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
@@ -31,9 +32,13 @@ export async function untilQuiet(pid: number): Promise<void> {
 async function dns(subject: Subject): Promise<Samples> {
   const { discovery, pid } = subject;
   if (discovery === undefined) return {};
-  const resolver = new Resolver({ timeout: 20_000, tries: 1 });
-  resolver.setServers([discovery.dns]);
-  const query = (service: string) => resolver.resolveSrv(`${service}.service.serf`);
+  // Node's resolver would retry a truncated answer over TCP.
+  await using socket = createSocket("udp4");
+  const query = async (service: string): Promise<void> => {
+    socket.send(srvQuery(service), Number(discovery.dns.split(":")[1]), "127.0.0.1");
+    const [response] = (await once(socket, "message")) as [Buffer];
+    if (response.readUInt16BE(6) === 0) throw new Error(`no SRV records for ${service}`);
+  };
   return {
     [`DNS answer, ${INSTANCE_COUNT} instances (CPU ms)`]: await cpuPerCall(pid, () => query("web")),
     "DNS answer, a service on every member (CPU ms)": await cpuPerCall(pid, () => query("node")),
@@ -46,6 +51,13 @@ async function dns(subject: Subject): Promise<Samples> {
       },
     ),
   };
+}
+
+/** Encodes a query with one question, of type SRV and class IN. Source: RFC 1035 §4.1. */
+function srvQuery(service: string): Buffer {
+  const labels = [service, "service", "serf", ""];
+  const name = labels.flatMap((label) => [label.length, ...Buffer.from(label)]);
+  return Buffer.of(0, 1, 0, 0, 0, 1, 0, 0, 0, 0, 0, 0, ...name, 0, 33, 0, 1);
 }
 
 async function render(subject: Subject, round: number): Promise<Samples> {
