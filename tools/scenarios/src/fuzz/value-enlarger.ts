@@ -43,7 +43,7 @@ export function largeCount(max: number, random: SeededRandom): number {
   return 2 ** Math.max(0, Math.floor(Math.log2(max)) - random.below(8));
 }
 
-/** Repeats a syntactic unit of a text. The copies are sometimes numbered to make them distinct. */
+/** Repeats a fragment of a string. The copies are sometimes numbered to make them distinct. */
 export function enlargeText(bytes: Uint8Array, random: SeededRandom): Uint8Array {
   const text = Buffer.from(bytes).toString("latin1");
   const matches = [...text.matchAll(random.pick(TEXT_UNITS))];

@@ -8,9 +8,10 @@ import {
   signed,
   signed64,
   unsigned64,
+  zeroValue,
 } from "@x/swim/wire/internal";
 import { REQUEST_LIST_LIMIT } from "./frame-codec.ts";
-import { bin, decodeValue, nullable, str, textMap } from "./rpc-values.ts";
+import { bin, nullable, str, textMap } from "./rpc-values.ts";
 
 /** Maps each schema type name to its TypeScript type. */
 interface Types {
@@ -175,10 +176,8 @@ export function codecOf(
   if (body === null) return null;
   const codec: Format<object> = recordOf({ ...body, ...optional }, types);
   if (optional === undefined) return codec;
-  const emptyMap = Uint8Array.of(0x80);
   return {
     read: (reader) => codec.read(reader),
-    write: (writer, value) =>
-      codec.write(writer, Object.assign(decodeValue(codec, emptyMap), value)),
+    write: (writer, value) => codec.write(writer, Object.assign(zeroValue(codec), value)),
   };
 }
