@@ -30,7 +30,7 @@ const excludedKinds = ["long", "nightly"].filter((kind) => {
  */
 const ownProcess = [
   "apps/**",
-  "tools/{bench,faults,interop,mutation,run,site,tidy}/**",
+  "tools/{bench,faults,interop,run,site,tidy}/**",
   "packages/*/test/node/**",
   "packages/agent/test/log/syslog-socket.test.ts",
   // This test inspects the process-wide buffer pool, which other tests would fill.
@@ -39,7 +39,7 @@ const ownProcess = [
 
 /**
  * Test files that are excluded on Windows. They rely on POSIX shells, signals, file modes, links,
- * Unix sockets, paths or errors. `npm run test:windows` covers some of the same features.
+ * Unix sockets, paths or errors. `npx vitest run windows.nightly` covers some of the same features.
  */
 const needsPosix = [
   "apps/agent/test/lifecycle/**",

@@ -1,4 +1,4 @@
-# Tests the container image with Compose, and runs the commands of docs/kubernetes.md with real pods.
+# Tests the container image with Compose, and runs the commands of docs/operations/containers.md with real pods.
 name: Kubernetes
 
 on:
@@ -28,7 +28,7 @@ jobs:
       - run: docker build --file packaging/container/Containerfile --tag serf dist
       - run: packaging/container/test-compose.sh docker compose
       - name: Build the example image with the manual's commands
-        run: bash -euc "$(sed -n '/^npm run pack:packages/,/^docker build/p' docs/kubernetes.md)"
+        run: bash -euc "$(sed -n '/^npm run pack:packages/,/^docker build/p' docs/operations/containers.md)"
       - run: kind create cluster --kubeconfig "$RUNNER_TEMP/kubeconfig" --wait 5m
       - run: kind load docker-image serf serf-example
       - run: SERF_TEST_KUBECONFIG="$RUNNER_TEMP/kubeconfig" npx vitest run kubernetes.nightly

@@ -64,7 +64,7 @@ jobs:
           - what: memory and descriptor leaks in real processes
             run: TEST_BUILT=1 npx vitest run soak.nightly
           - what: all CLI and interoperability tests with the standalone binary
-            run: .ci/run npm run test:executable
+            run: .ci/run node tools/run/test-executable.mjs
           - what: memory and descriptor leaks in the standalone binary
             run: npm run build:executable && SERF_OURS="$PWD/dist/serf" TEST_BUILT=1 npx vitest run soak.nightly
           - what: storms among 2,000 members
@@ -82,11 +82,9 @@ jobs:
           - what: release dry run
             run: npm run release:rehearse
           - what: Node for Windows under Wine
-            run: apt-get update -qq && apt-get install -y -qq --no-install-recommends wine64 wine && npm run test:windows
+            run: apt-get update -qq && apt-get install -y -qq --no-install-recommends wine64 wine && npx vitest run windows.nightly
           - what: npm start and npm test on a minimal host
             run: apt-get update -qq && apt-get install -y -qq iproute2 && npx vitest run quick-start.nightly
-          - what: mutation testing
-            run: npm run mutate -- vivaldi gossip-broadcast
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:

@@ -3,7 +3,7 @@
 #
 # Each package must list this workflow as its trusted publisher on npm, so no token is stored.
 # Publish a new package manually the first time, and use `npm run release:rehearse` for a dry run.
-# See docs/releasing.md.
+# See docs/internals/releasing.md.
 name: Release
 
 on:

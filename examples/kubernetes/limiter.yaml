@@ -1,4 +1,4 @@
-# An application that embeds the library. docs/kubernetes.md explains how to create the image and the Secret.
+# An application that embeds the library. docs/operations/containers.md explains how to create the image and the Secret.
 apiVersion: v1
 kind: Service
 metadata:

@@ -1,4 +1,4 @@
-# A Serf cluster of three pods. docs/kubernetes.md explains how to create the image and the secret "serf".
+# A Serf cluster of three pods. docs/operations/containers.md explains how to create the image and the secret "serf".
 apiVersion: v1
 kind: ConfigMap
 metadata:

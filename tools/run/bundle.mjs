@@ -1,6 +1,6 @@
 /**
  * `node tools/run/bundle.mjs PROGRAM`: bundles `serf` or `serf-agent` with esbuild into the app's
- * `dist/bundle` directory. See docs/decisions/0002-two-bundles.md for the rationale.
+ * `dist/bundle` directory. See docs/internals/decisions/0002-two-bundles.md for the rationale.
  *
  * This script also runs on users' machines after an installation from the git URL. It must
  * therefore work without development dependencies or earlier build output.

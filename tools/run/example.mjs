@@ -10,7 +10,7 @@ const file = [".ts", ".mjs"]
   .find((path) => example !== "" && existsSync(path));
 if (file === undefined) {
   fail(
-    "Specify an example as package/name, such as swim/three-members: see docs/library.md#more-examples.",
+    "Specify an example as package/name, such as swim/three-members: see docs/guides/libraries.md#more-examples.",
   );
 }
 await prepare();

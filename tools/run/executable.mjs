@@ -4,7 +4,7 @@
  * `bun build --compile` combines the bundles, their bytecode and the Bun runtime. Set `BUN` to
  * compile with a different Bun executable.
  *
- * See docs/decisions/0003-standalone-binary.md for the rationale.
+ * See docs/internals/decisions/0003-standalone-binary.md for the rationale.
  */
 import { mkdirSync, statSync, writeFileSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";

@@ -1,5 +1,5 @@
 /**
- * Runs the examples from docs/library.md in a project that has installed the packed libraries. Each
+ * Runs the examples from docs/guides/libraries.md in a project that has installed the packed libraries. Each
  * check throws if its example does not behave as documented.
  */
 import { freePort, until } from "@x/test-support";
@@ -146,9 +146,9 @@ export async function runUsersTest(project) {
   assert.equal(JSON.parse(stdout).numPassedTests, 1);
 }
 
-/** Runs `death.test.mjs` under Jest, configured as in docs/library.md. Jest must be installed. */
+/** Runs `death.test.mjs` under Jest, configured as in docs/guides/libraries.md. Jest must be installed. */
 export async function runUsersTestInJest(project) {
-  const page = readFileSync(join(root, "docs", "library.md"), "utf8");
+  const page = readFileSync(join(root, "docs/guides/libraries.md"), "utf8");
   const lines = JSON.parse(/```json\n([^]*?)```/.exec(page)[1]);
   const manifest = JSON.parse(readFileSync(join(project, "package.json"), "utf8"));
   writeFileSync(join(project, "package.json"), JSON.stringify({ ...manifest, ...lines }));

@@ -57,7 +57,7 @@ function publish(directory, mayCreate) {
   if (unknown.length > 0 && !mayCreate) {
     const names = unknown.map(({ name }) => name).join(", ");
     console.error(
-      `Not found in the registry: ${names}. Publish the first version manually: see docs/releasing.md`,
+      `Not found in the registry: ${names}. Publish the first version manually: see docs/internals/releasing.md`,
     );
     return 1;
   }

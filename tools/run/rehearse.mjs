@@ -39,7 +39,7 @@ try {
   step("Set the next version", clone, npm("run", "release:version"));
   const { version } = manifestOf("apps/cli", clone);
   step(`Pack ${version}`, clone, npm("run", "pack:packages", "--", "--for-registry"));
-  step("Test what depends on the version", clone, npm("run", "unit", "--", ...tests), {
+  step("Test what depends on the version", clone, npm("exec", "vitest", "run", ...tests), {
     ...process.env,
     // Clear `CI`, because Vitest would otherwise run the long tests too.
     CI: "",

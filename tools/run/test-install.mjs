@@ -2,7 +2,7 @@
  * `npm run test:install`: packs and lints the packages, then tests each installation method. It
  * installs every library into an empty project, installs the CLI globally, and installs from the
  * git URL with npx, npm and pnpm. It also installs the libraries with npm, pnpm, Yarn and Bun, and
- * runs the examples from docs/library.md on Node, Bun and Deno.
+ * runs the examples from docs/guides/libraries.md on Node, Bun and Deno.
  *
  * It uses the current Node version and takes several minutes, mostly spent in npm.
  */
@@ -142,7 +142,7 @@ async function tryRuntimes(project) {
   await runPrograms("Deno", programChecks(project, [program("deno"), "run", "--allow-all"]));
 }
 
-/** Installs the libraries from a clone, following docs/install.md. */
+/** Installs the libraries from a clone, following docs/installation.md. */
 function librariesFromGit() {
   const clone = join(tempDirectory, "clone");
   const vendor = join(tempDirectory, "vendor");

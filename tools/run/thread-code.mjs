@@ -1,7 +1,7 @@
 /**
  * `node tools/run/thread-code.mjs PACKAGE`: bundles the worker thread's code into a module that
  * exports it as a string. Run this after `tsc`. See
- * docs/decisions/0009-thread-and-typed-payloads.md for the rationale.
+ * docs/internals/decisions/0009-thread-and-typed-payloads.md for the rationale.
  */
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";

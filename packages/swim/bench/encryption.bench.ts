@@ -2,7 +2,7 @@
  * Benchmarks the encryption of a full 1400-byte packet and of a ping.
  *
  * For comparison, memberlist takes 1.05 µs (950,000 per second) for 1400 bytes on a two-core VM.
- * See docs/decisions/0004-packet-encryption.md for the alternatives on Node and why they were
+ * See docs/internals/decisions/0004-packet-encryption.md for the alternatives on Node and why they were
  * rejected.
  */
 import { createCipheriv, createSecretKey, randomFillSync, webcrypto } from "node:crypto";
@@ -44,7 +44,7 @@ for (const size of [60, 1400]) {
 
 /**
  * Benchmarks the cost of creating a cipher object, and the alternative designs that
- * docs/decisions/0004-packet-encryption.md rejects.
+ * docs/internals/decisions/0004-packet-encryption.md rejects.
  */
 describe("AES-256, 1400 bytes, alternative approaches", () => {
   const part = new Uint8Array(1400).fill(8);

@@ -1,5 +1,5 @@
 // Package library benchmarks Debian's builds of HashiCorp's Go libraries, for the comparison in
-// docs/bench/libraries.md:
+// docs/internals/benchmarks/libraries.md:
 //
 //	apt install golang-go golang-github-hashicorp-serf-dev
 //	GO111MODULE=off GOPATH=/usr/share/gocode go test -bench=. ./tools/bench/go

@@ -1,11 +1,11 @@
 /**
- * `npm run bench:catalogue`: measures one agent among thousands of emulated members, beside
- * HashiCorp Serf and Consul, and updates `docs/bench/gateway.md`.
+ * `npm run bench catalogue`: measures one agent among thousands of emulated members, beside
+ * HashiCorp Serf and Consul, and updates `docs/internals/benchmarks/gateway.md`.
  *
  * With either option, the results are only printed:
  *
- *     npm run bench:catalogue -- --members 5000    # one cluster size
- *     npm run bench:catalogue -- --against COMMIT  # beside an earlier commit, instead of the peers
+ *     npm run bench catalogue -- --members 5000    # one cluster size
+ *     npm run bench catalogue -- --against COMMIT  # beside an earlier commit, instead of the peers
  */
 import { parseArgs } from "node:util";
 import { condaProgram } from "../../interop/src/conda-programs.ts";
@@ -61,7 +61,7 @@ if (conditions !== undefined) {
   const source = conditionsText({ ...conditions, consul: consulVersion() });
   const catalogue = [results, source, await registrationText(ours)].join("\n\n");
   await requireIdleMachine();
-  await writeBlocks("docs/bench/gateway.md", { catalogue });
+  await writeBlocks("docs/internals/benchmarks/gateway.md", { catalogue });
 }
 
 async function measure(memberCount: number): Promise<void> {

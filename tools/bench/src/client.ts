@@ -1,4 +1,4 @@
-/** `npm run bench:client`: benchmarks `serviceClient`, and writes the tables of `docs/bench/client.md`. */
+/** `npm run bench client`: benchmarks `serviceClient`, and writes the tables of `docs/internals/benchmarks/client.md`. */
 import { type CallRecord, FAULTS, runFault } from "./client/failover.ts";
 import { throughputRatios } from "./client/throughput.ts";
 import { machine, formatNumber, table, today, writeBlocks } from "./update-docs.ts";
@@ -39,5 +39,5 @@ for (const [name, measure] of Object.entries({ throughput, failover })) {
   await requireIdleMachine();
   const block = `${table(await measure())}\n\nMeasured on ${today()} on ${machine()}.`;
   console.log(block);
-  await writeBlocks("docs/bench/client.md", { [name]: block });
+  await writeBlocks("docs/internals/benchmarks/client.md", { [name]: block });
 }

@@ -1,6 +1,6 @@
 /**
- * `npm run bench:gateway`: compares an installed agent's HTTP throughput with RPC and its DNS
- * throughput with dnsmasq, and updates `docs/bench/gateway.md`.
+ * `npm run bench gateway`: compares an installed agent's HTTP throughput with RPC and its DNS
+ * throughput with dnsmasq, and updates `docs/internals/benchmarks/gateway.md`.
  *
  * Needs Debian's `dnsperf` and `dnsmasq-base`.
  */
@@ -51,9 +51,9 @@ try {
 
 An idle agent needs ${moreMib.toFixed(0)} MiB more memory with HTTP and DNS than [without them](cluster.md#startup-time-and-memory).
 
-\`npm run bench:gateway\` measured this on ${today()} on ${machine()}, using the npm package over loopback. Results are medians of ${ROUND_COUNT} alternating rounds. \`dnsperf\` queries a single A record. HTTP and RPC each use ${CLIENT_COUNT} connections, with one request in flight per connection.`;
+\`npm run bench gateway\` measured this on ${today()} on ${machine()}, using the npm package over loopback. Results are medians of ${ROUND_COUNT} alternating rounds. \`dnsperf\` queries a single A record. HTTP and RPC each use ${CLIENT_COUNT} connections, with one request in flight per connection.`;
   console.log(gateway);
-  await writeBlocks("docs/bench/gateway.md", { gateway });
+  await writeBlocks("docs/internals/benchmarks/gateway.md", { gateway });
 } finally {
   await agent.kill();
 }

@@ -1,6 +1,6 @@
 /**
- * `npm run bench:libraries`: alternates between our microbenchmarks and their equivalents for
- * HashiCorp's Go libraries, and updates `docs/bench/libraries.md`.
+ * `npm run bench libraries`: alternates between our microbenchmarks and their equivalents for
+ * HashiCorp's Go libraries, and updates `docs/internals/benchmarks/libraries.md`.
  *
  * The Go benchmarks need `golang-go` and `golang-github-hashicorp-serf-dev` from Debian.
  */
@@ -145,4 +145,4 @@ const rows = comparisons.map((comparison) => {
 const head = ["Operation", "This project (µs)", "HashiCorp's Go library (µs)", "Ratio"];
 const libraries = `${table([head, ...rows])}\n\nMeasured on ${today()} on ${machine()}, ${goVersion}. Results are medians of ${ROUND_COUNT} alternating rounds.`;
 console.log(libraries);
-await writeBlocks("docs/bench/libraries.md", { libraries });
+await writeBlocks("docs/internals/benchmarks/libraries.md", { libraries });

@@ -1,13 +1,13 @@
 /**
- * `npm run bench:cluster`: compares our installed CLI with HashiCorp Serf in interleaved runs. It
- * saves `docs/bench/cluster.json` after each measurement, and updates the docs at the end.
+ * `npm run bench cluster`: compares our installed CLI with HashiCorp Serf in interleaved runs. It
+ * saves `docs/internals/benchmarks/cluster.json` after each measurement, and updates the docs at the end.
  *
- *     npm run bench:cluster -- restart leave   # reruns these measurements, keeps other results
- *     npm run bench:cluster -- --report        # only regenerates the docs from saved results
- *     npm run bench:cluster -- --short         # quick trial run: prints tables, saves nothing
+ *     npm run bench cluster -- restart leave   # reruns these measurements, keeps other results
+ *     npm run bench cluster -- --report        # only regenerates the docs from saved results
+ *     npm run bench cluster -- --short         # quick trial run: prints tables, saves nothing
  *
- * `npm run bench:detection` does the same for failure detection, and saves
- * `docs/bench/detection.json`.
+ * `npm run bench detection` does the same for failure detection, and saves
+ * `docs/internals/benchmarks/detection.json`.
  */
 import { spawnSync } from "node:child_process";
 import { fileURLToPath } from "node:url";
@@ -51,7 +51,7 @@ for (const signal of ["SIGINT", "SIGTERM"]) process.once(signal, () => process.e
 const results = options.report === true ? readResults(suite) : await measureAll();
 if (isShort) {
   const pages = pagesOf({ ...readAllResults(), [suite]: results });
-  console.log(Object.values(pages["docs/bench/cluster.md"] ?? {}).join("\n\n"));
+  console.log(Object.values(pages["docs/internals/benchmarks/cluster.md"] ?? {}).join("\n\n"));
 } else await writePages();
 
 /** Runs the selected measurements. A failure sets the exit code but does not stop the suite. */
@@ -82,7 +82,7 @@ async function measureAll(): Promise<Results> {
       failed.push(name);
     }
   }
-  if (failed.length > 0) warn(`To try again: npm run bench:${suite} -- ${failed.join(" ")}`);
+  if (failed.length > 0) warn(`To try again: npm run bench ${suite} -- ${failed.join(" ")}`);
   return all;
 }
 

@@ -1,4 +1,4 @@
-/** The measurements of `npm run bench:cluster`, in the order in which they run. */
+/** The measurements of `npm run bench cluster`, in the order in which they run. */
 import { join } from "./measure/join.ts";
 import { leave } from "./measure/leave.ts";
 import type { Measurement } from "./measure/measurement.ts";

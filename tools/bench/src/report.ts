@@ -45,7 +45,7 @@ export interface Verdict {
 /** Regenerates the chart and the generated blocks of all pages from the saved results. */
 export async function writePages(): Promise<void> {
   const all = readAllResults();
-  writeFileSync(join(root, "docs/bench/latency.svg"), latencyPlot(all));
+  writeFileSync(join(root, "docs/internals/benchmarks/latency.svg"), latencyPlot(all));
   for (const [path, blocks] of Object.entries(pagesOf(all))) {
     await writeBlocks(path, blocks);
     console.log(`Wrote ${path}.`);
@@ -56,7 +56,7 @@ export async function writePages(): Promise<void> {
 export function pagesOf(all: AllResults): Readonly<Record<string, Blocks>> {
   const values = valuesOf(all);
   return {
-    "docs/bench/cluster.md": {
+    "docs/internals/benchmarks/cluster.md": {
       setup: conditionsText(all.cluster),
       summary: summary(values),
       dissemination: comparison(values, "dissemination"),
@@ -65,7 +65,7 @@ export function pagesOf(all: AllResults): Readonly<Record<string, Blocks>> {
       cost: comparison(values, "cost"),
       start: startTable(values),
     },
-    "docs/bench/fault-injection.md": {
+    "docs/internals/benchmarks/fault-injection.md": {
       detection: `${serviceDetectionTable(values)}\n\n${detectionSetup(all["fault-injection"])}`,
     },
     "README.md": { headline: headlineTable(all) },
@@ -178,8 +178,8 @@ function headlineTable(all: AllResults): string {
     `Results are medians, measured on one machine (${cluster.machine}). Parentheses show the minimum and maximum over at least ` +
     `${Math.min(runCount(detection), runCount(faults))} runs. Settings are the defaults except in the tuned rows, ` +
     "and health checks run every second. Consul ran with one server; with three, it would survive the loss of one. " +
-    "The [cluster benchmark](docs/bench/cluster.md) and the " +
-    "[fault-injection benchmark](docs/bench/fault-injection.md) give the methods, conditions and full results."
+    "The [cluster benchmark](docs/internals/benchmarks/cluster.md) and the " +
+    "[fault-injection benchmark](docs/internals/benchmarks/fault-injection.md) give the methods, conditions and full results."
   );
 }
 

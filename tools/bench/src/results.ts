@@ -1,4 +1,4 @@
-/** Reads and writes the saved benchmark results in `docs/bench`. */
+/** Reads and writes the saved benchmark results in `docs/internals/benchmarks`. */
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { FigureName } from "./metric-definitions.ts";
@@ -16,7 +16,7 @@ import { root } from "./update-docs.ts";
  */
 export type Subject = "ours" | "tuned" | "one-file" | "reference" | "consul" | "node";
 
-/** A group of measurements that run together. Each suite has a JSON file in `docs/bench`. */
+/** A group of measurements that run together. Each suite has a JSON file in `docs/internals/benchmarks`. */
 export type Suite = "cluster" | "detection" | "fault-injection";
 
 export type AllResults = Readonly<Record<Suite, Results>>;
@@ -55,7 +55,7 @@ export function readAllResults(): AllResults {
 }
 
 function fileOf(suite: Suite): string {
-  return join(root, `docs/bench/${suite}.json`);
+  return join(root, `docs/internals/benchmarks/${suite}.json`);
 }
 
 /** Saves the results as JSON, with each array of samples on one line. */

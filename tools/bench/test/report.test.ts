@@ -12,19 +12,19 @@ const read = (path: string): string => readFileSync(join(root, path), "utf8");
 function blocksOf(values: Values) {
   const results = { ...saved.cluster, values };
   const all = { cluster: results, detection: results, "fault-injection": results };
-  return pagesOf(all)["docs/bench/cluster.md"] ?? {};
+  return pagesOf(all)["docs/internals/benchmarks/cluster.md"] ?? {};
 }
 
 describe("the benchmark documentation", () => {
   it.each(Object.entries(pagesOf(saved)))(
-    "has the saved results in %s (npm run bench:cluster -- --report)",
+    "has the saved results in %s (npm run bench cluster -- --report)",
     async (path, blocks) => {
       expect(read(path)).toBe(await filledPage(path, blocks));
     },
   );
 
   it("has the plot of the saved results", () => {
-    expect(read("docs/bench/latency.svg")).toBe(latencyPlot(saved));
+    expect(read("docs/internals/benchmarks/latency.svg")).toBe(latencyPlot(saved));
   });
 
   it("has results that support the claim of lower event latency", () => {

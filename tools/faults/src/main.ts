@@ -1,5 +1,5 @@
 /**
- * `npm run faults`: fault injection benchmarks with real processes in network namespaces.
+ * `npm run bench faults`: fault injection benchmarks with real processes in network namespaces.
  *
  * `--table members`: injects the same faults into our agents, HashiCorp Serf and a mixed cluster.
  * `--results FILE` saves the results and skips measurements that the file already contains, so an
@@ -12,11 +12,11 @@
  * `--table detection`: measures how long the same products take to detect a fault, over 20 runs by
  * default.
  *
- * `--write` puts the `services` and `detection` tables into docs/bench/fault-injection.md. It also
- * saves the detection times in docs/bench/fault-injection.json, and updates the README's table.
+ * `--write` puts the `services` and `detection` tables into docs/internals/benchmarks/fault-injection.md. It also
+ * saves the detection times in docs/internals/benchmarks/fault-injection.json, and updates the README's table.
  *
- *     npm run faults -- --members 24 --only killed,loss-20 --clusters ours,mixed --seed 7
- *     npm run faults -- --table services --only service-killed,drain --clusters ours,consul --runs 3
+ *     npm run bench faults -- --members 24 --only killed,loss-20 --clusters ours,mixed --seed 7
+ *     npm run bench faults -- --table services --only service-killed,drain --clusters ours,consul --runs 3
  */
 import { execFileSync, spawnSync } from "node:child_process";
 import { mkdirSync, mkdtempSync } from "node:fs";
@@ -138,7 +138,7 @@ async function reportRequests(): Promise<void> {
     .map(({ title }) => title);
   const source = `Measured on ${today()} against Consul ${consul}, on ${results.machine}.`;
   const requests = [...requestTable(outcomes, untimed), "", source].join("\n");
-  await writeBlocks("docs/bench/fault-injection.md", { requests });
+  await writeBlocks("docs/internals/benchmarks/fault-injection.md", { requests });
 }
 
 async function reportDetection(): Promise<void> {

@@ -1,4 +1,4 @@
-/** Runs shell commands, including those in docs/kubernetes.md, against a real Kubernetes cluster. */
+/** Runs shell commands, including those in docs/operations/containers.md, against a real Kubernetes cluster. */
 import { execFile, spawn } from "node:child_process";
 import { randomUUID } from "node:crypto";
 import { once } from "node:events";
@@ -15,7 +15,7 @@ const SCRIPT_TIMEOUT_S = 400;
 
 /** Returns the first shell block in a section of the manual. */
 export function manualCommands(heading: string): string {
-  const sections = readFileSync(join(root, "docs/kubernetes.md"), "utf8").split("\n## ");
+  const sections = readFileSync(join(root, "docs/operations/containers.md"), "utf8").split("\n## ");
   const section = sections.find((text) => text.startsWith(`${heading}\n`));
   const commands = /```sh\n(.*?)```/s.exec(section ?? "")?.[1];
   if (commands === undefined) throw new Error(`the manual has no commands under "${heading}"`);

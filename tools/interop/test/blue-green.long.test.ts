@@ -1,4 +1,4 @@
-/** Runs the blue-green deployment from `docs/services.md`, with and without injected faults. */
+/** Runs the blue-green deployment from `docs/guides/services.md`, with and without injected faults. */
 import { mkdirSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { until } from "@x/test-support";
@@ -8,7 +8,9 @@ import { ourProgram } from "../src/programs.ts";
 import { commandsOf, root } from "../src/recipe-cluster.ts";
 
 const BALANCER = "ip-10-77-0-2.eu-west-1.compute.internal";
-const EXAMPLE = (commandsOf("docs/services.md").find((block) => block.includes("green.json")) ?? "")
+const EXAMPLE = (
+  commandsOf("docs/guides/services.md").find((block) => block.includes("green.json")) ?? ""
+)
   .replace("lb-1", BALANCER)
   .replace("lb-2", "web");
 const SERVER = `for (const port of process.argv.slice(1))

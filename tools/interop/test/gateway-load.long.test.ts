@@ -13,7 +13,7 @@ const streamCount = 200;
 const eventCount = 2_000;
 const requestCount = 10_000;
 const clientCount = 16;
-/** The memory growth limit documented in `docs/limits.md`. */
+/** The memory growth limit documented in `docs/reference/limits.md`. */
 const memoryBoundMib = 96;
 
 const group = new AgentGroup();

@@ -1,4 +1,4 @@
-/** Runs the key rotation procedure from `docs/encryption.md`, including its failure cases. */
+/** Runs the key rotation procedure from `docs/operations/security.md`, including its failure cases. */
 import { execFile } from "node:child_process";
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -16,7 +16,8 @@ const group = new AgentGroup();
 const OLD = Buffer.alloc(32, 7).toString("base64");
 const NEW = Buffer.alloc(32, 8).toString("base64");
 const WEB = "ip-10-0-1-185.eu-west-1.compute.internal";
-const STEPS = commandsOf("docs/encryption.md").find((block) => block.includes("-install")) ?? "";
+const STEPS =
+  commandsOf("docs/operations/security.md").find((block) => block.includes("-install")) ?? "";
 
 mkdirSync(join(directory, "bin"));
 symlinkSync(join(root, "serf"), join(directory, "bin/serf"));

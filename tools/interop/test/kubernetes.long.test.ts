@@ -6,7 +6,7 @@ import { describe, it } from "vitest";
 import { KubernetesCluster, type MemberPlan, type PodMember } from "../src/kubernetes-cluster.ts";
 import { canRunPods, PodNetwork } from "../src/pod-network.ts";
 
-/** The convergence time guaranteed in docs/kubernetes.md. */
+/** The convergence time guaranteed in docs/operations/containers.md. */
 const AGREE_WITHIN_MS = 15_000;
 
 const canRun = await canRunPods();

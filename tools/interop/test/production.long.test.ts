@@ -1,5 +1,5 @@
 /**
- * Runs the commands of `docs/production.md` with a real HAProxy on two simulated machines (pods),
+ * Runs the commands of `docs/operations/production.md` with a real HAProxy on two simulated machines (pods),
  * each of which has its own `/etc`.
  */
 import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
@@ -10,8 +10,9 @@ import { canRunPods, type Pod, PodNetwork } from "../src/pod-network.ts";
 import { programOnPath } from "../src/programs.ts";
 import { commandsOf, recipes, root } from "../src/recipe-cluster.ts";
 
-const [SECRETS = "", EVERY = "", WEB = "", , BALANCER = "", CHECK = ""] =
-  commandsOf("docs/production.md");
+const [SECRETS = "", EVERY = "", WEB = "", , BALANCER = "", CHECK = ""] = commandsOf(
+  "docs/operations/production.md",
+);
 const WEB_NAME = "ip-10-77-0-3.eu-west-1.compute.internal";
 const SERVER = `require("node:http").createServer((_, answer) => answer.end("hello")).listen(8080)`;
 const OLD_FILE = "defaults\n  mode http\nfrontend old\n  bind :8080\n";

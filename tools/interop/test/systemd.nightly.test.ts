@@ -1,5 +1,5 @@
 /**
- * Runs the commands of `docs/production.md` on two load balancers and two web servers, which boot
+ * Runs the commands of `docs/operations/production.md` on two load balancers and two web servers, which boot
  * systemd and install the Debian package. All tests share these four machines, so each test must
  * leave them healthy.
  *
@@ -37,9 +37,9 @@ let network: PodNetwork;
 let lb1: Container, lb2: Container, web1: Container, web2: Container;
 const machines: Container[] = [];
 
-/** Returns the code block of `docs/production.md` that contains `text`. */
+/** Returns the code block of `docs/operations/production.md` that contains `text`. */
 function manual(text: string): string {
-  const block = commandsOf("docs/production.md").find((each) => each.includes(text));
+  const block = commandsOf("docs/operations/production.md").find((each) => each.includes(text));
   if (block === undefined) throw new Error(`no code block in the manual contains '${text}'`);
   return block;
 }

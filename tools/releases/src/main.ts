@@ -1,5 +1,5 @@
 /**
- * `npm run record:release NAME [CHECKOUT]`: records the public API of a release. Only declarations
+ * `pnpm -F @x/releases record NAME [CHECKOUT]`: records the public API of a release. Only declarations
  * that are new or have changed since the previous release are written.
  */
 import { writeFileSync } from "node:fs";
@@ -9,7 +9,7 @@ import { readReleases, recordFolder } from "./release-record.ts";
 
 const [name, checkout = "."] = process.argv.slice(2);
 if (name === undefined) {
-  console.error("Usage: npm run record:release NAME [CHECKOUT]");
+  console.error("Usage: pnpm -F @x/releases record NAME [CHECKOUT]");
   process.exit(1);
 }
 

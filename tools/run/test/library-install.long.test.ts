@@ -8,11 +8,11 @@ import { describe, expect, it } from "vitest";
 const root = fileURLToPath(new URL("../../../", import.meta.url));
 const directory = join(root, "examples", "node-program");
 
-describe("the examples in docs/library.md", () => {
+describe("the examples in docs/guides/libraries.md", () => {
   const programs = readdirSync(directory).filter((name) => !name.startsWith("."));
 
   it("include or link to every file in examples/node-program", () => {
-    const page = readFileSync(join(root, "docs", "library.md"), "utf8");
+    const page = readFileSync(join(root, "docs/guides/libraries.md"), "utf8");
     const shown = [...page.matchAll(/```[jt]s\n([^]*?)```/g)].map(([, code]) => code);
     const unlinked = programs.filter((name) => !page.includes(`/node-program/${name})`));
 

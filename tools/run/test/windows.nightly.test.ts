@@ -1,5 +1,5 @@
 /**
- * `npm run test:windows`: runs the packed CLI and libraries on the Windows build of Node under
+ * `npx vitest run windows.nightly`: runs the packed CLI and libraries on the Windows build of Node under
  * Wine. This exercises our Windows code paths, but real Windows may behave differently.
  */
 import { execFileSync } from "node:child_process";

@@ -1,6 +1,6 @@
 /**
  * `npm run sim tuning`: simulates failure detection at several probe intervals, and prints the
- * results table for `docs/tuning.md`. That page also describes the method.
+ * results table for `docs/guides/failure-detection.md`. That page also describes the method.
  */
 import { stdout } from "node:process";
 import { table } from "../../bench/src/update-docs.ts";

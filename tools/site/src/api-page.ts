@@ -45,7 +45,7 @@ export function apiPage({ name, entries }: Library): string {
     "",
     "<!-- Generated from the source by `npx vitest run tools/site -u`. -->",
     "",
-    "This page lists every public export, grouped by import path. See [the README](README.md) for an introduction, and [Library options](../../docs/library-options.md) for default values. " +
+    "This page lists every public export, grouped by import path. See [the README](README.md) for an introduction, and [Library options](../../docs/reference/library-options.md) for default values. " +
       "Import paths that end in `/internal` are not public API and may change in any release.",
     ...sections,
     ...(deprecated.length === 0

@@ -1,4 +1,4 @@
-/** Generates `docs/commands.md` from the CLI's command and flag definitions. */
+/** Generates `docs/reference/commands.md` from the CLI's command and flag definitions. */
 import type { FlagSpec } from "@x/agent/flags";
 import { type Command, commandTable } from "@x/cli";
 import { markdownTable } from "./markdown-table.ts";

@@ -1,4 +1,4 @@
-/** Generates `docs/calls.md` from the HTTP route and RPC command definitions. */
+/** Generates `docs/reference/http.md` from the HTTP route and RPC command definitions. */
 import { commands as rpcCommands } from "../../../packages/agent/src/rpc/commands/command.ts";
 import { apiRoutes } from "../../../packages/gateway/src/http/server/http-app.ts";
 import { openApiDocument } from "../../../packages/gateway/src/http/server/openapi.ts";
@@ -69,7 +69,7 @@ export function callsPage(): string {
     ...calls,
     "## RPC",
     "",
-    "Each request and response consists of a header followed by the body shown here. The [RPC specification](reference/rpc.md) describes the fields and the streamed records.",
+    "Each request and response consists of a header followed by the body shown here. The [RPC specification](../internals/protocol/rpc.md) describes the fields and the streamed records.",
     "",
     ...markdownTable(["Command", "Request", "Response"], commands),
     "",

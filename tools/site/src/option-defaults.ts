@@ -52,7 +52,7 @@ const FROM_ADDRESS = new Set(["nameSource", "mappedAddress"]);
 const DEFAULT_SENTENCE =
   /(?:^|(?<=[.;] ))[Dd]efault(?::|s to)? (?!port|timeout)(.+?)(?:\.$|[.;:] |, except)/;
 
-/** Returns the text for an option's "Default" column in `docs/library-options.md`. */
+/** Returns the text for an option's "Default" column in `docs/reference/library-options.md`. */
 export function defaultText(option: Option): string {
   if (FROM_ADDRESS.has(option.name)) return "depends on `bind` and `advertise`";
   // Show no default for an optional `on…` callback, because its description already says what

@@ -1,5 +1,5 @@
 /**
- * Generates `docs/library-options.md`, which lists the options of every public function,
+ * Generates `docs/reference/library-options.md`, which lists the options of every public function,
  * constructor and method, with their types and defaults.
  */
 import { libraries } from "./exported-names.ts";
@@ -33,7 +33,7 @@ const NOTES: Readonly<Record<string, string>> = {
     "Pass only the options that you want to change, such as `{ gravityRho: 150 }`. To disable `defence` or `refinement`, pass a complete set of options without that group, such as `referenceVivaldiOptions`.",
 };
 
-/** Returns the Markdown text of `docs/library-options.md`. */
+/** Returns the Markdown text of `docs/reference/library-options.md`. */
 export function optionsPage(): string {
   const sections = sortedBy(libraries, FIRST_PACKAGES, ({ name }) => name).flatMap((library) => {
     const all = optionSets(library).filter(({ calls }) => !CORE_CALL.test(calls.join()));
@@ -47,7 +47,7 @@ export function optionsPage(): string {
     "",
     "<!-- Generated from the source by `npx vitest run tools/site -u`. -->",
     "",
-    "This page lists the options of every public function, constructor and method. The `API.md` of each package has the full signatures, and [Tuning](tuning.md) explains the trade-offs in failure detection.",
+    "This page lists the options of every public function, constructor and method. The `API.md` of each package has the full signatures, and [Tuning](../guides/failure-detection.md) explains the trade-offs in failure detection.",
     "",
     "- Options whose names end in `Ms` are in milliseconds.",
     "- Some defaults depend on `profile`, which is `lan` (the default), `wan` or `local`. The table then shows all three values.",

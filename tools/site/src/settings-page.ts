@@ -1,4 +1,4 @@
-/** Generates `docs/configuration.md` from the agent's setting definitions. */
+/** Generates `docs/reference/configuration.md` from the agent's setting definitions. */
 import { type ConfigKey, configKeys } from "../../../packages/agent/src/config/config-keys.ts";
 import { flagName, type SettingKind } from "../../../packages/agent/src/config/settings/setting.ts";
 import { shownDefault } from "../../../packages/agent/src/config/redacted-config.ts";
@@ -33,11 +33,11 @@ export function settingsPage(): string {
     "- Files are read in the order given, and the `*.json` files in a directory are read in order of their names. Flags are applied last. A later value replaces an earlier value, except that arrays are concatenated and tags are merged by key.",
     `- As in HashiCorp Serf, \`0\`, \`false\` and \`""\` are treated as unset, so they override neither a default nor an earlier value. The agent logs a warning where this could be surprising. To undo an earlier value, remove it from its file. The following settings are exceptions and do accept these values: ${exact.map(({ key }) => code(key)).join(", ")}.`,
     "- You can repeat `-config-file`, `-config-dir`, and any flag that sets an array or tags. `serf agent -h` shows the syntax of each flag.",
-    "- The agent also reads [service and health check definitions](consul.md#json-and-hcl-files) from the `*.hcl` files in a configuration directory.",
+    "- The agent also reads [service and health check definitions](../guides/consul.md#json-and-hcl-files) from the `*.hcl` files in a configuration directory.",
     "- Durations are written as `500ms`, `30s`, `1m30s` or `24h`.",
     "- The agent does not start if a setting is unknown or has the wrong type. It reports every error with the name of the file.",
-    "- A [reload](operating.md) (`serf reload` or `SIGHUP`) applies the settings that are marked as reloadable. It lists any other changed settings, which need a restart.",
-    "- To [embed an agent](library.md#embedding-a-full-agent), pass settings to `startNode({ config })` under their library names. Durations are numbers there, and the suffix of the name gives the unit.",
+    "- A [reload](../operations/operating.md) (`serf reload` or `SIGHUP`) applies the settings that are marked as reloadable. It lists any other changed settings, which need a restart.",
+    "- To [embed an agent](../guides/libraries.md#embedding-a-full-agent), pass settings to `startNode({ config })` under their library names. Durations are numbers there, and the suffix of the name gives the unit.",
     "",
     ...markdownTable(
       ["Setting", "Flag", "Library name", "Type", "Default", "Reloadable", "Description"],

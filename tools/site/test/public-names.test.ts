@@ -28,7 +28,7 @@ it("lists the library options with their types and defaults", async () => {
   // The default of `bind` is taken from the option's docstring.
   expect(page).toContain("| `bind`<br>`string` | `0.0.0.0:7946` |");
   const { code } = await format("page.md", page);
-  await expect(code).toMatchFileSnapshot("../../../docs/library-options.md");
+  await expect(code).toMatchFileSnapshot("../../../docs/reference/library-options.md");
 });
 
 describe.each(libraries)("$name", (library) => {

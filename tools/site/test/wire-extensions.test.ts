@@ -1,5 +1,5 @@
 /**
- * Checks that the examples in `docs/reference/wire-extensions.md` are exactly what the codecs
+ * Checks that the examples in `docs/internals/protocol/wire-extensions.md` are exactly what the codecs
  * produce.
  */
 import { readFileSync } from "node:fs";
@@ -147,7 +147,7 @@ function printed(example: Uint8Array | readonly string[]): string {
 
 it("the documented examples match the bytes that the codecs write", () => {
   const page = readFileSync(
-    new URL("../../../docs/reference/wire-extensions.md", import.meta.url),
+    new URL("../../../docs/internals/protocol/wire-extensions.md", import.meta.url),
     "utf8",
   );
 

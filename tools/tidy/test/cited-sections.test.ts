@@ -6,7 +6,7 @@ import { files } from "./project-files.ts";
 
 const root = fileURLToPath(new URL("../../../", import.meta.url));
 
-/** Maps the specification names used in citations to pages in `docs/reference`. */
+/** Maps the specification names used in citations to pages in `docs/internals/protocol`. */
 const pages: Readonly<Record<string, string>> = {
   behaviour: "swim.md",
   wire: "swim-wire.md",
@@ -23,7 +23,9 @@ const pages: Readonly<Record<string, string>> = {
 function sectionsOf(page: string): Set<string> {
   const sections = new Set<string>();
   let section = "";
-  for (const line of readFileSync(join(root, "docs/reference", page), "utf8").split("\n")) {
+  for (const line of readFileSync(join(root, "docs/internals/protocol", page), "utf8").split(
+    "\n",
+  )) {
     const heading = /^#{2,3} ([0-9.]+[0-9])?([0-9]+)?\.? /.exec(line);
     if (heading) section = heading[1] ?? heading[2] ?? "";
     if (heading && section !== "") sections.add(section);

@@ -163,7 +163,7 @@ describe("comments and pages", () => {
       `/${path.replace("/src/", "/")}`,
     ]);
     const unknown = files("*.md", "packages/*/src/*", "apps/*/src/*")
-      .filter((path) => !path.startsWith("docs/reference/"))
+      .filter((path) => !path.startsWith("docs/internals/protocol/"))
       .flatMap((path) =>
         [...read(path).matchAll(/`(?:\.\.?\/)*([\w/.-]+\.tsx?)`/g)]
           .filter(([, name]) => !known.some((each) => each.endsWith(`/${name}`)))

@@ -1,6 +1,6 @@
 /**
  * A fake gateway for clusters that are too large to start in a test. It serves the routes of
- * `docs/http.md` that the dashboard reads, and emits events on demand.
+ * `docs/reference/http.md` that the dashboard reads, and emits events on demand.
  */
 import { createServer, type Server, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";

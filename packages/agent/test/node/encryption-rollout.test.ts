@@ -37,7 +37,7 @@ function aliveCount(agent: Agent): number {
   return agent.serf.members.filter(({ status }) => status === "alive").length;
 }
 
-describe("docs/encryption.md", () => {
+describe("docs/operations/security.md", () => {
   it("keeps a running cluster connected at every step of enabling encryption", async () => {
     const encryptKey = "YWFhYWFhYWFhYWFhYWFhYQ==";
     const steps: readonly Partial<AgentConfig>[] = [

@@ -1,7 +1,7 @@
 /**
  * Detects accusers that were recently partitioned from the cluster. If such an accuser declares a
  * member dead, that is probably a false positive. We therefore treat its dead message as a
- * suspicion, which the accused member can refute. See docs/evidence.md#other-optimisations for
+ * suspicion, which the accused member can refute. See docs/internals/testing.md#other-optimisations for
  * measurements.
  *
  * The trade-off is slower detection if the death is real, because each member waits for its own

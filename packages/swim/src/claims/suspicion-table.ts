@@ -5,7 +5,7 @@
  * may have been lost. We therefore resend it to the suspect once per probe interval during the last
  * third of the timeout. The timeout is not extended, because the lack of confirmations can have
  * other causes: the peers may be dead too, or may already know that the suspect is dead. See
- * docs/evidence.md#other-optimisations for measurements.
+ * docs/internals/testing.md#other-optimisations for measurements.
  *
  * Deviation: each confirmation shortens the timeout, so a late confirmation can move the deadline
  * into the past. If the accusation has spread slowly, the suspect would then be declared dead

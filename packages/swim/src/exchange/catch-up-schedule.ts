@@ -15,7 +15,7 @@
  * suspect records in periodic push/pulls, which count as confirmations of a suspicion. In a mass
  * failure, probes alone would produce too few confirmations.
  *
- * See docs/evidence.md#other-optimisations for measurements.
+ * See docs/internals/testing.md#other-optimisations for measurements.
  *
  * Deviation: memberlist waits for the next periodic push/pull.
  */

@@ -4,7 +4,7 @@
  * There are two triggers: the delegate finds a gap in its events that it cannot fill, or the local
  * member refutes an accusation, which suggests that it was partitioned. The preferred partner for
  * the push/pull is the target of our last failed probe. That peer was probably on the other side of
- * the partition, so it has the events that we missed. See docs/evidence.md#other-optimisations for
+ * the partition, so it has the events that we missed. See docs/internals/testing.md#other-optimisations for
  * measurements.
  *
  * Deviation: memberlist waits for periodic push/pulls, half of which pick a peer from the same side

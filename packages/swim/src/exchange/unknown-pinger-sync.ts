@@ -3,7 +3,7 @@
  *
  * This happens after a restart that was too quick for the cluster to notice. Until its next
  * push/pull, the restarted member has an incomplete member list, and its Lamport clocks are so far
- * behind that peers discard its events as old. See docs/evidence.md#other-optimisations for
+ * behind that peers discard its events as old. See docs/internals/testing.md#other-optimisations for
  * measurements.
  *
  * Deviation: memberlist waits until a peer happens to pick the restarted member for a periodic

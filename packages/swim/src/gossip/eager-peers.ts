@@ -7,7 +7,7 @@
  * - Their parent in the broadcast tree forwards on their behalf (`strategies/broadcast-tree.ts`).
  * - A leaving member waits 450 ms between its Serf leave intent and its SWIM leave message, so that
  *   these peers receive the intent first. A cluster of eager peers skips this wait (see
- *   docs/bench/cluster.md for measurements).
+ *   docs/internals/benchmarks/cluster.md for measurements).
  * - The delegate does not send them protocol extensions.
  *
  * An eager peer sets the high bit of its ping sequence numbers. memberlist counts from 1 and would

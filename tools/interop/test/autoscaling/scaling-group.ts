@@ -24,7 +24,8 @@ const WAVE_SIZE = 8;
 const RECIPE = "examples/recipes/autoscaling/README.md";
 const SETTINGS = /```json\n(.*?)```/s.exec(readFileSync(join(root, RECIPE), "utf8"))?.[1] ?? "";
 const [CLEANING = ""] = commandsOf(RECIPE);
-const DEPLOYMENT = commandsOf("docs/services.md").find((text) => text.includes("green.json")) ?? "";
+const DEPLOYMENT =
+  commandsOf("docs/guides/services.md").find((text) => text.includes("green.json")) ?? "";
 const GROUP = ".eu-west-1.compute.internal";
 
 const directory = mkdtempSync(join(tmpdir(), "serf-autoscaling-"));

@@ -20,7 +20,7 @@ const ALL = new Map<string, () => string | Promise<string>>([
   ["networks", networkEvidence],
 ]);
 
-/** Runs the named experiments, or all by default. `--write` also updates `docs/evidence.md`. */
+/** Runs the named experiments, or all by default. `--write` also updates `docs/internals/testing.md`. */
 export async function evidenceCommand(args: readonly string[]): Promise<number> {
   const { switches, words } = readArguments(args, [], ["write"]);
   const unknown = words.find((name) => !ALL.has(name));
@@ -31,7 +31,7 @@ export async function evidenceCommand(args: readonly string[]): Promise<number> 
     if (words.length > 0 && !words.includes(name)) continue;
     const tables = await measure();
     stdout.write(`## ${name}\n\n${tables}\n\n`);
-    if (switches.has("write")) await writeBlocks("docs/evidence.md", { [name]: tables });
+    if (switches.has("write")) await writeBlocks("docs/internals/testing.md", { [name]: tables });
   }
   return 0;
 }

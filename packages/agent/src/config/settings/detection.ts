@@ -21,7 +21,7 @@ export interface DetectionConfig {
 /** The key, flag, default and help text of each setting. */
 export const detectionSettings: Settings<DetectionConfig> = {
   probeIntervalMs: setting("probe_interval", "duration", 0, {
-    help: "Time between failure detection probes, at least 200ms. A shorter interval detects failures faster but tolerates only shorter pauses. See [tuning](tuning.md).",
+    help: "Time between failure detection probes, at least 200ms. A shorter interval detects failures faster but tolerates only shorter pauses. See [tuning](../guides/failure-detection.md).",
     shownDefault: "set by profile",
   }),
   probeTimeoutMs: setting("probe_timeout", "duration", 0, {

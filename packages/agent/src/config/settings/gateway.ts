@@ -100,7 +100,7 @@ export const gatewaySettings: Settings<GatewayConfig> = {
   }),
   consulAddress: setting("consul_addr", "text", "", {
     flag: "-consul-addr=<addr>",
-    help: "Address for the [Consul-compatible API](consul.md). Disabled by default.",
+    help: "Address for the [Consul-compatible API](../guides/consul.md). Disabled by default.",
   }),
   consulDatacenter: setting("consul_datacenter", "text", "dc1", {
     flag: "-consul-datacenter=<name>",

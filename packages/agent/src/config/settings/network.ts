@@ -105,10 +105,10 @@ export const networkSettings: Settings<NetworkConfig> = {
     help: "File that stores the encryption keys, with the primary key first. Changes made with `serf keys` are saved to this file.",
   }),
   encryptVerifyIncoming: setting("encrypt_verify_incoming", "boolean", true, {
-    help: "Reject unencrypted incoming messages. See [enabling encryption](encryption.md).",
+    help: "Reject unencrypted incoming messages. See [enabling encryption](../operations/security.md#gossip-encryption).",
   }),
   encryptVerifyOutgoing: setting("encrypt_verify_outgoing", "boolean", true, {
-    help: "Encrypt outgoing messages. See [enabling encryption](encryption.md).",
+    help: "Encrypt outgoing messages. See [enabling encryption](../operations/security.md#gossip-encryption).",
   }),
   label: legacySetting("label", "text", "", {
     flag: "-label=<text>",
@@ -132,7 +132,7 @@ export const networkSettings: Settings<NetworkConfig> = {
   }),
   packetSizeBytes: legacySetting("packet_size", "count", 1400, {
     flag: "-packet-size=<bytes>",
-    help: `Maximum UDP packet size in bytes, ${PACKET_BYTES.min} to ${PACKET_BYTES.max}. Lower it on networks that [drop large packets](troubleshooting.md#large-packets).`,
+    help: `Maximum UDP packet size in bytes, ${PACKET_BYTES.min} to ${PACKET_BYTES.max}. Lower it on networks that [drop large packets](../operations/troubleshooting.md#large-packets).`,
   }),
   userEventSizeLimit: legacySetting("user_event_size_limit", "count", 512, {
     help: "Maximum size of a user event in bytes, up to 9216.",

@@ -11,7 +11,7 @@
  *
  * Batching adds up to `BATCH_DELAY_MS` per hop, but never delays an event at its origin.
  *
- * Measurements: docs/evidence.md#eager-gossip-under-load. This test fails without the mechanism:
+ * Measurements: docs/internals/testing.md#eager-gossip-under-load. This test fails without the mechanism:
  * `tools/scenarios/test/storms.sim.long.test.ts`,
  * "batch simultaneous events into fewer datagrams without losing any".
  */

@@ -7,7 +7,7 @@
  * large cluster therefore do not trigger it, since the tree delivers these updates reliably. A burst
  * of accusations only postpones a catch-up, because a catch-up does not prevent false positives.
  *
- * Measurements: docs/evidence.md#eager-gossip-under-load. This test fails without the mechanism:
+ * Measurements: docs/internals/testing.md#eager-gossip-under-load. This test fails without the mechanism:
  * `packages/swim/test/push-pull-scheduling.test.ts`,
  * "also runs on existing members after a mass join".
  */

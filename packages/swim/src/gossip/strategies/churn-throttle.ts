@@ -3,10 +3,10 @@
  * several times a second.
  *
  * Eager gossip rounds are delayed so that more updates share a packet. While the cluster is
- * growing, the delay is proportional to its size (docs/evidence.md#other-optimisations).
+ * growing, the delay is proportional to its size (docs/internals/testing.md#other-optimisations).
  * Compression is suspended too, because a mass join is CPU-bound rather than network-bound.
  *
- * Measurements: docs/evidence.md#eager-gossip-under-load. This test fails without the mechanism:
+ * Measurements: docs/internals/testing.md#eager-gossip-under-load. This test fails without the mechanism:
  * `packages/swim/test/gossip/strategies/eager-gossip.test.ts`,
  * "updates are batched, and half of their transmissions are left to periodic rounds".
  *

@@ -11,7 +11,7 @@
  * the updates piggybacked on those make up for the skipped rounds. The retransmit limit is
  * unchanged. The trade-off is that real crashes are detected more slowly during heavy packet loss.
  *
- * Measurements: docs/evidence.md#eager-gossip-under-load. This test fails without the mechanism:
+ * Measurements: docs/internals/testing.md#eager-gossip-under-load. This test fails without the mechanism:
  * `packages/swim/test/gossip/strategies/eager-gossip.test.ts`,
  * "further suspicions wait for regular rounds, but the first failure does not".
  *

@@ -1,0 +1,32 @@
+/**
+ * `npm run bench [NAME] [-- ARGUMENTS]`: runs one benchmark. Without a name, it runs all of them
+ * except `consul` and `faults`. Each benchmark's main file describes its arguments.
+ */
+import { fail, prepare, runTool } from "./prepare.mjs";
+
+const FROM_SOURCE = "--conditions=@x/source";
+/** Maps each benchmark to its arguments for `tsx`. */
+const BENCHMARKS = new Map([
+  ["cluster", [FROM_SOURCE, "tools/bench/src/main.ts"]],
+  ["detection", [FROM_SOURCE, "tools/bench/src/main.ts", "--detection"]],
+  ["gateway", [FROM_SOURCE, "tools/bench/src/gateway.ts"]],
+  ["catalogue", [FROM_SOURCE, "tools/bench/src/catalogue.ts"]],
+  ["libraries", [FROM_SOURCE, "tools/bench/src/libraries.ts"]],
+  ["client", ["tools/bench/src/client.ts"]],
+  ["consul", [FROM_SOURCE, "tools/bench/src/consul.ts"]],
+  ["faults", [FROM_SOURCE, "tools/faults/src/main.ts"]],
+]);
+const ONLY_BY_NAME = new Set(["consul", "faults"]);
+
+const [name, ...args] = process.argv.slice(2);
+const names = [...BENCHMARKS.keys()];
+if (name !== undefined && !BENCHMARKS.has(name)) {
+  fail(`Unknown benchmark '${name}'. Choose one of: ${names.join(", ")}.`);
+}
+
+await prepare();
+const chosen = name === undefined ? names.filter((each) => !ONLY_BY_NAME.has(each)) : [name];
+for (const each of chosen) {
+  const status = runTool("tsx", "tsx", [...BENCHMARKS.get(each), ...args]);
+  if (status !== 0) process.exit(status);
+}
