@@ -82,6 +82,11 @@ function anchorsOf(path: string): string[] {
   );
 }
 
+/** Whether the page exists and, if an anchor is given, has that heading. */
+function targetExists(page: string, anchor: string | undefined): boolean {
+  return existsSync(join(root, page)) && (anchor === undefined || anchorsOf(page).includes(anchor));
+}
+
 describe("links in the docs", () => {
   it("lead to files that exist", () => {
     const broken: string[] = [];
@@ -101,10 +106,28 @@ describe("links in the docs", () => {
       const links = proseOf(path).matchAll(/\]\(([\w./-]+\.md)?#([^)]+)\)/g);
       for (const [, target, anchor = ""] of links) {
         const page = target === undefined ? path : join(dirname(path), target);
-        if (!anchorsOf(page).includes(anchor)) broken.push(`${path}: ${page}#${anchor}`);
+        if (!targetExists(page, anchor)) broken.push(`${path}: ${page}#${anchor}`);
       }
     }
 
     expect(broken).toEqual([]);
+  });
+});
+
+describe("paths of pages in sources, manifests, scripts and workflows", () => {
+  it("lead to pages and headings that exist", () => {
+    const cited = files()
+      // The release records describe earlier versions, whose pages may have moved.
+      .filter((path) => !path.endsWith(".md") && !path.startsWith("tools/releases/records/"))
+      .flatMap((path) => {
+        const text = readFileSync(join(root, path), "utf8");
+        return [...text.matchAll(/\b(docs\/[\w./-]+\.md)\b(?:#([\w-]+))?/g)].map(
+          ([target, page = "", anchor]) => ({ path, target, page, anchor }),
+        );
+      });
+    const broken = cited.filter(({ page, anchor }) => !targetExists(page, anchor));
+
+    expect(broken.map(({ path, target }) => `${path}: ${target}`)).toEqual([]);
+    expect(cited).not.toEqual([]);
   });
 });
