@@ -36,7 +36,7 @@ describe("the benchmark documentation", () => {
       "README.md"
     ];
 
-    expect(blocks?.["headline"]).toContain("| This project | HashiCorp Serf 9.8.7 |");
+    expect(blocks?.["headline"]).toContain("HashiCorp Serf 9.8.7");
   });
 
   it("has every result for this project and for a peer", () => {

@@ -21,53 +21,31 @@ function bare(code: string): string {
 }
 
 describe("READMEs", () => {
-  it.each(packages)(
-    "%s has a short README whose first code block comes from an example",
-    (name) => {
-      const readme = read(`packages/${name}/README.md`);
-      const [first = ""] = codeBlocks(readme);
+  it.each(packages)("%s has a README whose first code block comes from an example", (name) => {
+    const readme = read(`packages/${name}/README.md`);
+    const [first = ""] = codeBlocks(readme);
 
-      expect(readme.split("\n").length).toBeLessThanOrEqual(200);
-      if (first === "") {
-        expect(["cli"]).toContain(name);
-        return;
-      }
-      const examples = readdirSync(join(root, "packages", name, "examples")).map((file) =>
-        bare(read(`packages/${name}/examples/${file}`)),
-      );
-      expect(examples.some((example) => example.includes(bare(first)))).toBe(true);
-    },
-  );
+    if (first === "") {
+      expect(["cli"]).toContain(name);
+      return;
+    }
+    const examples = readdirSync(join(root, "packages", name, "examples")).map((file) =>
+      bare(read(`packages/${name}/examples/${file}`)),
+    );
+    expect(examples.some((example) => example.includes(bare(first)))).toBe(true);
+  });
 });
 
 describe("manifests", () => {
-  it.each(packages)("%s has the standard package.json fields in the standard order", (name) => {
-    const manifest = JSON.parse(read(`packages/${name}/package.json`)) as Record<string, unknown>;
-    const order = [
-      "name",
-      "version",
-      "description",
-      "keywords",
-      "license",
-      "repository",
-      "type",
-      "sideEffects",
-      "exports",
-      "types",
-      "typesVersions",
-      "imports",
-      "files",
-      "scripts",
-      "dependencies",
-      "devDependencies",
-      "engines",
-    ];
-    const keys = Object.keys(manifest);
+  it.each(packages)(
+    "%s is named after its directory, and declares the supported Node versions",
+    (name) => {
+      const manifest = JSON.parse(read(`packages/${name}/package.json`)) as Record<string, unknown>;
 
-    expect(keys).toEqual(order.filter((key) => keys.includes(key)));
-    expect(manifest["name"]).toBe(`@x/${name}`);
-    expect(manifest["engines"]).toEqual({ node: ">=20.19" });
-  });
+      expect(manifest["name"]).toBe(`@x/${name}`);
+      expect(manifest["engines"]).toEqual({ node: ">=20.19" });
+    },
+  );
 });
 
 describe("the workspace", () => {

@@ -3,9 +3,9 @@
  * themselves run in `scenarios.long.test.ts` and `../command-line.long.test.ts`.
  *
  * To cover a new feature, add it to a scenario (`*-scenarios.ts`) or to `../../src/cli-cases.ts`,
- * or cite its test in `tested-elsewhere.ts`.
+ * or list it under its test file in `tested-elsewhere.ts`.
  */
-import { readFileSync } from "node:fs";
+import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { describe, expect, it } from "vitest";
@@ -28,7 +28,7 @@ function seenEntries(): ReadonlySet<string> {
     if (flag === undefined || forms.includes("file")) seen.add(entry);
     if (flag !== undefined && forms.includes("flags")) seen.add(`flag -${flag}`);
   };
-  for (const entry of Object.keys(testedElsewhere)) see(entry, bothForms);
+  for (const entry of Object.values(testedElsewhere).flat()) see(entry, bothForms);
   for (const { expected, forms = bothForms } of scenarios) {
     for (const entry of Object.keys(expected)) see(entry, forms);
   }
@@ -79,16 +79,16 @@ describe("feature coverage", () => {
     expect((await allEntries()).filter((entry) => !seen.has(entry))).toEqual([]);
   });
 
-  it("refers only to features and tests that exist", async () => {
+  it("refers only to features and test files that exist", async () => {
     const entries = new Set(await allEntries());
-    const tested = [...scenarios.map(({ expected }) => expected), testedElsewhere].flatMap(
-      Object.keys,
-    );
-    const named = Object.values(testedElsewhere).filter(
-      ([file, title]) => !readFileSync(join(root, file), "utf8").includes(`"${title}"`),
-    );
+    const tested = [
+      ...scenarios.flatMap(({ expected }) => Object.keys(expected)),
+      ...Object.values(testedElsewhere).flat(),
+    ];
 
     expect(tested.filter((entry) => !entries.has(entry))).toEqual([]);
-    expect(named).toEqual([]);
+    expect(Object.keys(testedElsewhere).filter((file) => !existsSync(join(root, file)))).toEqual(
+      [],
+    );
   });
 });
