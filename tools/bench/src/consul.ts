@@ -1,6 +1,7 @@
 /**
  * `npm run bench consul`: compares our agents with Consul on the time that a change takes to wake a
- * blocking query on another member. `--write` updates the table in docs/guides/consul.md.
+ * blocking query on another member. `--write` updates the table in
+ * docs/internals/benchmarks/consul.md.
  *
  * Each cluster has three members. Changes are made on `writer` and watched on `reader`. In the
  * Consul cluster, these two are client agents and the third member is the only server.
@@ -139,7 +140,8 @@ try {
   ]);
   const source = `Medians of ${options.rounds} rounds, with the range in brackets. Measured on ${today()} on ${machine()}, with Consul 1.7.3.`;
   console.log(`${text}\n\n${source}`);
-  if (options.write) await writeBlocks("docs/guides/consul.md", { consul: `${text}\n\n${source}` });
+  if (options.write)
+    await writeBlocks("docs/internals/benchmarks/consul.md", { consul: `${text}\n\n${source}` });
 } finally {
   await lab.close();
 }
