@@ -85,7 +85,7 @@ async function followLog(pod: string): Promise<BackgroundScript> {
 }
 
 describe("a cluster of agents", () => {
-  beforeAll(() => cluster.run(manualCommands("Quick start")));
+  beforeAll(() => cluster.run(manualCommands("Kubernetes quick start")));
   afterAll(() => cluster.run("kubectl delete -f packaging/kubernetes/serf.yaml"));
 
   it("forms, and the doctor only notes the read-only keyring", async () => {
