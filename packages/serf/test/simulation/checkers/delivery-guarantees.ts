@@ -1,6 +1,6 @@
 /**
- * Checks a simulation run against the event delivery guarantees in the README. This is a black-box
- * checker: it sees only API calls, events, reports and member lists.
+ * Checks a simulation run against the delivery guarantees in docs/guides/events-and-queries.md.
+ * This is a black-box checker: it sees only API calls, events, reports and member lists.
  */
 import type { SerfEvent, SerfReport } from "@x/serf";
 import type { SwimReport } from "@x/swim";

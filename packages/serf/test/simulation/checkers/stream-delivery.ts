@@ -1,6 +1,6 @@
 /**
- * Checks the README's guarantees for user events: no loss, no duplicates, and FIFO order per sender
- * when there are no faults.
+ * Checks the guarantees for user events in docs/guides/events-and-queries.md: no loss, no
+ * duplicates, and FIFO order per sender when there are no faults.
  */
 import type { SerfEvent } from "@x/serf";
 

@@ -1,6 +1,7 @@
 /**
- * Checks a simulation run against the membership guarantees in the README. It compares what really
- * happened to each process with the member lists of the members that run our implementation.
+ * Checks a simulation run against the membership guarantees in docs/guides/failure-detection.md. It
+ * compares what really happened to each process with the member lists of the members that run our
+ * implementation.
  */
 import type { Member, SerfEvent } from "@x/serf";
 
