@@ -40,6 +40,7 @@ describe.concurrent("user events", { timeout: 240_000 }, () => {
     "a1f1912c",
     "afed908c",
     "6c579021",
+    "a9de168a",
     ...(reference === undefined ? [] : ["HashiCorp"]),
   ];
 

@@ -34,6 +34,7 @@ export interface DeclarationFile {
 }
 
 const LIST = /^(import|export)( type)? \{([^}]*)\}(?: from "([^"]+)")?/;
+const IMPORT_ALL = /^import (?:type )?\* as (\w+) from "([^"]+)"/;
 const EXPORT_ALL = /^export \* from "([^"]+)"/;
 const DECLARATION = /^(export )?(?:declare )?((function|const|let|type|interface|class) (\w+).*)/s;
 
@@ -51,6 +52,10 @@ export function parseDeclarationFile(text: string): DeclarationFile {
       if (from === undefined) exports.set(alias, imports.get(name));
       else (direction === "import" ? imports : exports).set(alias, { from, name, isType });
     }
+    const [, namespace, module = ""] = IMPORT_ALL.exec(statement) ?? [];
+    for (const [reference, name = ""] of namespace ? membersOf(namespace, text) : []) {
+      imports.set(reference, { from: module, name, isType: true });
+    }
     exportsAllOf.push(...(EXPORT_ALL.exec(statement)?.slice(1) ?? []));
     const [, isExported, source = "", kind = "", name] = DECLARATION.exec(statement) ?? [];
     if (name === undefined) continue;
@@ -61,6 +66,11 @@ export function parseDeclarationFile(text: string): DeclarationFile {
     declarations.set(name, overloaded ?? { name, head, members });
   }
   return { declarations, imports, exports, exportsAllOf };
+}
+
+/** Finds the uses of a namespace import, such as `dns.DnsServer`. */
+function membersOf(namespace: string, text: string): Iterable<RegExpMatchArray> {
+  return text.matchAll(new RegExp(`\\b${namespace}\\.([A-Z]\\w*)`, "g"));
 }
 
 function partsOf(kind: string, source: string): string[] {

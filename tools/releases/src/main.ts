@@ -1,13 +1,13 @@
 /**
- * `pnpm -F @x/releases record NAME [CHECKOUT]`: records the public API of a release. Only declarations
- * that are new or have changed since the previous release are written.
+ * `pnpm -F @x/releases record NAME [CHECKOUT]`: records the public API of a release. Only
+ * declarations that are new or have changed since the previous release are written.
  */
 import { writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { recordRelease } from "./record-release.ts";
 import { readReleases, recordFolder } from "./release-record.ts";
 
-const [name, checkout = "."] = process.argv.slice(2);
+const [name, checkout = join(recordFolder, "../../..")] = process.argv.slice(2);
 if (name === undefined) {
   console.error("Usage: pnpm -F @x/releases record NAME [CHECKOUT]");
   process.exit(1);
@@ -15,7 +15,9 @@ if (name === undefined) {
 
 const releases = [...readReleases().values()];
 const known = new Set(releases.at(-1));
-const lines = recordRelease(resolve(checkout)).filter((line) => !known.has(line));
+// pnpm runs this script in the package's directory, and sets INIT_CWD to the user's directory.
+const directory = resolve(process.env["INIT_CWD"] ?? ".", checkout);
+const lines = recordRelease(directory).filter((line) => !known.has(line));
 const file = join(recordFolder, `${String(releases.length + 1).padStart(3, "0")}-${name}.tsv`);
 writeFileSync(file, `${lines.join("\n")}\n`);
 console.log(`${lines.length} new or changed declarations are in ${file}`);

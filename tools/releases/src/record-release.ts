@@ -35,7 +35,7 @@ interface Found {
 }
 
 /** Matches string literals and type references, but not property or parameter names. */
-const REFERENCE = /"[^"]*"|(?<![\w.])(?:(?<=typeof )\w+|[A-Z]\w*\b(?!\??:))/g;
+const REFERENCE = /"[^"]*"|(?<![\w.])(?:(?<=typeof )\w+|(?:[a-z]\w*\.)?[A-Z]\w*\b(?!\??:))/g;
 
 /**
  * Returns the API record of a checkout, as one line per declaration.
@@ -153,7 +153,8 @@ class Exports {
     // Users can neither name nor instantiate such a class.
     if (declaration.head.startsWith("class ")) return "Unnamed";
     let { name } = declaration;
-    while ([...this.#references.values()].includes(name)) name += "_";
+    // A declaration of the same name, even an exported one, would shadow this one.
+    while (this.#listed.some((each) => each.name === name)) name += "_";
     this.#references.set(declaration, name);
     this.#listed.push({ ...found, entry: UNEXPORTED, name });
     return name;

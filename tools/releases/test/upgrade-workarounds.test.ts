@@ -1,4 +1,6 @@
-/** Checks that the workarounds in docs/operations/upgrading.md for release e206de5 compile and run. */
+/**
+ * Checks that the workarounds in docs/operations/upgrading.md for release e206de5 compile and run.
+ */
 import type { SerfEvent } from "@x/serf";
 import { type StartedSerf, startSerf } from "@x/serf/node";
 import type { instancesOf, ServiceInstance } from "@x/serf/services";
