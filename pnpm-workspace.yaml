@@ -17,3 +17,5 @@ publicHoistPattern:
   - "@x/shards"
   - "@x/swim"
   - "@x/vivaldi"
+  # Provides `pnpm build`.
+  - "@x/run"

@@ -100,6 +100,8 @@ function install(log) {
   const { packageManager } = manifestOf(".");
   log(`Installing dependencies (${packageManager}, the first time takes a minute) ...`);
   const words = ["--yes", packageManager, "install", "--frozen-lockfile", "--reporter=append-only"];
+  // pnpm recreates `node_modules` when its settings have changed, and cannot prompt without stdin.
+  words.push("--config.confirm-modules-purge=false");
   const status = run(...npmCommand("npx", words), { stdio: ["ignore", 2, 2] });
   if (status !== 0) fail("Installing failed: see the lines above, then run the command again.");
   writeFileSync(stampFile, digest);
