@@ -1,6 +1,7 @@
 /** Runs the demo agents for `npm start`. In each function, `program` is the path of `serf.js`. */
 import { spawn } from "node:child_process";
 import { createServer } from "node:http";
+import { uptime } from "node:os";
 
 const members = ["alpha", "beta", "gamma"];
 const firstPorts = { bind: 7946, rpc: 7373, http: 8373, web: 8081 };
@@ -20,8 +21,12 @@ const logLine = /^ *\S+ (\d\d:\d\d:\d\d) \[(\w+)\] [\w.]+: (.*)/;
 const clusterActivity =
   /^(?:Received event: (?:user-event:|query: (?!serf\.))|EventMember(?:Join|Leave|Failed)|Service |Drain )/;
 const isWindows = process.platform === "win32";
-/** Portable replacement for the `uptime` command, which Windows lacks. */
-const uptime = `node -p "'up ' + Math.round(os.uptime() / 60) + ' minutes'"`;
+const bootTime = new Date(Date.now() - 1_000 * uptime());
+/**
+ * The handler of the `uptime` query. It is a shell builtin, because Windows and slim images lack
+ * the `uptime` command, and starting Node on a busy machine can exceed the query's timeout.
+ */
+const uptimeHandler = `echo up since ${bootTime.toUTCString()}`;
 
 /** Runs one agent in the foreground, and exits with the agent's exit code. */
 export function runOne(program, args) {
@@ -120,7 +125,7 @@ export async function runCluster(program) {
     const args = [`-node=${node.name}`, `-bind=${node.bind}`, `-rpc-addr=${node.rpc}`];
     args.push("-profile=local", `-tag=role=${index === 0 ? "web" : "db"}`);
     args.push(`-service=web:${node.webPort}:/health`);
-    args.push(`-event-handler=query:uptime=${uptime}`);
+    args.push(`-event-handler=query:uptime=${uptimeHandler}`);
     args.push(index > 0 ? `-join=${nodes[0].bind}` : `-http-addr=${http}`);
     const child = startNode(program, node, args, isShown);
     running.add(child);

@@ -40,6 +40,10 @@ it.skipIf(!hasNamespaces)(
     await until("one is critical", async () => (await shown()).includes("critical"));
     expect(await shown()).toMatch(/^beta .* critical .*500.*: beta is broken$/m);
 
+    const responses = await type(/\.\/serf query -no-ack uptime/);
+
+    expect(responses.match(/: up since /g)).toHaveLength(3);
+
     await type(/\.\/serf event deploy v1/);
 
     await start.sees(/gamma \| .*Service web on beta is critical/);

@@ -1,6 +1,6 @@
 /**
- * `npx vitest run windows.nightly`: runs the packed CLI and libraries on the Windows build of Node under
- * Wine. This exercises our Windows code paths, but real Windows may behave differently.
+ * `npx vitest run windows.nightly`: runs the packed CLI and libraries on the Windows build of Node
+ * under Wine. This exercises our Windows code paths, but real Windows may behave differently.
  */
 import { execFileSync } from "node:child_process";
 import { Resolver } from "node:dns/promises";
@@ -218,7 +218,7 @@ describe("on Windows", { timeout: 240_000 }, () => {
     const cluster = wine.node("--eval", code, SERF);
     const words = await cluster.sees(/\.\\serf (query .*uptime)/);
 
-    expect(await node([SERF, ...words.split(" ")])).toMatch(/: up \d+ minutes/);
+    expect(await node([SERF, ...words.split(" ")])).toMatch(/: up since .* GMT/);
     cluster.pressCtrlC();
 
     expect(await cluster.ends()).toBe(0);
