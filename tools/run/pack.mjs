@@ -5,7 +5,7 @@
  */
 import { copyFileSync, mkdirSync, mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join, resolve } from "node:path";
+import { basename, join, resolve } from "node:path";
 import { parseArgs } from "node:util";
 import { fail, prepare, runTool } from "./prepare.mjs";
 import { manifestIn } from "./publish.mjs";
@@ -22,8 +22,9 @@ export function publishedPackages() {
 }
 
 /**
- * Packs the published packages into the directory `target`. Existing files there are kept, unless a
- * new tarball has the same name.
+ * Packs the published packages into the directory `target`. The new tarballs replace other
+ * versions of the same packages, which an install command's glob would match too. All other files
+ * are kept.
  *
  * @returns a map from package name to tarball path.
  */
@@ -42,7 +43,24 @@ export function packInto(target, { isForRegistry = false } = {}) {
     copyFileSync(join(packed, name), join(target, name));
     return join(target, name);
   });
-  return new Map(files.map((file) => [manifestIn(file).name, file]));
+  const packages = new Map(files.map((file) => [manifestIn(file).name, file]));
+  for (const name of readdirSync(target)) {
+    const file = join(target, name);
+    if (!files.includes(file) && packages.has(packedName(file))) rmSync(file);
+  }
+  return packages;
+}
+
+/** Returns the package in a tarball of the `@x` scope that still has its original file name. */
+function packedName(file) {
+  if (!/^x-.*\.tgz$/.test(basename(file))) return undefined;
+  try {
+    const { name, version } = manifestIn(file);
+    return basename(file) === `${name.replace("@x/", "x-")}-${version}.tgz` ? name : undefined;
+  } catch {
+    console.error(`Warning: keeping ${file}, which is not a readable npm package.`);
+    return undefined;
+  }
 }
 
 /**
@@ -65,6 +83,7 @@ function printInstallCommands(packages) {
     const files = [file, ...needed].map((path) => `"${path}"`).join(" ");
     console.log(`\n  npm install ${isProgram ? "--global " : ""}${files}`);
   }
+  console.log("\nTo upgrade with pnpm or Yarn 1, first remove all @x packages from the project.");
 }
 
 if (isMain(import.meta.url)) {

@@ -17,7 +17,8 @@ import { isMain, npmCommand } from "./workspace.mjs";
 export function manifestIn(file) {
   // Pass a relative path, because GNU tar treats the `C:` of a Windows path as a remote host.
   const args = ["-xzOf", basename(file), "package/package.json"];
-  return JSON.parse(execFileSync("tar", args, { cwd: dirname(file), encoding: "utf8" }));
+  const options = { cwd: dirname(file), encoding: "utf8", stdio: "pipe" };
+  return JSON.parse(execFileSync("tar", args, options));
 }
 
 /**

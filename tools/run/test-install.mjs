@@ -6,10 +6,11 @@
  *
  * It uses the current Node version and takes several minutes, mostly spent in npm.
  */
+import assert from "node:assert/strict";
 import { execFileSync, spawn } from "node:child_process";
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { basename, join } from "node:path";
 import { addPrograms, programChecks, runUsersTest } from "./node-program.mjs";
 import { manifestIn, packInto, withOurs } from "./pack.mjs";
 import { prepare, root } from "./prepare.mjs";
@@ -57,14 +58,14 @@ try {
     }
   }
   const libraries = withOurs("@x/shards", packages);
-  const withNpm = await tryLibraries("npm", libraries, ["npm", "install", "--no-audit"]);
-  const withPnpm = await tryLibraries("pnpm", libraries, ["npx", "--yes", packageManager, "add"]);
-  await tryLibraries("Bun", libraries, ["npx", "--yes", bun, "add"]);
+  const withNpm = await tryLibraries("npm", libraries, ["npm", "--no-audit"]);
+  const withPnpm = await tryLibraries("pnpm", libraries, ["npx", "--yes", packageManager]);
+  await tryLibraries("Bun", libraries, ["npx", "--yes", bun]);
   const oldYarn = ["env", ...yarnClassicEnv, "npx", "--yes", yarnClassic];
-  await tryLibraries("Yarn 1", libraries, [...oldYarn, "add"]);
+  await tryLibraries("Yarn 1", libraries, oldYarn);
   // Yarn 4 uses Plug'n'Play, so programs must be started through Yarn.
   const yarn = ["env", ...yarnModernEnv, "npx", "--yes", `--package=${yarnModern}`, "yarn"];
-  await tryLibraries("Yarn 4", libraries, [...yarn, "add"], [...yarn, "node"]);
+  await tryLibraries("Yarn 4", libraries, yarn, [...yarn, "node"]);
   await runPrograms("Node", programChecks(withPnpm));
   await step("Node: death.test.mjs passes", () => runUsersTest(withNpm));
   await tryRuntimes(withNpm);
@@ -116,16 +117,57 @@ function emptyProject() {
   return project;
 }
 
-/** Installs the tarballs into a new project with a single command, and returns its directory. */
+/**
+ * Installs the tarballs into a new project with a single command, and returns its directory. It
+ * also tests an upgrade with the same package manager.
+ */
 async function tryLibraries(manager, files, args, node = [process.execPath]) {
   const project = emptyProject();
   await step(`${manager} installs the libraries with one command`, () => {
-    command(project, ...args, ...files);
+    command(project, ...args, "add", ...files);
     addPrograms(project);
     command(project, ...node, "blocked.mjs", "busy", "127.0.0.1:0");
     command(project, ...node, "--input-type=module", "--eval", 'import "@x/shards";');
   });
+  await step(`${manager} upgrades vendored libraries`, () => upgradeLibraries(files, args, node));
   return project;
+}
+
+/** Vendors an older version of the libraries, and then follows docs/operations/upgrading.md. */
+function upgradeLibraries(files, args, node) {
+  const project = emptyProject();
+  const vendor = join(project, "vendor");
+  const names = "{shards,serf,services,swim,gossip-broadcast,vivaldi}";
+  const manager = (words) => command(project, "bash", "-c", `"$@" ${words}`, "bash", ...args);
+  const install = () => manager(`add ./vendor/x-${names}-[0-9]*.tgz`);
+  const assertInstalled = (version) => {
+    for (const { name } of files.map(manifestIn)) {
+      const code = `require("${name}/package.json").version`;
+      assert.equal(command(project, ...node, "--print", code).trim(), version, name);
+    }
+  };
+  mkdirSync(vendor);
+  for (const file of files) repackAs("0.0.1", file, vendor);
+  install();
+  assertInstalled("0.0.1");
+
+  packInto(vendor);
+  manager(`remove @x/${names}`);
+  install();
+
+  assertInstalled(manifestIn(files[0]).version);
+}
+
+/** Copies a tarball into the directory `target`, with a different version number. */
+function repackAs(version, file, target) {
+  const unpacked = mkdtempSync(join(tempDirectory, "unpacked-"));
+  const manifest = manifestIn(file);
+  const name = basename(file).replace(manifest.version, version);
+  const peers = manifest.peerDependencies ?? {};
+  for (const peer of Object.keys(peers)) if (peer.startsWith("@x/")) peers[peer] = `^${version}`;
+  command(unpacked, "tar", "-xzf", file);
+  writeFileSync(join(unpacked, "package/package.json"), JSON.stringify({ ...manifest, version }));
+  command(unpacked, "tar", "-czf", join(target, name), "package");
 }
 
 async function runPrograms(runtime, checks) {

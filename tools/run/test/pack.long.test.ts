@@ -1,5 +1,5 @@
 import { execFileSync } from "node:child_process";
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -7,19 +7,37 @@ import { expect, it, onTestFinished } from "vitest";
 
 const script = fileURLToPath(new URL("../pack.mjs", import.meta.url));
 
-it("packs tarballs with third-party notices, and preserves other files in the target directory", () => {
+function writeTarball(directory: string, file: string, name: string, version: string): void {
+  mkdirSync(join(directory, "package"), { recursive: true });
+  writeFileSync(join(directory, "package/package.json"), JSON.stringify({ name, version }));
+  execFileSync("tar", ["-czf", file, "package"], { cwd: directory });
+}
+
+it("packs tarballs with third-party notices, and removes only our own older tarballs", () => {
   const directory = mkdtempSync(join(tmpdir(), "serf-pack-test-"));
   onTestFinished(() => rmSync(directory, { recursive: true }));
   writeFileSync(join(directory, "notes.txt"), "keep me");
   writeFileSync(join(directory, "other-1.0.0.tgz"), "not ours");
+  writeFileSync(join(directory, "x-vivaldi-0.0.1.tgz"), "unreadable");
+  writeTarball(directory, "x-serf-plugin-1.0.0.tgz", "@x/serf-plugin", "1.0.0");
+  writeTarball(directory, "x-shards-1.0.0.tgz", "x-shards", "1.0.0");
+  writeTarball(directory, "x-swim-0.0.1-backup.tgz", "@x/swim", "0.0.1");
+  writeTarball(directory, "x-serf-0.0.1.tgz", "@x/serf", "0.0.1");
+  writeTarball(directory, "x-serf-cli-0.0.2-rc.1.tgz", "@x/serf-cli", "0.0.2-rc.1");
+  const before = readdirSync(directory).sort();
 
   execFileSync(process.execPath, [script, directory], { stdio: "pipe" });
 
   expect(readFileSync(join(directory, "notes.txt"), "utf8")).toBe("keep me");
   expect(readFileSync(join(directory, "other-1.0.0.tgz"), "utf8")).toBe("not ours");
-  expect(readdirSync(directory)).toContainEqual(expect.stringMatching(/^x-swim-.*\.tgz$/));
+  const after = readdirSync(directory);
+  expect(before.filter((name) => !after.includes(name))).toEqual([
+    "x-serf-0.0.1.tgz",
+    "x-serf-cli-0.0.2-rc.1.tgz",
+  ]);
+  expect(after).toContainEqual(expect.stringMatching(/^x-swim-[\d.]+\.tgz$/));
   const notices = (name: RegExp, path: string): string => {
-    const file = readdirSync(directory).find((each) => name.test(each)) ?? "";
+    const file = after.find((each) => name.test(each)) ?? "";
     const words = ["-xzOf", file, `package/${path}/THIRD-PARTY-NOTICES.txt`];
     return execFileSync("tar", words, { cwd: directory, encoding: "utf8" });
   };
