@@ -1,5 +1,6 @@
 # Runs after CI passes on main. It maintains a version bump pull request, and publishes the new
-# versions to npm once that pull request is merged.
+# versions to npm once that pull request is merged. Publishing is skipped until a maintainer sets
+# the repository variable PUBLISH_RELEASES to "true".
 #
 # Each package must list this workflow as its trusted publisher on npm, so no token is stored.
 # Publish a new package manually the first time, and use `npm run release:rehearse` for a dry run.
@@ -116,7 +117,7 @@ jobs:
 
   publish:
     needs: pack
-    if: needs.pack.outputs.has-changesets == 'false'
+    if: needs.pack.outputs.has-changesets == 'false' && vars.PUBLISH_RELEASES == 'true'
     runs-on: ubuntu-24.04
     timeout-minutes: 10
     permissions:
