@@ -1,6 +1,6 @@
 /**
- * Runs the examples from docs/guides/libraries.md in a project that has installed the packed libraries. Each
- * check throws if its example does not behave as documented.
+ * Runs the examples from docs/guides/libraries.md in a project that has installed the packed
+ * libraries. Each check throws if its example does not behave as documented.
  */
 import { freePort, until } from "@x/test-support";
 import assert from "node:assert/strict";
@@ -146,7 +146,10 @@ export async function runUsersTest(project) {
   assert.equal(JSON.parse(stdout).numPassedTests, 1);
 }
 
-/** Runs `death.test.mjs` under Jest, configured as in docs/guides/libraries.md. Jest must be installed. */
+/**
+ * Runs `death.test.mjs` under Jest, configured as in docs/guides/libraries.md. Jest must be
+ * installed.
+ */
 export async function runUsersTestInJest(project) {
   const page = readFileSync(join(root, "docs/guides/libraries.md"), "utf8");
   const lines = JSON.parse(/```json\n([^]*?)```/.exec(page)[1]);

@@ -1,6 +1,6 @@
 /**
- * `node tools/run/test-executable.mjs [FILE]`: runs the I/O unit tests under Bun, and the CLI and interop tests
- * against the standalone binary FILE. Without FILE, it builds the binary first.
+ * `node tools/run/test-executable.mjs [FILE]`: runs the I/O unit tests under Bun, and the CLI and
+ * interop tests against the standalone binary FILE. Without FILE, it builds the binary first.
  */
 import { existsSync } from "node:fs";
 import { resolve } from "node:path";

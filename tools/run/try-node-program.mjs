@@ -1,6 +1,7 @@
 /**
  * Packs the libraries, installs them into an empty project with pnpm, and runs the examples from
- * docs/guides/libraries.md and examples/node-services. `npm run test:install` covers other installers.
+ * docs/guides/libraries.md and examples/node-services. `npm run test:install` covers other
+ * installers.
  */
 import { execFileSync } from "node:child_process";
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";

@@ -2,8 +2,8 @@
  * Benchmarks the encryption of a full 1400-byte packet and of a ping.
  *
  * For comparison, memberlist takes 1.05 µs (950,000 per second) for 1400 bytes on a two-core VM.
- * See docs/internals/decisions/0004-packet-encryption.md for the alternatives on Node and why they were
- * rejected.
+ * See docs/internals/decisions/0004-packet-encryption.md for the alternatives on Node and why they
+ * were rejected.
  */
 import { createCipheriv, createSecretKey, randomFillSync, webcrypto } from "node:crypto";
 import { bench, describe } from "vitest";

@@ -1,4 +1,7 @@
-/** `npm run bench client`: benchmarks `serviceClient`, and writes the tables of `docs/internals/benchmarks/client.md`. */
+/**
+ * `npm run bench client`: benchmarks `serviceClient`, and writes the tables of
+ * `docs/internals/benchmarks/client.md`.
+ */
 import { type CallRecord, FAULTS, runFault } from "./client/failover.ts";
 import { throughputRatios } from "./client/throughput.ts";
 import { machine, formatNumber, table, today, writeBlocks } from "./update-docs.ts";

@@ -1,6 +1,7 @@
 /**
  * `npm run bench cluster`: compares our installed CLI with HashiCorp Serf in interleaved runs. It
- * saves `docs/internals/benchmarks/cluster.json` after each measurement, and updates the docs at the end.
+ * saves `docs/internals/benchmarks/cluster.json` after each measurement, and updates the docs at
+ * the end.
  *
  *     npm run bench cluster -- restart leave   # reruns these measurements, keeps other results
  *     npm run bench cluster -- --report        # only regenerates the docs from saved results

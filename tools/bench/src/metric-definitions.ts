@@ -1,4 +1,7 @@
-/** Defines the benchmark metrics. The pages in `docs/internals/benchmarks` describe how each is measured. */
+/**
+ * Defines the benchmark metrics. The pages in `docs/internals/benchmarks` describe how each is
+ * measured.
+ */
 
 /** A metric, shown as one row of a results table. */
 export interface Figure {

@@ -16,7 +16,10 @@ import { root } from "./update-docs.ts";
  */
 export type Subject = "ours" | "tuned" | "one-file" | "reference" | "consul" | "node";
 
-/** A group of measurements that run together. Each suite has a JSON file in `docs/internals/benchmarks`. */
+/**
+ * A group of measurements that run together. Each suite has a JSON file in
+ * `docs/internals/benchmarks`.
+ */
 export type Suite = "cluster" | "detection" | "fault-injection";
 
 export type AllResults = Readonly<Record<Suite, Results>>;

@@ -12,8 +12,9 @@
  * `--table detection`: measures how long the same products take to detect a fault, over 20 runs by
  * default.
  *
- * `--write` puts the `services` and `detection` tables into docs/internals/benchmarks/fault-injection.md. It also
- * saves the detection times in docs/internals/benchmarks/fault-injection.json, and updates the README's table.
+ * `--write` puts the `services` and `detection` tables into
+ * docs/internals/benchmarks/fault-injection.md. It also saves the detection times in
+ * docs/internals/benchmarks/fault-injection.json, and updates the README's table.
  *
  *     npm run bench faults -- --members 24 --only killed,loss-20 --clusters ours,mixed --seed 7
  *     npm run bench faults -- --table services --only service-killed,drain --clusters ours,consul --runs 3

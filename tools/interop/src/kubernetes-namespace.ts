@@ -1,4 +1,7 @@
-/** Runs shell commands, including those in docs/operations/containers.md, against a real Kubernetes cluster. */
+/**
+ * Runs shell commands, including those in docs/operations/containers.md, against a real Kubernetes
+ * cluster.
+ */
 import { execFile, spawn } from "node:child_process";
 import { randomUUID } from "node:crypto";
 import { once } from "node:events";

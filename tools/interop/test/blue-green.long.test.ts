@@ -1,4 +1,6 @@
-/** Runs the blue-green deployment from `docs/guides/services.md`, with and without injected faults. */
+/**
+ * Runs the blue-green deployment from `docs/guides/services.md`, with and without injected faults.
+ */
 import { mkdirSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { until } from "@x/test-support";

@@ -1,4 +1,6 @@
-/** Runs the key rotation procedure from `docs/operations/security.md`, including its failure cases. */
+/**
+ * Runs the key rotation procedure from `docs/operations/security.md`, including its failure cases.
+ */
 import { execFile } from "node:child_process";
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";

@@ -1,6 +1,6 @@
 /**
- * Runs the commands of docs/operations/containers.md with real pods. `SERF_TEST_KUBECONFIG` selects a cluster
- * that has the images `serf` and `serf-example`.
+ * Runs the commands of docs/operations/containers.md with real pods. `SERF_TEST_KUBECONFIG` selects
+ * a cluster that has the images `serf` and `serf-example`.
  */
 import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished, vi } from "vitest";
 import {

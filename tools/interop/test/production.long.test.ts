@@ -1,6 +1,6 @@
 /**
- * Runs the commands of `docs/operations/production.md` with a real HAProxy on two simulated machines (pods),
- * each of which has its own `/etc`.
+ * Runs the commands of `docs/operations/production.md` with a real HAProxy on two simulated
+ * machines (pods), each of which has its own `/etc`.
  */
 import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";

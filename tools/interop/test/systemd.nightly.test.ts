@@ -1,7 +1,7 @@
 /**
- * Runs the commands of `docs/operations/production.md` on two load balancers and two web servers, which boot
- * systemd and install the Debian package. All tests share these four machines, so each test must
- * leave them healthy.
+ * Runs the commands of `docs/operations/production.md` on two load balancers and two web servers,
+ * which boot systemd and install the Debian package. All tests share these four machines, so each
+ * test must leave them healthy.
  *
  * Needs root and `apt-get install systemd-container debootstrap debhelper iproute2 dnsmasq-base`.
  * Set `SERF_DEB` to test an existing package instead of building one.

@@ -1,6 +1,6 @@
 /**
- * Checks that the examples in `docs/internals/protocol/wire-extensions.md` are exactly what the codecs
- * produce.
+ * Checks that the examples in `docs/internals/protocol/wire-extensions.md` are exactly what the
+ * codecs produce.
  */
 import { readFileSync } from "node:fs";
 import { expect, it } from "vitest";

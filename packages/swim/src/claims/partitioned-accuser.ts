@@ -1,8 +1,9 @@
 /**
  * Detects accusers that were recently partitioned from the cluster. If such an accuser declares a
  * member dead, that is probably a false positive. We therefore treat its dead message as a
- * suspicion, which the accused member can refute. See docs/internals/testing.md#other-optimisations for
- * measurements.
+ * suspicion, which the accused member can refute. In 300 simulated partitions of two of six or
+ * seven members, for 4 to 20 s, the majority had a false positive in 61 runs without this rule and
+ * in none with it.
  *
  * The trade-off is slower detection if the death is real, because each member waits for its own
  * suspicion timeout. The protection does not extend to members that have only just joined. They do

@@ -46,7 +46,7 @@ const SCALE_THRESHOLD_MEMBERS = 32;
 /**
  * On its first join, a member receives the seed's whole member list. It gossips only this many
  * records from the end of that list, because the cluster already knows the older records. Gossiping
- * none of them would slow down mass joins (docs/internals/testing.md#other-optimisations).
+ * none of them made mass joins three to four times slower.
  *
  * Deviation: memberlist rebroadcasts every record, as we do when eager gossip is disabled.
  */

@@ -3,8 +3,9 @@
  *
  * This happens after a restart that was too quick for the cluster to notice. Until its next
  * push/pull, the restarted member has an incomplete member list, and its Lamport clocks are so far
- * behind that peers discard its events as old. See docs/internals/testing.md#other-optimisations for
- * measurements.
+ * behind that peers discard its events as old. When two of five simulated members restarted
+ * together (`cluster-merge.sim.test.ts`), 5 of 5 runs converged within 5 s, compared with 2 of 5
+ * without this push/pull.
  *
  * Deviation: memberlist waits until a peer happens to pick the restarted member for a periodic
  * push/pull.

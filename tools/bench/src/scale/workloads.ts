@@ -1,4 +1,7 @@
-/** The work that is measured in a large cluster. `docs/internals/benchmarks/gateway.md` describes the method. */
+/**
+ * The work that is measured in a large cluster. `docs/internals/benchmarks/gateway.md` describes
+ * the method.
+ */
 import { createSocket } from "node:dgram";
 import { once } from "node:events";
 import { existsSync, readFileSync } from "node:fs";

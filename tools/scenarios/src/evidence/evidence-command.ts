@@ -20,7 +20,10 @@ const ALL = new Map<string, () => string | Promise<string>>([
   ["networks", networkEvidence],
 ]);
 
-/** Runs the named experiments, or all by default. `--write` also updates `docs/internals/testing.md`. */
+/**
+ * Runs the named experiments, or all by default. `--write` also updates
+ * `docs/internals/testing.md`.
+ */
 export async function evidenceCommand(args: readonly string[]): Promise<number> {
   const { switches, words } = readArguments(args, [], ["write"]);
   const unknown = words.find((name) => !ALL.has(name));

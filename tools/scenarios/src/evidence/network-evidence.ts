@@ -69,6 +69,7 @@ export function networkEvidence(): string {
       return `${title}: ${textOf(difference)}`;
     }),
   ]);
+  const differing = rows.filter(([, better, worse]) => better !== "" || worse !== "");
   return [
     table([
       [
@@ -76,8 +77,9 @@ export function networkEvidence(): string {
         "defaults are better (default / baseline)",
         "defaults are worse (default / baseline)",
       ],
-      ...rows,
+      ...differing,
     ]),
+    `The other ${rows.length - differing.length} scenarios show no clear difference.`,
     table([["option", "helps (enabled / disabled)", "hurts (enabled / disabled)"], ...optionRows]),
   ]
     .join("\n\n")

@@ -7,8 +7,8 @@
  *
  * A member that receives the broadcast from d positions behind is responsible for the next d − 1
  * members (its *subtree*), and forwards only to its targets in that range. The broadcast thus
- * reaches every member within log2(n) hops, with almost no duplicates. See
- * docs/internals/testing.md#other-optimisations for measurements.
+ * reaches every member within log2(n) hops, with almost no duplicates. Forwarding to all targets
+ * instead took three times as many datagrams, with 16 members at 10 events/s.
  *
  * Standard-gossip peers, such as memberlist, do not forward along the tree, so their parent sends
  * to their children as well.
