@@ -4,20 +4,24 @@
  * The site uses the repository's Markdown files unchanged. Links to source files point to
  * `REPOSITORY_URL` if it is set, and become plain text otherwise.
  */
-import { existsSync, realpathSync } from "node:fs";
+import { existsSync, readFileSync, realpathSync } from "node:fs";
 import { createRequire } from "node:module";
 import { posix } from "node:path";
 import { fileURLToPath } from "node:url";
 
 const root = fileURLToPath(new URL("../../", import.meta.url));
-const repository = process.env["REPOSITORY_URL"];
+export const repository = process.env["REPOSITORY_URL"];
 
-const packages = [
+/** The path under which the site is served, with a slash at both ends. */
+export const base = posix.join("/", process.env["SITE_BASE"] ?? "", "/");
+
+/** The libraries, each after its dependencies. */
+export const packages = [
   "vivaldi",
   "gossip-broadcast",
   "swim",
-  "serf",
   "services",
+  "serf",
   "shards",
   "agent",
   "gateway",
@@ -114,8 +118,8 @@ function drawDiagrams(markdown: MarkdownIt): void {
 }
 
 /**
- * Resolves the `mermaid` import for Vite. `npx` installs Mermaid next to VitePress, outside the
- * repository, so Vite would not find it otherwise.
+ * Resolves the `mermaid` import for Vite. Mermaid is installed next to VitePress and not in the
+ * workspace, so Vite would not find it otherwise.
  */
 function resolveMermaid(id: string): string | undefined {
   if (id !== "mermaid") return undefined;
@@ -133,9 +137,22 @@ function githubAnchor(heading: string): string {
     .replaceAll(" ", "-");
 }
 
+/** Returns the sidebar items for pages in a directory. Each item shows its page's title. */
+function pages(directory: string, names: readonly string[]): { text: string; link: string }[] {
+  return names.map((name) => {
+    const path = posix.join("/", directory, name);
+    const title = /^# (.+)/m.exec(readFileSync(`${root}${path}.md`, "utf8"))?.[1] ?? name;
+    return { text: title.replaceAll("`", ""), link: path.replace(/README$/, "") };
+  });
+}
+
+/** TypeDoc generates these pages, so `target` keeps VitePress's router from handling the link. */
+const apiReference = { text: "API reference", link: "/api/", target: "_self" };
+
 export default {
   title: "Serf in TypeScript",
   description: "Cluster membership, failure detection and service discovery over gossip.",
+  base,
   srcDir: "..",
   srcExclude: [
     "**/node_modules/**",
@@ -150,6 +167,8 @@ export default {
   rewrites: { "README.md": "index.md", ":folder(.*)/README.md": ":folder/index.md" },
   markdown: {
     anchor: { slugify: githubAnchor },
+    // Otherwise a trailing `{name}`, as in a route, would be read as an HTML attribute and vanish.
+    attrs: { disable: true },
     config(markdown: MarkdownIt): void {
       linkSources(markdown);
       keepBraces(markdown);
@@ -166,81 +185,77 @@ export default {
             combineWith: "AND",
             // Rank pages about internals lower, because users rarely search for them.
             boostDocument: (id: string) =>
-              /\/(?:reference|decisions|bench|tools)\/|DEVIATIONS|CONTRIBUTING|evidence/.test(id)
-                ? 0.2
-                : 1,
+              /\/(?:internals|tools)\/|DEVIATIONS|CONTRIBUTING|CHANGELOG/.test(id) ? 0.2 : 1,
           },
         },
       },
     },
     outline: [2, 3],
+    nav: [{ text: "Manual", link: "/docs/" }, apiReference],
     sidebar: [
       {
         text: "Introduction",
         items: [
           { text: "Overview", link: "/" },
-          { text: "Getting started", link: "/docs/tour" },
-          { text: "Installation", link: "/docs/install" },
-          { text: "Load balancing with HAProxy", link: "/examples/recipes/haproxy/" },
-          { text: "Migrating from HashiCorp Serf", link: "/docs/migration" },
-          { text: "Comparison with alternatives", link: "/docs/comparison" },
+          ...pages("docs", ["tour", "installation", "comparison", "migration"]),
         ],
+      },
+      {
+        text: "Guides",
+        items: pages("docs/guides", [
+          "joining",
+          "failure-detection",
+          "events-and-queries",
+          "services",
+          "dns",
+          "templates",
+          "consul",
+          "libraries",
+          "../../examples/recipes/README",
+        ]),
       },
       {
         text: "Operations",
-        items: [
-          { text: "Production deployment", link: "/docs/production" },
-          { text: "Service discovery and health checks", link: "/docs/services" },
-          { text: "DNS and templates", link: "/docs/gateway" },
-          { text: "Joining a cluster", link: "/docs/joining" },
-          { text: "Recipes", link: "/examples/recipes/" },
-          { text: "Consul compatibility", link: "/docs/consul" },
-          { text: "HTTP API and metrics", link: "/docs/http" },
-          { text: "Dashboard", link: "/docs/dashboard" },
-          { text: "Troubleshooting", link: "/docs/troubleshooting" },
-          { text: "Operating a cluster", link: "/docs/operating" },
-          { text: "Tuning failure detection", link: "/docs/tuning" },
-          { text: "Gossip encryption", link: "/docs/encryption" },
-          { text: "Security", link: "/SECURITY" },
-          { text: "Kubernetes", link: "/docs/kubernetes" },
-          { text: "Upgrading", link: "/docs/upgrading" },
-        ],
-      },
-      {
-        text: "Libraries",
-        items: [
-          { text: "Using the libraries", link: "/docs/library" },
-          { text: "RPC clients", link: "/docs/rpc" },
-          ...packages.map((name) => ({ text: `@x/${name}`, link: `/packages/${name}/` })),
-        ],
+        items: pages("docs/operations", [
+          "production",
+          "containers",
+          "operating",
+          "security",
+          "dashboard",
+          "troubleshooting",
+          "upgrading",
+        ]),
       },
       {
         text: "Reference",
-        items: [
-          { text: "Commands", link: "/docs/commands" },
-          { text: "Agent configuration", link: "/docs/configuration" },
-          { text: "Library options", link: "/docs/library-options" },
-          { text: "HTTP and RPC API", link: "/docs/calls" },
-          { text: "Limits", link: "/docs/limits" },
-          { text: "Glossary", link: "/docs/glossary" },
-          { text: "Installation reference", link: "/docs/details/install" },
-          { text: "Services reference", link: "/docs/details/services" },
-          { text: "DNS and templates reference", link: "/docs/details/gateway" },
-          { text: "Joining reference", link: "/docs/details/joining" },
-        ],
+        items: pages("docs/reference", [
+          "commands",
+          "configuration",
+          "http",
+          "rpc",
+          "library-options",
+          "limits",
+          "glossary",
+        ]),
+      },
+      {
+        text: "Packages",
+        items: pages(
+          "packages",
+          packages.map((name) => `${name}/README`),
+        ),
       },
       {
         text: "Internals",
-        items: [
-          { text: "Architecture", link: "/docs/architecture" },
-          { text: "Simulation results", link: "/docs/evidence" },
-          { text: "Benchmarks", link: "/docs/bench/cluster" },
-          { text: "Fault injection", link: "/docs/bench/fault-injection" },
-          { text: "Protocol reference", link: "/docs/reference/" },
-          { text: "Wire extensions", link: "/docs/reference/wire-extensions" },
-          { text: "Contributing", link: "/CONTRIBUTING" },
-          { text: "Releasing", link: "/docs/releasing" },
-        ],
+        items: pages("docs/internals", [
+          "architecture",
+          "protocol/README",
+          "decisions/README",
+          "testing",
+          "benchmarks/README",
+          "releasing",
+          "../../CONTRIBUTING",
+        ]),
       },
     ],
   },

@@ -338,8 +338,6 @@ export interface SwimOptions {
  */
 export type SwimOptionsInput = Partial<Omit<SwimOptions, "meta">> &
   Pick<SwimOptions, "name" | "advertiseEndpoint"> & {
-    /** The timing profile that supplies the defaults of the other options. Default `lan`. */
-    readonly profile?: SwimProfile;
     /** Up to 512 bytes of metadata that all other members receive. A string is sent as UTF-8. */
     readonly meta?: Payload;
   };

@@ -13,7 +13,7 @@ import { defaultTcpStreamLimits } from "../../../packages/swim/src/node/index.ts
 import { resolveSwimOptions } from "../../../packages/swim/src/option-defaults.ts";
 import { defaultWireLimits } from "../../../packages/swim/src/wire/index.ts";
 import { defaultVivaldiOptions } from "../../../packages/vivaldi/src/index.ts";
-import type { Option } from "./option-sets.ts";
+import type { Option } from "./library-options.ts";
 
 const PROFILES = ["lan", "wan", "local"] as const;
 const advertiseEndpoint = { address: "127.0.0.1", port: 7946 };
@@ -50,9 +50,9 @@ const RESOLVED: Readonly<Record<string, readonly (object | undefined)[]>> = {
 const FROM_ADDRESS = new Set(["nameSource", "mappedAddress"]);
 
 const DEFAULT_SENTENCE =
-  /(?:^|(?<=[.;] ))[Dd]efault(?::|s to)? (?!port|timeout)(.+?)(?:\.$|[.;:] |, except)/;
+  /(?:^|(?<=[.;] ))[Dd]efault(?::|s to)? (?!port|timeout)(.+?)(?:\.$|[.;:] |, except|, which)/;
 
-/** Returns the text for an option's "Default" column in `docs/reference/library-options.md`. */
+/** Returns an option's default as Markdown, or an empty string if it has none. */
 export function defaultText(option: Option): string {
   if (FROM_ADDRESS.has(option.name)) return "depends on `bind` and `advertise`";
   // Show no default for an optional `on…` callback, because its description already says what
@@ -71,7 +71,7 @@ function resolvedText({ name, owner }: Option): string | undefined {
   const values = (RESOLVED[owner] ?? []).map((each = {}): unknown => Reflect.get(each, key));
   const [first] = values;
   if (first === undefined || key === "profile") return undefined;
-  if (typeof first === "object" && !Array.isArray(first)) return "see below";
+  if (typeof first === "object" && !Array.isArray(first)) return "";
   const formatted = values.map(
     (value) => `\`${typeof value === "number" ? value : JSON.stringify(value)}\``,
   );

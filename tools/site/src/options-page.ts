@@ -1,94 +1,88 @@
-/**
- * Generates `docs/reference/library-options.md`, which lists the options of every public function,
- * constructor and method, with their types and defaults.
- */
-import { libraries } from "./exported-names.ts";
-import { markdownTable } from "./markdown-table.ts";
+/** Generates the lists in `docs/reference/library-options.md`. */
+import { libraryOptions, type Option } from "./library-options.ts";
+import { code, groupBy, sortedBy } from "./markdown.ts";
 import { defaultText } from "./option-defaults.ts";
-import { type OptionSet, optionSets } from "./option-sets.ts";
 
-/**
- * The packages that come first on the page, in this order. Likewise, the calls in `FIRST_CALLS`
- * come first within their package.
- */
-const FIRST_PACKAGES = ["@x/swim", "@x/serf", "@x/vivaldi", "@x/shards", "@x/gateway"];
-const FIRST_CALLS = ["startSwim", "startSerf", "followShards", "startNode", "connectRpc"];
+/** The options of `startSerf` that are listed first. */
+const COMMON =
+  "name bind advertise join retryJoin tags encryptKey keyringPath snapshotPath profile log".split(
+    " ",
+  );
 
-/**
- * Matches the calls that get no table of their own, because it would repeat the table of
- * `startSwim` or `startSerf`. The notes on those two tables describe these calls instead.
- */
-const CORE_CALL = /^(resolve(Swim|Serf)Options|new (Swim|Serf))$/;
+/** The calls whose options get a description. Other calls list only names and defaults. */
+const MAIN_CALLS = [
+  "startSerf",
+  "startSwim",
+  "startSerfThread",
+  "RunningSerf.query",
+  "announceService",
+  "followServices",
+  "serviceClient",
+  "followShards",
+  "createTestNetwork",
+  "connectRpc",
+  "startNode",
+];
 
-const NOTES: Readonly<Record<string, string>> = {
-  startSwim:
-    "`startSerf` accepts the protocol options in this table under `swim`, for example `{ swim: { probeIntervalMs: 500 } }`. " +
-    "To drive the `Swim` state machine yourself, pass the protocol options to `resolveSwimOptions`. It requires `name` and `advertiseEndpoint`, and its `bindPort` defaults to the advertised port.",
-  startSerf:
-    "`swim` takes the protocol options of [`startSwim`](#startswim), with three differences. `acceptNewAddress` defaults to the value of `resolveNameConflicts`. " +
-    "`deathMemoryMs` defaults to the larger of `tombstoneTimeoutMs` and `reconnectTimeoutMs`. Serf sets the three `delegateProtocol` options itself. " +
-    "To drive the `Serf` state machine yourself, pass the protocol options to `resolveSerfOptions`, which requires `name` and `swim.advertiseEndpoint`.",
-  startNode: "[Agent configuration](configuration.md) lists the settings that `config` accepts.",
-  "new CoordinateClient":
-    "Pass only the options that you want to change, such as `{ gravityRho: 150 }`. To disable `defence` or `refinement`, pass a complete set of options without that group, such as `referenceVivaldiOptions`.",
-};
+/** Matches errors, and the calls that only repeat the options of `startSwim` or `startSerf`. */
+const OMITTED_CALL = /^(resolve(Swim|Serf)Options|new (Swim|Serf|\w+Error))$/;
 
-/** Returns the Markdown text of `docs/reference/library-options.md`. */
-export function optionsPage(): string {
-  const sections = sortedBy(libraries, FIRST_PACKAGES, ({ name }) => name).flatMap((library) => {
-    const all = optionSets(library).filter(({ calls }) => !CORE_CALL.test(calls.join()));
-    const sets = sortedBy(all, FIRST_CALLS, ({ calls }) => calls.join());
-    return sets.length === 0
-      ? []
-      : [`## ${library.name}`, "", ...sets.flatMap((set) => section(set, sets))];
+/** Returns the blocks of Markdown. An option that several calls share is listed once. */
+export function optionsBlocks(): readonly string[] {
+  const all = sortedBy(libraryOptions(), MAIN_CALLS, ({ call }) => call).filter(
+    ({ call, name }) => name !== "signal" && !OMITTED_CALL.test(call),
+  );
+  const options = groupBy(all, identity).map(([, uses]) => {
+    const calls = [...new Set(uses.map(({ call }) => call))];
+    // The page explains that the worker thread variants share the options of the plain calls.
+    const shown = calls.filter((call) => !calls.some((other) => call === `${other}Thread`));
+    return { ...uses[0], calls: shown.join(", ") };
   });
+  const common = options.filter(isCommon);
+  const main = options.filter((each) => MAIN_CALLS.includes(each.call) && !isCommon(each));
+  const other = options.filter(({ call }) => !MAIN_CALLS.includes(call));
   return [
-    "# Library options",
-    "",
-    "<!-- Generated from the source by `npx vitest run tools/site -u`. -->",
-    "",
-    "This page lists the options of every public function, constructor and method. The `API.md` of each package has the full signatures, and [Tuning](../guides/failure-detection.md) explains the trade-offs in failure detection.",
-    "",
-    "- Options whose names end in `Ms` are in milliseconds.",
-    "- Some defaults depend on `profile`, which is `lan` (the default), `wan` or `local`. The table then shows all three values.",
-    "- An empty default means that the option is unset unless you pass it.",
-    "- Calls whose only option is `signal`, an `AbortSignal` that cancels the call, are not listed.",
-    "",
-    ...sections,
-  ].join("\n");
+    "## Common options",
+    "These are the options of `startSerf` that most applications need. `startSwim` also accepts them, except for `tags`, `keyringPath` and `snapshotPath`.",
+    sortedBy(common, COMMON, ({ name }) => name)
+      .map(described)
+      .join("\n"),
+    ...groupBy(main, ({ calls }) => calls).flatMap(([calls, group]) => [
+      `## ${calls}`,
+      group.map(described).join("\n"),
+    ]),
+    "## Other calls",
+    ...groupBy(other, ({ library }) => library).flatMap(([library, own]) => [
+      `### ${library}`,
+      groupBy(own, ({ calls }) => calls)
+        .map(([calls, group]) => `- **${calls}:** ${[...new Set(group.map(named))].join(", ")}`)
+        .join("\n"),
+    ]),
+  ];
 }
 
-function section({ calls, options }: OptionSet, all: readonly OptionSet[]): readonly string[] {
-  const title = calls.toSorted((a, b) => +b.startsWith("new ") - +a.startsWith("new ")).join(", ");
-  const notes = calls.flatMap((call) => NOTES[call] ?? []);
-  // The section for a worker thread variant, such as `startSerfThread`, lists only how its options
-  // differ from those of the same call without the `Thread` suffix.
-  const base = all.find((other) => `${other.calls.join()}Thread` === title);
-  if (base !== undefined) {
-    const missing = base.options.filter(({ name }) => !options.some((each) => each.name === name));
-    const names = missing.map(({ name }) => `\`${name}\``).join(", ");
-    notes.push(
-      `It accepts the options below, and those of \`${base.calls.join()}\` except ${names}.`,
+/** `startSerf` and `startSwim` describe some of their shared options in different words. */
+function identity(option: Option): string {
+  return named(option) + (/^start(Serf|Swim)/.test(option.call) ? "" : option.description);
+}
+
+function named(option: Option): string {
+  const value = defaultText(option);
+  return code(option.name) + (value === "" ? "" : ` (${value})`);
+}
+
+function isCommon({ call, name }: Option): boolean {
+  return call === "startSerf" && COMMON.includes(name);
+}
+
+/** Only common options are described in full. The others get a summary and the meaning of 0. */
+function described(option: Option): string {
+  const sentences = option.description
+    .split(/(?<=\.) /)
+    .filter((sentence, index) =>
+      isCommon(option)
+        ? !sentence.startsWith("Default")
+        : index === 0 || /\b0 (to )?disable/.test(sentence),
     );
-  }
-  const inherited = new Set(base?.options.map((each) => JSON.stringify(each)));
-  const rows = options
-    .filter((each) => !inherited.has(JSON.stringify(each)))
-    .map((each) => [`\`${each.name}\`<br>\`${each.type}\``, defaultText(each), each.description]);
-  const table = markdownTable(["Option and type", "Default", "Description"], rows);
-  // Stop the formatter from padding the table's columns, which would triple the size of the page.
-  return [`### ${title}`, "", ...notes, "", "<!-- prettier-ignore -->", ...table, ""];
-}
-
-/**
- * Moves the items whose names are in `first` to the front, in the order given there. The remaining
- * items keep their order.
- */
-function sortedBy<Item>(
-  items: readonly Item[],
-  first: readonly string[],
-  nameOf: (item: Item) => string,
-): readonly Item[] {
-  const rank = (item: Item): number => [...first, nameOf(item)].indexOf(nameOf(item));
-  return items.toSorted((a, b) => rank(a) - rank(b));
+  return `- ${named(option)}: ${sentences.join(" ")}`;
 }

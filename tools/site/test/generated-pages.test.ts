@@ -1,60 +1,45 @@
-import { existsSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { fileURLToPath } from "node:url";
 import { format } from "oxfmt";
-import { describe, expect, it } from "vitest";
+import { expect, it } from "vitest";
 import site from "../../../docs/.vitepress/config.ts";
-import { callsPage } from "../src/http-and-rpc-page.ts";
-import { commandsPage } from "../src/commands-page.ts";
-import { markdownTable } from "../src/markdown-table.ts";
-import { settingsPage } from "../src/settings-page.ts";
+import { root } from "../../run/workspace.mjs";
+import { files } from "../../tidy/test/project-files.ts";
+import { commandsBlocks } from "../src/commands-page.ts";
+import { httpBlocks } from "../src/http-page.ts";
+import { markdownTable } from "../src/markdown.ts";
+import { optionsBlocks } from "../src/options-page.ts";
+import { rpcBlocks } from "../src/rpc-page.ts";
+import { settingsBlocks } from "../src/settings-page.ts";
 
-const docs = fileURLToPath(new URL("../../../docs/", import.meta.url));
+const GENERATED = /(?<=<!-- Generated .* -->)[^]*(?=<!-- End of generated text\. -->)/;
 
-/** Formats Markdown in the same way as `npm run format`. */
-async function formatted(markdown: string): Promise<string> {
-  return (await format("page.md", markdown)).code;
-}
+it.each([
+  ["commands.md", commandsBlocks],
+  ["configuration.md", settingsBlocks],
+  ["http.md", httpBlocks],
+  ["library-options.md", optionsBlocks],
+  ["rpc.md", rpcBlocks],
+])("the generated part of %s matches the source", async (name, blocks) => {
+  const path = join(root, "docs/reference", name);
+  const [before, after] = readFileSync(path, "utf8").split(GENERATED);
 
-describe("generated pages", () => {
-  it("match the agent's setting definitions", async () => {
-    const page = await formatted(settingsPage());
+  const { code } = await format(name, [before, ...(await blocks()), after].join("\n\n"));
 
-    expect(page).toMatch(/`retry_join` +\| `-retry-join` +\| `retryJoin` +\| array of strings/);
-    await expect(page).toMatchFileSnapshot(`${docs}configuration.md`);
-  });
-
-  it("match the CLI's command definitions", async () => {
-    const page = await formatted(await commandsPage());
-
-    expect(page).toContain("## serf force-leave");
-    await expect(page).toMatchFileSnapshot(`${docs}commands.md`);
-  });
-
-  it("list every HTTP endpoint and RPC command", async () => {
-    const page = await formatted(callsPage());
-
-    expect(page).toContain("### POST /v1/events");
-    expect(page).toMatch(/`get-coordinate` +\| `Node` string/);
-    await expect(page).toMatchFileSnapshot(`${docs}calls.md`);
-  });
+  expect(after).toBeDefined();
+  await expect(code).toMatchFileSnapshot(path);
 });
 
-describe("markdownTable", () => {
-  it("escapes a pipe character in a cell", () => {
-    expect(markdownTable(["a"], [["x|y"]])).toEqual(["| a |", "| --- |", "| x\\|y |"]);
-  });
+it("a table escapes pipe characters and omits empty columns", () => {
+  expect(markdownTable(["a", "b"], [["x|y", ""]])).toBe("| a |\n| --- |\n| x\\|y |");
 });
 
-describe("the site", () => {
-  it("has a page for every sidebar link", () => {
-    const links = site.themeConfig.sidebar.flatMap(({ items }) => items.map(({ link }) => link));
-    const root = join(docs, "..");
-    const missing = links.filter((link) => {
-      const page = link.endsWith("/") ? `${link}README.md` : `${link}.md`;
-      return !existsSync(join(root, page));
-    });
+it("the sidebar links to every page of the manual", () => {
+  const links = site.themeConfig.sidebar.flatMap(({ items }) =>
+    items.map(({ link }) => `${link}.md`),
+  );
+  const pages = files("docs").filter((path) => /^docs\/(\w+\/)?[a-z-]+\.md$/.test(path));
 
-    expect(missing).toEqual([]);
-  });
+  expect(pages).toContain("docs/tour.md");
+  expect(pages.filter((path) => !links.includes(`/${path}`))).toEqual([]);
 });

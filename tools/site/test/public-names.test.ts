@@ -1,62 +1,25 @@
 /** Checks that every public export is either documented or deprecated with migration advice. */
-import { readFileSync } from "node:fs";
-import { join } from "node:path";
-import { format } from "oxfmt";
-import { describe, expect, it } from "vitest";
-import { exportedNames, libraries } from "../src/exported-names.ts";
-import { apiPage, summaryOf } from "../src/api-page.ts";
-import { optionsPage } from "../src/options-page.ts";
+import { expect, it } from "vitest";
+import { descriptionOf, entryPoints, exportedNames, tagText } from "../src/exported-names.ts";
 
-it("discovers the published packages", () => {
-  expect(libraries.map(({ name }) => name)).toEqual(expect.arrayContaining(["@x/serf", "@x/cli"]));
-});
+const names = entryPoints.flatMap(({ specifier, file }) =>
+  exportedNames(file).map((each) => ({ ...each, specifier })),
+);
 
-it("prints signatures without bodies or private members", () => {
-  const pages = libraries.map(apiPage).join("\n");
-
-  expect(pages).toMatch(/^function startSwim\(\w+\?: StartSwimOptions\): Promise<RunningSwim>;$/m);
-  expect(pages).not.toMatch(/[ .]#[a-z]/);
-});
-
-it("lists the library options with their types and defaults", async () => {
-  const page = optionsPage();
-
-  expect(page).toContain(
-    "| `probeIntervalMs`<br>`number` | lan `1000`, wan `5000`, local `1000` |",
+it("every export has a docstring or deprecation advice", () => {
+  const unexplained = names.filter(({ advice, symbol }) =>
+    advice === undefined
+      ? descriptionOf(symbol) === "" || tagText(symbol, "internal") !== undefined
+      : advice === "",
   );
-  expect(page).toContain("| `refinement.memorySize`<br>`number` | `128` |");
-  // The default of `bind` is taken from the option's docstring.
-  expect(page).toContain("| `bind`<br>`string` | `0.0.0.0:7946` |");
-  const { code } = await format("page.md", page);
-  await expect(code).toMatchFileSnapshot("../../../docs/reference/library-options.md");
+
+  expect(unexplained.map(({ name, specifier }) => `${name} of ${specifier}`)).toEqual([]);
 });
 
-describe.each(libraries)("$name", (library) => {
-  it("has an up-to-date API.md that the README links to", async () => {
-    const { code } = await format("page.md", apiPage(library));
+it("a deprecated re-export is deprecated only under its own import path", () => {
+  const find = (path: string): object | undefined =>
+    names.find(({ name, specifier }) => name === "endpointText" && specifier === path);
 
-    await expect(code).toMatchFileSnapshot(join(library.folder, "API.md"));
-    expect(readFileSync(join(library.folder, "README.md"), "utf8")).toContain("](API.md)");
-  });
-
-  describe.each(library.entries)("$specifier", ({ specifier, file }) => {
-    it("uses named exports, with `export *` only for deprecated APIs", () => {
-      const heads = readFileSync(file, "utf8").match(/^export .*/gm) ?? [];
-      const isRead =
-        /^export \* from "[./]+compat\/|^export (type )?\{|^export (async )?(function|class|const|interface|type) \w/;
-
-      expect(heads.filter((head) => !isRead.test(head))).toEqual([]);
-      expect(exportedNames(file).length).toBeGreaterThanOrEqual(heads.length);
-    });
-
-    it("has a docstring or deprecation advice for every export", () => {
-      const unexplained = exportedNames(file).filter((each) =>
-        each.advice === undefined
-          ? summaryOf(each) === "" || each.docstring.includes("@internal")
-          : each.advice === "",
-      );
-
-      expect(unexplained.map(({ name }) => `${name} of ${specifier}`)).toEqual([]);
-    });
-  });
+  expect(find("@x/swim/address")).toHaveProperty("advice", "Import it from `@x/swim/node`.");
+  expect(find("@x/swim/node")).toHaveProperty("advice", undefined);
 });

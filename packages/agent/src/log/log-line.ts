@@ -14,7 +14,11 @@ export { oneLine, shortened };
 /** The part of the agent that writes a line. */
 export type LogComponent = "agent" | "agent.ipc" | "agent.mdns" | "serf" | "memberlist";
 
-/** A log record before it is formatted. */
+/**
+ * A log record before it is formatted.
+ *
+ * @inline
+ */
 export interface LogRecord {
   /** Wall-clock time. */
   readonly time: Date;

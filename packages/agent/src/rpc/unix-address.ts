@@ -10,7 +10,11 @@
  */
 import { AddressError } from "../formats/host-port.ts";
 
-/** A socket in the file system. */
+/**
+ * A socket in the file system.
+ *
+ * @inline
+ */
 export interface UnixAddress {
   readonly path: string;
   /**

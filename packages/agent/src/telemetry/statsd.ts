@@ -71,7 +71,11 @@ export function daemonAddress(address: string): { readonly host: string; readonl
   return { host: host === "" ? "localhost" : host, port: number };
 }
 
-/** Options for the statsd and statsite sinks. */
+/**
+ * Options for the statsd and statsite sinks.
+ *
+ * @inline
+ */
 export interface SinkOptions {
   /**
    * Called when metrics start being dropped. It is not called again until the daemon has been

@@ -39,6 +39,7 @@ export const httpLimits = {
   renewalMs: 5_000,
 } as const;
 
+/** @inline */
 export type HttpLimits = { readonly [Limit in keyof typeof httpLimits]: number };
 
 /**

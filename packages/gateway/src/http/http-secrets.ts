@@ -13,6 +13,7 @@ export interface TlsIdentity {
   readonly files?: CertificateFiles;
 }
 
+/** @inline */
 type CertificateFiles = Pick<HttpSecretSources, "httpCertFile" | "httpKeyFile">;
 
 /** The secrets that a server can load from files. */

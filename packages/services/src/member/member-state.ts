@@ -21,7 +21,11 @@ import type { Drain, OwnCheck, OwnInstance } from "./service-calls-api.ts";
 /** Check IDs and names are truncated to this many bytes in listings. */
 const LISTED_NAME_BYTES = 256;
 
-/** Settings that are fixed for the lifetime of a member. */
+/**
+ * Settings that are fixed for the lifetime of a member.
+ *
+ * @inline
+ */
 export interface MemberSettings {
   /** The hash function for service documents. Pass `documentHash` from `@x/services/node`. */
   readonly hash: (bytes: Uint8Array) => string;

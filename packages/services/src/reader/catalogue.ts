@@ -42,6 +42,8 @@ import type { CatalogueService, LastResort } from "./instance-selection.ts";
 /**
  * Tells a catalogue which I/O its driver performs. By default, the catalogue assumes that the
  * driver fetches no service documents, so it builds instances from port tags immediately.
+ *
+ * @inline
  */
 export interface CatalogueOptions {
   /** Whether the caller fetches service documents. Default `false`. */

@@ -53,6 +53,7 @@ export interface Timed extends Cancellable {
   readonly timeoutMs?: number;
 }
 
+/** @inline */
 export interface JoinOptions extends Cancellable {
   /**
    * Receives the result of the join attempt for each address, before the call resolves or rejects.

@@ -105,10 +105,10 @@ export const networkSettings: Settings<NetworkConfig> = {
     help: "File that stores the encryption keys, with the primary key first. Changes made with `serf keys` are saved to this file.",
   }),
   encryptVerifyIncoming: setting("encrypt_verify_incoming", "boolean", true, {
-    help: "Reject unencrypted incoming messages. See [enabling encryption](../operations/security.md#gossip-encryption).",
+    help: "Reject unencrypted incoming messages. See [enabling encryption](../operations/security.md#enabling-encryption-on-a-running-cluster).",
   }),
   encryptVerifyOutgoing: setting("encrypt_verify_outgoing", "boolean", true, {
-    help: "Encrypt outgoing messages. See [enabling encryption](../operations/security.md#gossip-encryption).",
+    help: "Encrypt outgoing messages. See [enabling encryption](../operations/security.md#enabling-encryption-on-a-running-cluster).",
   }),
   label: legacySetting("label", "text", "", {
     flag: "-label=<text>",

@@ -46,7 +46,11 @@ export interface RpcQuery {
   readonly timeoutMs?: number;
 }
 
-/** The tags that `updateTags` sets and deletes. */
+/**
+ * The tags that `updateTags` sets and deletes.
+ *
+ * @inline
+ */
 export interface TagChange {
   /** The tags to add or overwrite. */
   readonly set?: RpcTags;

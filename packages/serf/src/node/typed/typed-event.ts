@@ -44,8 +44,6 @@ export interface TypedEvent<Value> {
 /**
  * Declares a user event with a name and a payload type.
  *
- * @param options.parse - validates received values. If omitted, values are not checked at runtime.
- *
  * @example
  * const deploy = defineEvent<{ version: string }>("deploy");
  * deploy.send(serf, { version: "1.4.2" });
@@ -54,7 +52,7 @@ export interface TypedEvent<Value> {
 export function defineEvent<Value>(
   name: string,
   options: {
-    /** Validates each received value. */
+    /** Validates each received value. If omitted, values are not checked at runtime. */
     readonly parse?: Parse<Value>;
   } = {},
 ): TypedEvent<Value> {

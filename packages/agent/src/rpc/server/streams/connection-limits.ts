@@ -27,4 +27,5 @@ export const defaultConnectionLimits = {
   pendingQueryLimit: 4096,
 } as const;
 
+/** @inline */
 export type ConnectionLimits = { readonly [Limit in keyof typeof defaultConnectionLimits]: number };

@@ -1,0 +1,28 @@
+/**
+ * Builds the documentation site into `docs/.vitepress/dist`: the manual with VitePress, and the API
+ * reference with TypeDoc. With `--serve`, it then serves the site on localhost.
+ *
+ * Set `SITE_BASE` if the site is served under a path, such as `/serf/`. Set `REPOSITORY_URL` to get
+ * links to the source files.
+ */
+import { fail, installExtra, run, toolScript } from "./prepare.mjs";
+
+function node(...args) {
+  if (run(process.execPath, args) !== 0) fail("Building the site failed: see the lines above.");
+}
+
+node("tools/run/prepare.mjs", "--no-build");
+const modules = installExtra({
+  typedoc: "0.28.20",
+  // TypeDoc does not support TypeScript 7.
+  typescript: "5.9.3",
+  vitepress: "1.6.4",
+  mermaid: "11.12.2",
+});
+const vitepress = toolScript("vitepress", "vitepress", modules);
+
+// VitePress runs first, because it empties the output directory.
+node(vitepress, "build", "docs");
+node("--import=tsx", "tools/site/src/typedoc-input.ts");
+node(toolScript("typedoc", "typedoc", modules), "--options", ".cache/typedoc/typedoc.json");
+if (process.argv.includes("--serve")) node(vitepress, "preview", "docs");

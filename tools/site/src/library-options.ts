@@ -1,0 +1,75 @@
+/** Finds the options that the public functions, constructors and methods accept. */
+import ts from "typescript-5";
+import { checker, descriptionOf, entryPoints, exportedNames, tagText } from "./exported-names.ts";
+
+/** One property of the options object of one call. */
+export interface Option {
+  readonly library: string;
+  readonly call: string;
+  /** For a nested option, this is a dotted path such as `defence.errorMin`. */
+  readonly name: string;
+  /** The name of the interface or constant that declares the option, if any. */
+  readonly owner: string;
+  readonly isRequired: boolean;
+  readonly description: string;
+}
+
+const OPTIONS_PARAMETER = /^options\b|: \w*(Options|OptionsInput|Settings|Timed)\b/;
+/** Matches the nested options objects, whose fields are each listed as a separate option. */
+const NESTED = /: (Partial<(\w+Limits|DefenceOptions|RefinementOptions)|CoalescePeriods)\b/;
+
+/** Lists the options of every call, except for deprecated calls and options. */
+export function libraryOptions(): readonly Option[] {
+  return entryPoints.flatMap(({ library, file }) =>
+    exportedNames(file)
+      .filter(({ advice }) => advice === undefined)
+      .flatMap(({ name, symbol }) => callsOf(name, symbol))
+      .flatMap(([call, { parameters }]) =>
+        parameters
+          .filter((each) => OPTIONS_PARAMETER.test(each.getText()))
+          .flatMap((each) => optionsOf(each, ""))
+          .map((option) => ({ ...option, library, call })),
+      ),
+  );
+}
+
+function callsOf(name: string, symbol: ts.Symbol): (readonly [string, ts.SignatureDeclaration])[] {
+  const members = [...(symbol.members?.values() ?? []), ...(symbol.exports?.values() ?? [])];
+  return [symbol, ...members.filter(isPublic)].flatMap((each) =>
+    (each.declarations ?? [])
+      .filter((node) => ts.isFunctionLike(node))
+      .map((node) => {
+        return [
+          each === symbol ? name : node.name ? `${name}.${each.name}` : `new ${name}`,
+          node,
+        ] as const;
+      }),
+  );
+}
+
+function isPublic(symbol: ts.Symbol): boolean {
+  const isPrivate = /^(private |protected |(\w+ )*#)/.test(
+    symbol.declarations?.[0]?.getText() ?? "",
+  );
+  return !isPrivate && (tagText(symbol, "internal") ?? tagText(symbol, "deprecated")) === undefined;
+}
+
+function optionsOf(holder: ts.Node, prefix: string): readonly Omit<Option, "library" | "call">[] {
+  const properties = checker.getNonNullableType(checker.getTypeAtLocation(holder)).getProperties();
+  return properties.filter(isPublic).flatMap((property) => {
+    const node = property.declarations?.[0];
+    const owner = ts.findAncestor(
+      node,
+      (each) => ts.isInterfaceDeclaration(each) || ts.isVariableDeclaration(each),
+    );
+    const option = {
+      name: prefix + property.name,
+      owner: owner?.name.getText() ?? "",
+      isRequired: !(property.flags & ts.SymbolFlags.Optional),
+      description: descriptionOf(property),
+    };
+    return node && NESTED.test(node.getText())
+      ? [option, ...optionsOf(node, `${option.name}.`)]
+      : [option];
+  });
+}

@@ -1,0 +1,46 @@
+/** Formats and arranges the content of generated Markdown. */
+
+/** Returns a Markdown table without its empty columns, escaping `|` in cells. */
+export function markdownTable(
+  head: readonly string[],
+  rows: readonly (readonly string[])[],
+): string {
+  if (rows.length === 0) return "";
+  return [head, head.map(() => "---"), ...rows]
+    .map((cells) => cells.filter((_, column) => rows.some((row) => row[column] !== "")))
+    .map((cells) => `| ${cells.map((cell) => cell.replaceAll("|", "\\|")).join(" | ")} |`)
+    .join("\n");
+}
+
+/** Formats text as inline code. */
+export function code(text: string): string {
+  return `\`${text}\``;
+}
+
+/** Formats a default as inline code, unless it is a description such as "the host name". */
+export function shownValue(text = ""): string {
+  return /^\S+$/.test(text) ? code(text) : text;
+}
+
+/** Groups items by key, in order of first appearance. Node 20 has no `Map.groupBy`. */
+export function groupBy<Item>(
+  items: readonly Item[],
+  keyOf: (item: Item) => string,
+): [string, [Item, ...Item[]]][] {
+  const groups = new Map<string, [Item, ...Item[]]>();
+  for (const item of items) {
+    const group = groups.get(keyOf(item));
+    groups.set(keyOf(item), group ? [...group, item] : [item]);
+  }
+  return [...groups];
+}
+
+/** Moves the items whose names are in `first` to the front, in the order given there. */
+export function sortedBy<Item>(
+  items: readonly Item[],
+  first: readonly string[],
+  nameOf: (item: Item) => string,
+): readonly Item[] {
+  const rank = (item: Item): number => [...first, nameOf(item)].indexOf(nameOf(item));
+  return items.toSorted((a, b) => rank(a) - rank(b));
+}

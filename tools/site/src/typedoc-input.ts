@@ -1,0 +1,86 @@
+/**
+ * Writes TypeDoc's configuration and entry points to `.cache/typedoc`.
+ *
+ * TypeDoc ignores `@deprecated` on a re-export, and would show such a name as current. It therefore
+ * gets a stand-in for each entry point that exports only the current names, and the deprecated
+ * names get a page of their own.
+ */
+import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { base, packages, repository } from "../../../docs/.vitepress/config.ts";
+import { root } from "../../run/workspace.mjs";
+import { entryPoints, exportedNames } from "./exported-names.ts";
+import { code, groupBy, sortedBy } from "./markdown.ts";
+
+const directory = join(root, ".cache/typedoc");
+rmSync(directory, { recursive: true, force: true });
+mkdirSync(directory, { recursive: true });
+
+function write(name: string, content: string | object): string {
+  writeFileSync(
+    join(directory, name),
+    typeof content === "string" ? content : JSON.stringify(content),
+  );
+  return `./${name}`;
+}
+
+// A name is documented under the first entry point that exports it, so dependencies come first.
+const entries = sortedBy(entryPoints, packages, ({ library }) => library.replace("@x/", ""));
+
+const standIns = entries.flatMap(({ specifier, file }, index) => {
+  const names = exportedNames(file).flatMap(({ name, advice }) => (advice ? [] : name));
+  if (names.length === 0) return [];
+  const header = /^\/\*\*[^]*?(?=@packageDocumentation|\*\/)/.exec(readFileSync(file, "utf8"));
+  const docstring = `${header?.[0] ?? "/**"}\n * @module ${specifier}\n */`;
+  return write(
+    `${index}.ts`,
+    `${docstring}\nexport { ${names.join()} } from ${JSON.stringify(file)};`,
+  );
+});
+
+const deprecated = entries.flatMap(({ specifier, file }) => {
+  const names = exportedNames(file).filter(({ advice }) => advice);
+  const items = groupBy(names, ({ advice = "" }) => advice).map(
+    ([advice, group]) => `- ${group.map(({ name }) => code(name)).join(", ")}: ${advice}`,
+  );
+  return items.length === 0 ? [] : [`## ${specifier}`, ...items];
+});
+
+write("typedoc.json", {
+  name: "API reference",
+  out: join(root, "docs/.vitepress/dist/api"),
+  entryPoints: standIns,
+  tsconfig: write("tsconfig.json", {
+    extends: "../../tsconfig.base.json",
+    compilerOptions: { types: ["node"], composite: false, isolatedDeclarations: false },
+    files: standIns,
+  }),
+  // The build checks the types, with the right libraries for each directory.
+  skipErrorChecking: true,
+  treatWarningsAsErrors: true,
+  readme: "none",
+  projectDocuments: [
+    write(
+      "deprecated.md",
+      [
+        "---\ntitle: Deprecated names\n---",
+        "# Deprecated names",
+        "These exports still work, but new code should not use them.",
+        ...deprecated,
+      ].join("\n\n"),
+    ),
+  ],
+  navigation: { includeFolders: false },
+  navigationLinks: { Manual: `${base}docs/` },
+  excludeInternal: true,
+  excludeExternals: true,
+  excludeProtected: true,
+  preservedTypeAnnotationTags: ["@throws"],
+  useFirstParagraphOfCommentAsSummary: true,
+  groupReferencesByType: true,
+  groupOrder: ["Functions", "Classes", "Modules", "*"],
+  disableGit: true,
+  disableSources: repository === undefined,
+  displayBasePath: root,
+  sourceLinkTemplate: `${repository}/blob/main/{path}#L{line}`,
+});
