@@ -1,6 +1,6 @@
 /**
  * Builds the documentation site into `docs/.vitepress/dist`: the manual with VitePress, and the API
- * reference with TypeDoc. With `--serve`, it then serves the site on localhost.
+ * reference with TypeDoc.
  *
  * Set `SITE_BASE` if the site is served under a path, such as `/serf/`. Set `REPOSITORY_URL` to get
  * links to the source files.
@@ -19,10 +19,8 @@ const modules = installExtra({
   vitepress: "1.6.4",
   mermaid: "11.12.2",
 });
-const vitepress = toolScript("vitepress", "vitepress", modules);
 
 // VitePress runs first, because it empties the output directory.
-node(vitepress, "build", "docs");
+node(toolScript("vitepress", "vitepress", modules), "build", "docs");
 node("--import=tsx", "tools/site/src/typedoc-input.ts");
 node(toolScript("typedoc", "typedoc", modules), "--options", ".cache/typedoc/typedoc.json");
-if (process.argv.includes("--serve")) node(vitepress, "preview", "docs");

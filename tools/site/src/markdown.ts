@@ -1,17 +1,5 @@
 /** Formats and arranges the content of generated Markdown. */
 
-/** Returns a Markdown table without its empty columns, escaping `|` in cells. */
-export function markdownTable(
-  head: readonly string[],
-  rows: readonly (readonly string[])[],
-): string {
-  if (rows.length === 0) return "";
-  return [head, head.map(() => "---"), ...rows]
-    .map((cells) => cells.filter((_, column) => rows.some((row) => row[column] !== "")))
-    .map((cells) => `| ${cells.map((cell) => cell.replaceAll("|", "\\|")).join(" | ")} |`)
-    .join("\n");
-}
-
 /** Formats text as inline code. */
 export function code(text: string): string {
   return `\`${text}\``;

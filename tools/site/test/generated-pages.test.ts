@@ -7,7 +7,6 @@ import { root } from "../../run/workspace.mjs";
 import { files } from "../../tidy/test/project-files.ts";
 import { commandsBlocks } from "../src/commands-page.ts";
 import { httpBlocks } from "../src/http-page.ts";
-import { markdownTable } from "../src/markdown.ts";
 import { optionsBlocks } from "../src/options-page.ts";
 import { rpcBlocks } from "../src/rpc-page.ts";
 import { settingsBlocks } from "../src/settings-page.ts";
@@ -28,10 +27,6 @@ it.each([
 
   expect(after).toBeDefined();
   await expect(code).toMatchFileSnapshot(path);
-});
-
-it("a table escapes pipe characters and omits empty columns", () => {
-  expect(markdownTable(["a", "b"], [["x|y", ""]])).toBe("| a |\n| --- |\n| x\\|y |");
 });
 
 it("the sidebar links to every page of the manual", () => {
