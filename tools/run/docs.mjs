@@ -1,11 +1,14 @@
 /**
  * Builds the documentation site into `docs/.vitepress/dist`: the manual with VitePress, and the API
- * reference with TypeDoc.
+ * reference with TypeDoc. With `--serve`, it then serves the site.
  *
  * Set `SITE_BASE` if the site is served under a path, such as `/serf/`. Set `REPOSITORY_URL` to get
  * links to the source files.
  */
+import { parseArgs } from "node:util";
 import { fail, installExtra, run, toolScript } from "./prepare.mjs";
+
+const { serve } = parseArgs({ options: { serve: { type: "boolean" } } }).values;
 
 function node(...args) {
   if (run(process.execPath, args) !== 0) fail("Building the site failed: see the lines above.");
@@ -19,8 +22,12 @@ const modules = installExtra({
   vitepress: "1.6.4",
   mermaid: "11.12.2",
 });
+const vitepress = toolScript("vitepress", "vitepress", modules);
 
 // VitePress runs first, because it empties the output directory.
-node(toolScript("vitepress", "vitepress", modules), "build", "docs");
+node(vitepress, "build", "docs");
 node("--import=tsx", "tools/site/src/typedoc-input.ts");
 node(toolScript("typedoc", "typedoc", modules), "--options", ".cache/typedoc/typedoc.json");
+
+if (serve) process.exitCode = run(process.execPath, [vitepress, "preview", "docs"]);
+else console.log("To view the site, run: npm run docs -- --serve");

@@ -70,6 +70,7 @@ write("typedoc.json", {
       ].join("\n\n"),
     ),
   ],
+  searchInDocuments: true,
   navigation: { includeFolders: false },
   navigationLinks: { Manual: `${base}docs/` },
   excludeInternal: true,

@@ -63,9 +63,9 @@ interface OpenedResources {
  * @throws {RangeError | TypeError} for an invalid option. The message gives the option, its value
  *   and the allowed range.
  * @throws {SerfError} `tags-too-large`, `invalid-name`, `invalid-base64`, `join-failed`.
- * @throws {KeyringError | KeyringFileError} if the keys cannot be used. It can also throw a
- *   `SwimError` with the code `no-private-address` if there is no address to advertise, or the
- *   system's error if an address cannot be bound or a file cannot be opened.
+ * @throws {KeyringError | KeyringFileError} if the keys cannot be used.
+ * @throws {SwimError} `no-private-address` if there is no address to advertise.
+ * @throws the system's error if an address cannot be bound or a file cannot be opened.
  *
  * @example
  * const serf = await startSerf({ name: "blue", bind: "127.0.0.1:7946", tags: { role: "web" } });
