@@ -25,16 +25,25 @@ const excludedKinds = ["long", "nightly"].filter((kind) => {
 });
 
 /**
- * Test files that each run in an isolated process, because they spawn programs or change process
- * state. All other files share workers that load the sources once, which is three times as fast.
+ * Test files that each run in an isolated process. All other files share workers, which load and
+ * optimise the sources only once, so they must close what they open and restore what they change.
  */
 const ownProcess = [
-  "apps/**",
-  "tools/{bench,faults,interop,run,site,tidy}/**",
-  "packages/*/test/node/**",
-  "packages/agent/test/log/syslog-socket.test.ts",
-  // This test inspects the process-wide buffer pool, which other tests would fill.
+  // Long tests of real programs and sockets, many of which measure time or memory.
+  "{apps/*,tools/{bench,faults,interop,run,site,tidy}}/**/*.{long,nightly}.test.ts",
+  "packages/*/test/node/**/*.{long,nightly}.test.ts",
+  // These inspect the process's heap, buffer pool, clock, timers or sockets.
+  "packages/swim/test/node/{node-driver,running-swim,suspend-meter,transport}.test.ts",
   "packages/swim/test/wire/stream-buffer.test.ts",
+  "tools/interop/test/object-leaks.test.ts",
+  // These expect warnings that a process emits only once.
+  "packages/gateway/test/node/start-node.test.ts",
+  "packages/serf/test/node/log-option.test.ts",
+  "packages/swim/test/node/first-use-pitfalls.test.ts",
+  // These change process-wide state: the trust store, the CPU budget for filters, and `PATH`.
+  "packages/agent/test/node/ca-file-problems.test.ts",
+  "packages/serf/test/node/request-filters.test.ts",
+  "packages/agent/test/log/syslog-socket.test.ts",
 ];
 
 /**
@@ -118,8 +127,8 @@ export default defineConfig({
     server: { deps: { external: [BUILT] } },
     setupFiles: ["tools/run/property-seed.ts"],
     ...(process.env["TURBO_HASH"] && { reporters: ["minimal", ["json", report]] }),
-    // Simulations use 3 seeds locally, 100 in CI and 1,000 in the nightly workflow.
-    env: process.env["CI"] ? {} : { SIM_SEEDS: process.env["SIM_SEEDS"] ?? "3" },
+    // Simulations use 2 seeds locally, 100 in CI and 1,000 in the nightly workflow.
+    env: process.env["CI"] ? {} : { SIM_SEEDS: process.env["SIM_SEEDS"] ?? "2" },
     // Coverage does not include agent processes that tests spawn, so a line that is reported as
     // uncovered may still be exercised.
     coverage: {
@@ -129,7 +138,9 @@ export default defineConfig({
       reportOnFailure: true,
     },
     pool: "forks",
-    maxWorkers: 2,
+    // Outside CI, turbo tests several packages at once. A second worker for each would only load
+    // and optimise the same sources again.
+    maxWorkers: process.env["TURBO_HASH"] && !process.env["CI"] ? 1 : 2,
     testTimeout: 60_000,
     hookTimeout: 60_000,
     projects: [
@@ -137,7 +148,7 @@ export default defineConfig({
         extends: true,
         test: {
           name: "own process",
-          include: ownProcess.map((files) => files.replace(/\*\*$/, "**/*.test.ts")),
+          include: ownProcess,
           exclude: excludedFiles,
           benchmark: { include: ["{packages,tools}/*/bench/**/*.bench.ts"] },
         },
@@ -146,7 +157,7 @@ export default defineConfig({
         extends: true,
         test: {
           name: "shared process",
-          include: ["packages/*/test/**/*.test.ts", "tools/*/test/**/*.test.ts"],
+          include: ["{packages,apps,tools}/*/test/**/*.test.ts"],
           exclude: [...excludedFiles, ...ownProcess],
           isolate: false,
           benchmark: { include: [] },
