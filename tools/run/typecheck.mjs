@@ -6,4 +6,5 @@ import { runTool } from "./prepare.mjs";
 import { packageFolders } from "./workspace.mjs";
 
 const projects = packageFolders().map((directory) => `${directory}/test`);
-process.exit(runTool("typescript", "tsc", ["-b", ...projects]));
+// `tsc` already checks the projects in parallel, so more checkers per project only repeat work.
+process.exit(runTool("typescript", "tsc", ["-b", ...projects, "--checkers", "1"]));
