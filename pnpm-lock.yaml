@@ -273,6 +273,9 @@ importers:
       '@x/simulator':
         specifier: workspace:^
         version: link:../../tools/simulator
+      '@x/test-support':
+        specifier: workspace:^
+        version: link:../../tools/test-support
 
   packages/serf:
     dependencies:
@@ -317,6 +320,9 @@ importers:
       '@x/simulator':
         specifier: workspace:^
         version: link:../../tools/simulator
+      '@x/test-support':
+        specifier: workspace:^
+        version: link:../../tools/test-support
 
   packages/shards:
     dependencies:
@@ -330,6 +336,9 @@ importers:
         specifier: workspace:^
         version: link:../swim
     devDependencies:
+      '@x/test-support':
+        specifier: workspace:^
+        version: link:../../tools/test-support
       hashring:
         specifier: 3.2.0
         version: 3.2.0
@@ -355,6 +364,9 @@ importers:
       '@x/simulator':
         specifier: workspace:^
         version: link:../../tools/simulator
+      '@x/test-support':
+        specifier: workspace:^
+        version: link:../../tools/test-support
 
   tools/bench:
     dependencies:
@@ -492,8 +504,15 @@ importers:
       '@x/gateway':
         specifier: workspace:^
         version: link:../../packages/gateway
+      '@x/test-support':
+        specifier: workspace:^
+        version: link:../test-support
 
-  tools/simulator: {}
+  tools/simulator:
+    devDependencies:
+      '@x/test-support':
+        specifier: workspace:^
+        version: link:../test-support
 
   tools/site:
     devDependencies:

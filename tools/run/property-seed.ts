@@ -1,4 +1,8 @@
 import * as fc from "fast-check";
+import { workload } from "@x/test-support";
+
+/** The number of runs for properties that do not set their own. */
+fc.configureGlobal({ numRuns: workload({ local: 25, ci: 100 }) });
 
 /**
  * Property tests use a fixed seed, so that failures are reproducible. Set `PROPERTY_SEED` to

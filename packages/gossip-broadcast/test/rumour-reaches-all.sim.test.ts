@@ -1,23 +1,27 @@
 import { seeds } from "@x/simulator";
+import { runCount } from "@x/test-support";
 import { describe, expect, it } from "vitest";
 import { GossipCluster } from "./support/gossip-cluster.ts";
 import { payloadOf } from "./support/broadcast-factory.ts";
 
 describe("gossip in a simulated cluster", () => {
-  it.each(seeds(100))("reaches at least 199 of 200 members, then stops (seed %i)", (seed) => {
-    const cluster = new GossipCluster({ seed, memberCount: 200, retransmitMultiplier: 4 });
-    const rumour = payloadOf(60);
+  it.each(seeds(runCount(100)))(
+    "reaches at least 199 of 200 members, then stops (seed %i)",
+    (seed) => {
+      const cluster = new GossipCluster({ seed, memberCount: 200, retransmitMultiplier: 4 });
+      const rumour = payloadOf(60);
 
-    cluster.tell(0, rumour);
-    const rounds = cluster.runUntilQuiet(24);
+      cluster.tell(0, rumour);
+      const rounds = cluster.runUntilQuiet(24);
 
-    const receivedCount = cluster.heardBy(rumour);
-    expect(receivedCount).toBeGreaterThanOrEqual(199);
-    // Each member that received the broadcast transmits it 12 times, which is the retransmit limit
-    // for 200 members with a multiplier of 4.
-    expect(cluster.packetCount).toBe(12 * receivedCount);
-    expect(rounds).toBeGreaterThanOrEqual(6);
-  });
+      const receivedCount = cluster.heardBy(rumour);
+      expect(receivedCount).toBeGreaterThanOrEqual(199);
+      // Each member that received the broadcast transmits it 12 times, which is the retransmit limit
+      // for 200 members with a multiplier of 4.
+      expect(cluster.packetCount).toBe(12 * receivedCount);
+      expect(rounds).toBeGreaterThanOrEqual(6);
+    },
+  );
 
   // If every member delivers k copies to random peers, a given member is missed with probability
   // e^-k (Bailey 1975, §9).

@@ -1,3 +1,4 @@
+import { runCount } from "@x/test-support";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { TransmitLimitedQueue, type Broadcast } from "../src/index.ts";
@@ -198,7 +199,7 @@ describe("TransmitLimitedQueue", () => {
           expect(comparable(ours)).toEqual(comparable(model));
         },
       ),
-      { numRuns: 500 },
+      { numRuns: runCount(500) },
     );
   });
 
@@ -233,7 +234,7 @@ describe("TransmitLimitedQueue", () => {
           expect([...handOuts.values()]).toEqual(lengths.map(() => 4));
         },
       ),
-      { numRuns: 200 },
+      { numRuns: runCount(200) },
     );
   });
 });

@@ -1,3 +1,4 @@
+import { runCount } from "@x/test-support";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { InvariantError } from "../src/index.ts";
@@ -53,7 +54,7 @@ describe("TransmitTier", () => {
           checkedHeight(tier.root);
         },
       ),
-      { numRuns: 300 },
+      { numRuns: runCount(300) },
     );
   });
 
@@ -77,7 +78,7 @@ describe("TransmitTier", () => {
           checkedHeight(tier.root);
         },
       ),
-      { numRuns: 300 },
+      { numRuns: runCount(300) },
     );
   });
 

@@ -5,6 +5,7 @@
  * Source: Serf specification §20, numbers 19 to 24.
  */
 import { Keyring } from "@x/swim";
+import { runCount } from "@x/test-support";
 import fc from "fast-check";
 import { readFileSync } from "node:fs";
 import { beforeAll, describe, expect, it } from "vitest";
@@ -61,7 +62,7 @@ describe("hostile input", () => {
           parts.packet();
         },
       ),
-      { numRuns: 1_500 },
+      { numRuns: runCount(1_500) },
     );
   });
 

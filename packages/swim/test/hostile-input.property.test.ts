@@ -1,3 +1,4 @@
+import { runCount } from "@x/test-support";
 import fc from "fast-check";
 import { beforeAll, describe, expect, it } from "vitest";
 import { rethrowDecoderBugs } from "../src/wire/error-boundary.ts";
@@ -81,7 +82,7 @@ describe("a core", () => {
           }
         }
       }),
-      { numRuns: 150 },
+      { numRuns: runCount(150) },
     );
   });
 
@@ -140,7 +141,7 @@ describe("a core", () => {
         expect(core.hasClosed(streamId)).toBe(true);
         core.directives.length = 0;
       }),
-      { numRuns: 3_000 },
+      { numRuns: runCount(3_000) },
     );
   });
 });

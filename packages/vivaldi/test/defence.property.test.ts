@@ -1,3 +1,4 @@
+import { runCount } from "@x/test-support";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { SeededRandom } from "@x/simulator";
@@ -59,7 +60,7 @@ describe("With arbitrary input from peers", () => {
         expect(client.stats.accepted + client.stats.rejected).toBe(taken.length);
         expect(other.observe("client", client.coordinate, 0.1).kind).toBe("accepted");
       }),
-      { numRuns: 300 },
+      { numRuns: runCount(300) },
     );
   });
 
@@ -98,7 +99,7 @@ describe("With arbitrary input from peers", () => {
         );
         expect(moved).toBeLessThan(0.001);
       }),
-      { numRuns: 300 },
+      { numRuns: runCount(300) },
     );
   });
 });

@@ -1,6 +1,7 @@
 import { SeededRandom } from "@x/simulator";
 import type { Coordinate, RefinementOptions, VivaldiOptions } from "@x/vivaldi";
 import { defaultVivaldiOptions } from "@x/vivaldi";
+import { runCount } from "@x/test-support";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { Position } from "../src/position.ts";
@@ -122,7 +123,7 @@ describe("RefinedUpdateRule", () => {
           }
         },
       ),
-      { numRuns: 300 },
+      { numRuns: runCount(300) },
     );
   });
 

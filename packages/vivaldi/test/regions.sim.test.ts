@@ -2,19 +2,23 @@
  * Tests accuracy on multi-region networks. `bench/accuracy-table.ts` generates the corresponding
  * table in the README.
  */
+import { workload } from "@x/test-support";
 import { describe, expect, it } from "vitest";
 import { defaultVivaldiOptions, referenceVivaldiOptions } from "@x/vivaldi";
 import { resultOf, shapes } from "./support/regions.ts";
 
-describe.each([20, 100])("After %i samples, the default settings", (samples) => {
-  it.each(shapes)("roughly match or beat HashiCorp Serf: $title", (shape) => {
-    const ours = resultOf(shape, { options: defaultVivaldiOptions, samples });
-    const theirs = resultOf(shape, { options: referenceVivaldiOptions, samples });
+describe.each(workload({ local: [20], ci: [20, 100] }))(
+  "After %i samples, the default settings",
+  (samples) => {
+    it.each(shapes)("roughly match or beat HashiCorp Serf: $title", (shape) => {
+      const ours = resultOf(shape, { options: defaultVivaldiOptions, samples });
+      const theirs = resultOf(shape, { options: referenceVivaldiOptions, samples });
 
-    expect(ours.error).toBeLessThan(1.25 * theirs.error + 0.02);
-    expect(ours.lostMs).toBeLessThan(1.25 * theirs.lostMs + 1);
-  });
-});
+      expect(ours.error).toBeLessThan(1.25 * theirs.error + 0.02);
+      expect(ours.lostMs).toBeLessThan(1.25 * theirs.lostMs + 1);
+    });
+  },
+);
 
 describe("A client that prefers the measured RTT", () => {
   const choosing = shapes.filter(({ clientCount, hasMoves }) => clientCount && !hasMoves);

@@ -3,7 +3,7 @@
  * Each operation is initiated once from each implementation.
  */
 import type { RpcAnswer, RpcQuery } from "@x/agent/rpc-client";
-import { waitTimeoutMs, until } from "@x/test-support";
+import { until, waitTimeoutMs, workload } from "@x/test-support";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { AgentGroup, type AgentProcess } from "../src/agent-process.ts";
 import { EventRecorder, type RecordedEvent } from "../src/event-recorder.ts";
@@ -310,7 +310,7 @@ const keyOne = "6TT/jqsMbQKNl8nFsBPLfA==";
 const keyTwo = "HvY8ubRZMgafUOWvrOadwOckVa1wN3QWAo46FVKbVN8=";
 
 describe.skipIf(reference === undefined)("keys of a mixed cluster", () => {
-  it.concurrent.each(actors)(
+  it.concurrent.each(workload({ local: actors.slice(0, 1), ci: [...actors] }))(
     "are installed, used, removed and listed from $side",
     async ({ actor, other }) => {
       const cluster = await MixedCluster.start(() => [`-encrypt=${keyOne}`]);

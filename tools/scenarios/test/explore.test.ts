@@ -1,3 +1,4 @@
+import { isCi } from "@x/test-support";
 import { describe, expect, it } from "vitest";
 import { exploreAll } from "../src/explore/model-checker.ts";
 import { exploreSwim } from "../src/explore/random-exploration.ts";
@@ -6,17 +7,20 @@ import { ThreeMemberModel, type Budget } from "../src/explore/three-member-model
 const budget: Budget = { drops: 2, duplicates: 1, crashes: 1, incarnation: 4, inFlight: 0 };
 
 describe("the model checker", () => {
-  it("explores 1,500 states, including suspicions, without finding a violation", () => {
-    const result = exploreAll(
-      { ...budget, duplicates: 0 },
-      { stateLimit: 1_500, maxDepth: Infinity },
-    );
+  it.runIf(isCi())(
+    "explores 1,500 states, including suspicions, without finding a violation",
+    () => {
+      const result = exploreAll(
+        { ...budget, duplicates: 0 },
+        { stateLimit: 1_500, maxDepth: Infinity },
+      );
 
-    expect(result.violation).toBeUndefined();
-    expect(result.stateCount).toBe(1_500);
-    expect(result.completeDepth).toBeGreaterThan(10);
-    expect(result.sightings.suspicions).toBeGreaterThan(0);
-  });
+      expect(result.violation).toBeUndefined();
+      expect(result.stateCount).toBe(1_500);
+      expect(result.completeDepth).toBeGreaterThan(10);
+      expect(result.sightings.suspicions).toBeGreaterThan(0);
+    },
+  );
 
   it("gives identical executions the same state key, which changes when a packet is dropped", () => {
     const worlds = [0, 1, 2].map(() => new ThreeMemberModel({ ...budget, inFlight: 9 }));

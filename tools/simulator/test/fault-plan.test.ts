@@ -1,3 +1,4 @@
+import { runCount } from "@x/test-support";
 import { describe, expect, it } from "vitest";
 import {
   injectFaults,
@@ -163,22 +164,25 @@ describe("randomFaults", () => {
     expect(draw()).toEqual(draw());
   });
 
-  it.each(seeds(40))("generates plans from which the cluster recovers (seed %i)", (seed) => {
-    const simulation = heartbeatCluster(5, { seed, silenceMs: 3_000 });
-    const plan = randomFaults(simulation.randomFor("faults"), {
-      members: MEMBERS,
-      count: 12,
-      withinMs: 20_000,
-    });
+  it.each(seeds(runCount(40)))(
+    "generates plans from which the cluster recovers (seed %i)",
+    (seed) => {
+      const simulation = heartbeatCluster(5, { seed, silenceMs: 3_000 });
+      const plan = randomFaults(simulation.randomFor("faults"), {
+        members: MEMBERS,
+        count: 12,
+        withinMs: 20_000,
+      });
 
-    injectFaults(simulation, plan);
-    simulation.runFor(40_000);
+      injectFaults(simulation, plan);
+      simulation.runFor(40_000);
 
-    expect(simulation.names.every((name) => simulation.isRunning(name))).toBe(true);
-    expect(simulation.names.map((name) => simulation.core(name).missing.size)).toEqual([
-      0, 0, 0, 0, 0,
-    ]);
-  });
+      expect(simulation.names.every((name) => simulation.isRunning(name))).toBe(true);
+      expect(simulation.names.map((name) => simulation.core(name).missing.size)).toEqual([
+        0, 0, 0, 0, 0,
+      ]);
+    },
+  );
 });
 
 describe("shrinking a plan", () => {

@@ -1,3 +1,4 @@
+import { runCount } from "@x/test-support";
 import { describe, expect, it } from "vitest";
 import { seeds } from "@x/simulator";
 import { heartbeatCluster, type HeartbeatSimulation } from "./support/heartbeat-cluster.ts";
@@ -10,7 +11,7 @@ function missedBy(simulation: HeartbeatSimulation, port: number): number {
 }
 
 describe("a cluster of ten that sends heartbeats", () => {
-  it.each(seeds(100))("detects a crash and the subsequent restart (seed %i)", (seed) => {
+  it.each(seeds(runCount(100)))("detects a crash and the subsequent restart (seed %i)", (seed) => {
     const simulation = heartbeatCluster(10, {
       seed,
       silenceMs: 12_000,
@@ -26,20 +27,23 @@ describe("a cluster of ten that sends heartbeats", () => {
     expect(simulation.traffic().dropped["no-listener"]).toBeGreaterThan(0);
   });
 
-  it.each(seeds(50))("detects a partition and recovers when it heals (seed %i)", (seed) => {
-    const simulation = heartbeatCluster(10, { seed, silenceMs: 12_000 });
-    simulation.runFor(40_000);
+  it.each(seeds(runCount(50)))(
+    "detects a partition and recovers when it heals (seed %i)",
+    (seed) => {
+      const simulation = heartbeatCluster(10, { seed, silenceMs: 12_000 });
+      simulation.runFor(40_000);
 
-    simulation.partition([["m0", "m1", "m2"]]).forMs(20_000);
-    simulation.runFor(19_999);
-    const split = simulation.names.map((name) => simulation.core(name).missing.size);
-    simulation.runFor(60_000);
-    const healed = simulation.names.map((name) => simulation.core(name).missing.size);
+      simulation.partition([["m0", "m1", "m2"]]).forMs(20_000);
+      simulation.runFor(19_999);
+      const split = simulation.names.map((name) => simulation.core(name).missing.size);
+      simulation.runFor(60_000);
+      const healed = simulation.names.map((name) => simulation.core(name).missing.size);
 
-    expect(split.slice(0, 3)).toEqual([7, 7, 7]);
-    expect(split.slice(3)).toEqual([3, 3, 3, 3, 3, 3, 3]);
-    expect(healed).toEqual([0, 0, 0, 0, 0, 0, 0, 0, 0, 0]);
-  });
+      expect(split.slice(0, 3)).toEqual([7, 7, 7]);
+      expect(split.slice(3)).toEqual([3, 3, 3, 3, 3, 3, 3]);
+      expect(healed).toEqual([0, 0, 0, 0, 0, 0, 0, 0, 0, 0]);
+    },
+  );
 });
 
 describe("a thousand members", () => {

@@ -1,3 +1,4 @@
+import { runCount } from "@x/test-support";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { SeededRandom, seeds } from "@x/simulator";
@@ -158,7 +159,7 @@ describe("stream data", () => {
           expect(cluster.core("a").streams.get(1) ?? []).toEqual(sent.b);
         },
       ),
-      { numRuns: 60 },
+      { numRuns: runCount(60) },
     );
   });
 
@@ -342,18 +343,21 @@ describe("closing", () => {
 });
 
 describe("a crash", () => {
-  it.each(seeds(30))("of a process breaks its streams and delivers a prefix (seed %i)", (seed) => {
-    const { cluster } = connected({ ...TEN_MS, seed });
-    const bytes = bytesOf(3_000);
+  it.each(seeds(runCount(30)))(
+    "of a process breaks its streams and delivers a prefix (seed %i)",
+    (seed) => {
+      const { cluster } = connected({ ...TEN_MS, seed });
+      const bytes = bytesOf(3_000);
 
-    cluster.write("a", 1, bytes);
-    cluster.simulation.crash("a");
-    cluster.simulation.runFor(1_000);
+      cluster.write("a", 1, bytes);
+      cluster.simulation.crash("a");
+      cluster.simulation.runFor(1_000);
 
-    const got = [...cluster.core("b").streams.values()][0] ?? [];
-    expect(got).toEqual([...bytes.subarray(0, got.length)]);
-    expect(cluster.heard("b").at(-1)).toMatch(/ (ended|failed reset)$/);
-  });
+      const got = [...cluster.core("b").streams.values()][0] ?? [];
+      expect(got).toEqual([...bytes.subarray(0, got.length)]);
+      expect(cluster.heard("b").at(-1)).toMatch(/ (ended|failed reset)$/);
+    },
+  );
 
   it("of a process delivers a random amount of the pending data", () => {
     const lengths = seeds(40).map((seed) => {

@@ -1,3 +1,4 @@
+import { runCount } from "@x/test-support";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { TimedEvent, VirtualClock } from "@x/simulator";
@@ -38,7 +39,7 @@ describe("VirtualClock", () => {
         while (clock.fireNext());
         expect(fired.length).toBe(expected.length + model.length);
       }),
-      { numRuns: 300 },
+      { numRuns: runCount(300) },
     );
   });
 

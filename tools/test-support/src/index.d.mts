@@ -26,3 +26,18 @@ export function freePort(): Promise<number>;
  */
 export function until(what: string, holds: Condition, withinMs?: number): Promise<void>;
 export function until(holds: Condition, withinMs?: number): Promise<void>;
+
+/**
+ * Whether the environment variable `CI` is set. Use `it.runIf(isCi())` for a slow test that only
+ * makes sense at full size, provided that other tests cover its feature.
+ */
+export function isCi(): boolean;
+
+/** Selects the seeds or the size of a slow test. The `local` choice keeps `npm test` quick. */
+export function workload<T>(choices: { readonly local: T; readonly ci: T }): T;
+
+/**
+ * The {@link workload} of a property test or a seed sweep: `ci` runs in CI, and otherwise a tenth
+ * of them. It never reduces the count below 10.
+ */
+export function runCount(ci: number): number;

@@ -2,3 +2,4 @@
 export { freePort } from "./free-port.mjs";
 export { hasIpv6, loopback } from "./loopback.mjs";
 export { waitTimeoutMs, until } from "./until.mjs";
+export { isCi, runCount, workload } from "./workload.mjs";

@@ -1,4 +1,5 @@
 import { instanceFields } from "@x/serf/services";
+import { runCount } from "@x/test-support";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { catalogServiceJson, nodeJson, serviceJson } from "../../src/consul/consul-json.ts";
@@ -79,7 +80,7 @@ describe("a filter", () => {
           expect(error).toBeInstanceOf(HttpProblem);
         }
       }),
-      { numRuns: 500 },
+      { numRuns: runCount(500) },
     );
   });
 

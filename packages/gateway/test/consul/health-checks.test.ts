@@ -1,4 +1,5 @@
 import { Catalogue } from "@x/serf/services";
+import { runCount } from "@x/test-support";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import type { ClusterMember } from "../../src/agent/cluster-agent.ts";
@@ -91,7 +92,7 @@ describe("the checks of an instance", () => {
       }
     });
 
-    fc.assert(property, { numRuns: 300 });
+    fc.assert(property, { numRuns: runCount(300) });
     expect(lastResorts).toEqual(new Set([undefined, "held", "failed-member", "fail-open"]));
   });
 
@@ -114,6 +115,6 @@ describe("the checks of an instance", () => {
       }
     });
 
-    fc.assert(property, { numRuns: 100 });
+    fc.assert(property, { numRuns: runCount(100) });
   });
 });

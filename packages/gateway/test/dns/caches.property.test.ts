@@ -1,5 +1,6 @@
 import { Catalogue } from "@x/serf/services";
 import { type Answer, decode, encode } from "dns-packet";
+import { runCount } from "@x/test-support";
 import fc from "fast-check";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import type { ClusterMember } from "../../src/agent/cluster-agent.ts";
@@ -77,7 +78,7 @@ describe("a responder that has answered before", () => {
         }
       },
     );
-    fc.assert(property, { numRuns: 20 });
+    fc.assert(property, { numRuns: runCount(20) });
   });
 });
 

@@ -1,3 +1,4 @@
+import { runCount } from "@x/test-support";
 import fc from "fast-check";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { jsonResponse } from "../../src/http/request-response.ts";
@@ -15,7 +16,7 @@ describe("serialiseArray", () => {
         expect(body.toString()).toBe(jsonResponse(items).body);
       },
     );
-    await fc.assert(property, { numRuns: 30, examples: [[[]]] });
+    await fc.assert(property, { numRuns: runCount(30), examples: [[[]]] });
   });
 
   it("lets other work run, but builds one array at a time", async () => {

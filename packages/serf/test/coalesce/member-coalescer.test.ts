@@ -1,3 +1,4 @@
+import { runCount } from "@x/test-support";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { MemberCoalescer } from "../../src/coalesce/member-coalescer.ts";
@@ -321,7 +322,7 @@ describe("MemberCoalescer, with arbitrary events", () => {
 
         expect(known(coalesced)).toEqual(known(uncoalesced));
       }),
-      { numRuns: 1000 },
+      { numRuns: runCount(1000) },
     );
   });
 

@@ -1,3 +1,4 @@
+import { isCi, runCount } from "@x/test-support";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { MEMBER_BYTES_PER_SECOND } from "../../src/core/response-byte-budget.ts";
@@ -91,7 +92,7 @@ describe("event anti-entropy", () => {
     expect(a.userEvents.runs.active(a.nowMs)).toHaveLength(SESSION_LIMIT);
   });
 
-  it("converges even if the two members have evicted different sessions", () => {
+  it.runIf(isCi())("converges even if the two members have evicted different sessions", () => {
     const [a, b] = pair();
     receiveSessions(a, SESSION_LIMIT + 100);
     receiveSessions(b, SESSION_LIMIT, 101);
@@ -151,7 +152,7 @@ describe("event anti-entropy", () => {
           parts.advance(100).pushPull.encode(true);
         }
       }),
-      { numRuns: 500 },
+      { numRuns: runCount(500) },
     );
   });
 });

@@ -1,3 +1,4 @@
+import { isCi } from "@x/test-support";
 import { expect, it } from "vitest";
 import { eventBytes } from "../../src/core/event-bytes.ts";
 import { SLICE_BYTES, STATE_BYTES_LIMIT } from "../../src/inbound/push-pull-events.ts";
@@ -19,28 +20,34 @@ const large = Array.from({ length: 2_200 }, (_, index) => ({
 }));
 const fittingCount = Math.floor(STATE_BYTES_LIMIT / eventBytes(event));
 
-it("merges the newest 8 MiB of a large state in slices, and reports the dropped events", () => {
-  const parts = new SerfParts().mergeEvents(large);
+it.runIf(isCi())(
+  "merges the newest 8 MiB of a large state in slices, and reports the dropped events",
+  () => {
+    const parts = new SerfParts().mergeEvents(large);
 
-  expect(parts.userEvents.log.bytes).toBeLessThan(SLICE_BYTES + 10_000);
-  parts.advance(1_000);
+    expect(parts.userEvents.log.bytes).toBeLessThan(SLICE_BYTES + 10_000);
+    parts.advance(1_000);
 
-  expect(parts.story()).toEqual(large.slice(-fittingCount).map(({ name }) => `user ${name}`));
-  expect(parts.reported("state-events-dropped")).toMatchObject([
-    { droppedCount: 2_200 - fittingCount },
-  ]);
-});
+    expect(parts.story()).toEqual(large.slice(-fittingCount).map(({ name }) => `user ${name}`));
+    expect(parts.reported("state-events-dropped")).toMatchObject([
+      { droppedCount: 2_200 - fittingCount },
+    ]);
+  },
+);
 
-it("encodes at most 8 MiB of recent events, each in its ring buffer slot (Serf specification §3.3)", () => {
-  const parts = new SerfParts({ options: { eventBufferSlots: 4 } });
-  for (const one of large.slice(0, 1_000)) parts.receive(one);
-  for (const lamportTime of [1n, 2n, 6n]) parts.receive({ ...event, lamportTime });
+it.runIf(isCi())(
+  "encodes at most 8 MiB of recent events, each in its ring buffer slot (Serf specification §3.3)",
+  () => {
+    const parts = new SerfParts({ options: { eventBufferSlots: 4 } });
+    for (const one of large.slice(0, 1_000)) parts.receive(one);
+    for (const lamportTime of [1n, 2n, 6n]) parts.receive({ ...event, lamportTime });
 
-  const slots = decodeMessageOf("push-pull", parts.pushPull.encode(true)).events;
+    const slots = decodeMessageOf("push-pull", parts.pushPull.encode(true)).events;
 
-  expect(slots?.map((slot) => slot?.lamportTime)).toEqual([undefined, 5n, 6n, undefined]);
-  expect(slots?.[1]?.events).toHaveLength(fittingCount - 1);
-});
+    expect(slots?.map((slot) => slot?.lamportTime)).toEqual([undefined, 5n, 6n, undefined]);
+    expect(slots?.[1]?.events).toHaveLength(fittingCount - 1);
+  },
+);
 
 it("omits events that this member skipped, even from a join response", () => {
   const parts = new Listener().hear(numbered(A, 2), numbered(A, 3)).learn({ begin: 3, end: 4 });

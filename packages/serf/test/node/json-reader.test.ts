@@ -1,3 +1,4 @@
+import { runCount } from "@x/test-support";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { DEPTH_LIMIT, JsonError, readFirstJson, readJson } from "../../src/node/json-reader.ts";
@@ -71,7 +72,7 @@ describe("readJson", () => {
         }
         expect(readJson(text)).toEqual(value);
       }),
-      { numRuns: 1000 },
+      { numRuns: runCount(1000) },
     );
   });
 

@@ -1,3 +1,4 @@
+import { runCount } from "@x/test-support";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { openSnapshot } from "../../src/node/open-snapshot.ts";
@@ -152,7 +153,7 @@ describe("a snapshot file", () => {
           expectConsistent(await recover(disk.afterKill()), result);
         }
       }),
-      { numRuns: 200 },
+      { numRuns: runCount(200) },
     );
   });
 
@@ -168,7 +169,7 @@ describe("a snapshot file", () => {
           expectConsistent(await recover(disk.afterKill()), result);
         }
       }),
-      { numRuns: 200 },
+      { numRuns: runCount(200) },
     );
   });
 
@@ -213,7 +214,7 @@ describe("a snapshot file", () => {
           expect(visible(await recover(disk.afterPowerLoss(0)))).toEqual(last && visible(last));
         },
       ),
-      { numRuns: 300 },
+      { numRuns: runCount(300) },
     );
   });
 });

@@ -1,4 +1,5 @@
 import { MsgpackWriter } from "@x/swim/wire";
+import { runCount } from "@x/test-support";
 import fc from "fast-check";
 import { beforeAll, describe, expect, it } from "vitest";
 import { rethrowDecoderBugs } from "@x/swim/wire/internal";
@@ -120,7 +121,7 @@ describe("QueryFilterMatcher, with an empty cache", () => {
       fc.property(fc.array(filter, { maxLength: 4 }), fc.string(), (filters, value) => {
         expect(typeof matchesFilters(filters, "a", { a: value })).toBe("boolean");
       }),
-      { numRuns: 500 },
+      { numRuns: runCount(500) },
     );
   });
 });

@@ -1,3 +1,4 @@
+import { runCount } from "@x/test-support";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { estimateRe2Cost } from "../../src/queries/re2-cost.ts";
@@ -61,7 +62,7 @@ describe("estimateRe2Cost", () => {
       fc.property(text, (pattern) => {
         expect(estimateRe2Cost(pattern)).toBeGreaterThanOrEqual(0);
       }),
-      { numRuns: 1000 },
+      { numRuns: runCount(1000) },
     );
   });
 
@@ -84,7 +85,7 @@ describe("estimateRe2Cost", () => {
         // instructions are fixed overhead.
         expect(estimateRe2Cost(each) * 3 + 6).toBeGreaterThanOrEqual(size);
       }),
-      { numRuns: 500 },
+      { numRuns: runCount(500) },
     );
   });
 });

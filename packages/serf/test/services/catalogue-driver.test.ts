@@ -3,6 +3,7 @@ import { type AddressInfo, createServer } from "node:net";
 import { documentAnswer, type HashedDocument, type TaggedMember } from "@x/serf/services";
 import { CatalogueDriver, tryTcp } from "@x/serf/services/node";
 import { createTestNetwork } from "@x/serf/testing";
+import { isCi } from "@x/test-support";
 import { describe, expect, it } from "vitest";
 import { type Offering, offering } from "../support/service-fixtures.ts";
 
@@ -49,7 +50,7 @@ function responder(documents: readonly HashedDocument[], byteLimit = 96_000): Re
 
 const blue = offering([{ service: "web", id: "blue", port: 80 }]);
 
-describe("40 consumers that receive the same update in a cluster of 1,000", () => {
+describe.runIf(isCi())("40 consumers that receive the same update in a cluster of 1,000", () => {
   const others = Array.from({ length: 999 }, () => ({ tags: {} }));
   const readers = Array.from({ length: 40 });
   const busiest10Ms = (times: readonly number[]): number =>
@@ -87,17 +88,20 @@ describe("40 consumers that receive the same update in a cluster of 1,000", () =
 });
 
 describe("service documents", () => {
-  it("are fetched once each within 5 s when 5,000 members share 50 documents", async () => {
-    const kinds = Array.from({ length: 50 }, (_, id) =>
-      offering([{ service: "web", id: `${id}` }]),
-    );
-    const reader = start(responder(kinds.map(({ document }) => document)), { isDirect: false });
+  it.runIf(isCi())(
+    "are fetched once each within 5 s when 5,000 members share 50 documents",
+    async () => {
+      const kinds = Array.from({ length: 50 }, (_, id) =>
+        offering([{ service: "web", id: `${id}` }]),
+      );
+      const reader = start(responder(kinds.map(({ document }) => document)), { isDirect: false });
 
-    reader.enter(Array.from({ length: 100 }, () => kinds).flat());
-    await reader.network.until(() => reader.driver.isComplete, { withinMs: 5_000 });
+      reader.enter(Array.from({ length: 100 }, () => kinds).flat());
+      await reader.network.until(() => reader.driver.isComplete, { withinMs: 5_000 });
 
-    expect([reader.askedMs.length, reader.ids("m4999")]).toEqual([50, ["49"]]);
-  });
+      expect([reader.askedMs.length, reader.ids("m4999")]).toEqual([50, ["49"]]);
+    },
+  );
 
   it("of the maximum size are fetched in rate-limited pages despite loss", async () => {
     const large = offering([{ service: "web", id: "large", serviceTags: ["é".repeat(32_000)] }]);

@@ -1,3 +1,4 @@
+import { workload } from "@x/test-support";
 import { describe, expect, it } from "vitest";
 import type { QueryParameters } from "../../src/queries/query-parameters.ts";
 import { Cluster, type ClusterSetup } from "../support/cluster.ts";
@@ -31,17 +32,19 @@ function echoingCluster(setup: Partial<ClusterSetup> = {}) {
 }
 
 describe("a direct query", () => {
-  it("does not advance the query clocks, so a gossiped query still works after 10,000 calls", () => {
+  it("does not advance the query clocks, so a gossiped query still works after many calls", () => {
+    // More calls than the 512 slots of the query buffer.
+    const callCount = workload({ local: 1_000, ci: 10_000 });
     const { cluster, ask, answers } = echoingCluster();
     const clocks = () => cluster.names.map((name) => cluster.core(name).lamportTimes.query);
     const before = clocks();
 
-    for (let call = 1; call <= 10_000; call += 1) {
+    for (let call = 1; call <= callCount; call += 1) {
       ask("m0", { filterNodes: ["m1"] });
       if (call % 100 === 0) cluster.simulation.runFor(10);
     }
     cluster.simulation.runFor(100);
-    expect([answers.splice(0).length, clocks()]).toEqual([10_000, before]);
+    expect([answers.splice(0).length, clocks()]).toEqual([callCount, before]);
     ask("m3", {});
     cluster.simulation.runFor(1_000);
 

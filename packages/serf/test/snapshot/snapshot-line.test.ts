@@ -1,4 +1,5 @@
 import { decodeName, encodeName } from "@x/swim/wire";
+import { runCount } from "@x/test-support";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import {
@@ -134,7 +135,7 @@ describe("the snapshot grammar", () => {
         expect(bytes.indexOf(0x0a)).toBe(bytes.length - 1);
         expect(parseSnapshotLine(decodeName(bytes, 0, bytes.length - 1))).toEqual(value);
       }),
-      { numRuns: 500 },
+      { numRuns: runCount(500) },
     );
   });
 
@@ -145,7 +146,7 @@ describe("the snapshot grammar", () => {
 
         expect(formatSnapshotLine(value) === undefined).toBe(isForgery);
       }),
-      { numRuns: 500 },
+      { numRuns: runCount(500) },
     );
   });
 

@@ -1,4 +1,5 @@
 import { decodeName, encodeName } from "@x/swim/wire";
+import { runCount } from "@x/test-support";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import type { MemberEventKind } from "../../src/serf-event.ts";
@@ -328,7 +329,7 @@ describe("a snapshot of arbitrary events", () => {
             expect(replayed(prefix, rejoinAfterLeave)).toEqual(afterWrites[writeCount]);
           }
         }),
-        { numRuns: 40 },
+        { numRuns: runCount(40) },
       );
     },
   );
@@ -341,7 +342,7 @@ describe("a snapshot of arbitrary events", () => {
 
         expect(replayed(log.takePending(), rejoinAfterLeave)).toEqual(state.copy());
       }),
-      { numRuns: 300 },
+      { numRuns: runCount(300) },
     );
   });
 
@@ -363,7 +364,7 @@ describe("a snapshot of arbitrary events", () => {
           });
           expect(again.compactedText()).toBe(decodeName(compacted));
         }),
-        { numRuns: 300 },
+        { numRuns: runCount(300) },
       );
     },
   );

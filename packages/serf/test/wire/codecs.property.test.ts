@@ -1,4 +1,5 @@
 import { WireError } from "@x/swim/wire";
+import { runCount } from "@x/test-support";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { decodeFilter, encodeFilter } from "../../src/wire/filter-codec.ts";
@@ -75,7 +76,7 @@ describe("the message codec", () => {
       fc.property(anyBytes, (encoded) => {
         expect(outcomeOf(() => decode(encoded))).toMatch(/^(understood|WireError)$/);
       }),
-      { numRuns: 500 },
+      { numRuns: runCount(500) },
     );
   });
 

@@ -1,4 +1,5 @@
 import { MsgpackWriter } from "@x/swim/wire";
+import { runCount } from "@x/test-support";
 import fc from "fast-check";
 import { expect, it } from "vitest";
 import { decodeSerfMessage } from "../../src/wire/message-codec.ts";
@@ -32,6 +33,6 @@ it("decodes an event with reordered, missing or unknown fields", () => {
         payload: keys.includes("Payload") ? Uint8Array.of(1, 2) : undefined,
       });
     }),
-    { numRuns: 300 },
+    { numRuns: runCount(300) },
   );
 });

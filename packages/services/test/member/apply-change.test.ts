@@ -1,5 +1,6 @@
 import { checksOf, type MemberChange, type MemberState } from "@x/services";
 import { encodedLength, type CheckState } from "@x/services/internal";
+import { runCount, workload } from "@x/test-support";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { TestMember } from "../support/test-member.ts";
@@ -139,7 +140,7 @@ describe("a deployment", () => {
     const member = new TestMember({ services: [], tags: { zone: "eu-west-1a" } });
     member.apply(register(...Array.from({ length: 255 }, (_, n) => container(n))));
 
-    for (let n = 0; n < 160; n += 1) {
+    for (let n = 0; n < workload({ local: 10, ci: 160 }); n += 1) {
       member.apply(register(container(1_000 + n)));
       member.apply({ kind: "deregister", id: `web-${n}` });
     }
@@ -346,7 +347,7 @@ describe("restarting a member", () => {
           expect(member.state.drains).toEqual(expect.arrayContaining(lasting));
         },
       ),
-      { numRuns: 40 },
+      { numRuns: runCount(40) },
     );
   });
 });

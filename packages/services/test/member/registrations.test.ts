@@ -1,5 +1,6 @@
 import { checksOf, type MemberChange, savedText } from "@x/services";
 import { listChecks } from "@x/services/internal";
+import { runCount } from "@x/test-support";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { TestMember } from "../support/test-member.ts";
@@ -371,7 +372,7 @@ describe("a registration with isLimited", () => {
           expect(keys.filter((key) => /secret/.test(key) && !/127.0.0.1:80/.test(key))).toEqual([]);
         }
       }),
-      { numRuns: 200 },
+      { numRuns: runCount(200) },
     );
   });
 

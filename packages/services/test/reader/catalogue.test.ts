@@ -7,6 +7,7 @@ import {
   type TaggedMember,
 } from "@x/services/internal";
 import { documentHash } from "@x/services/node";
+import { isCi } from "@x/test-support";
 import { beforeEach, describe, expect, it } from "vitest";
 import { CACHE_BYTES_LIMIT } from "../../src/reader/document-cache.ts";
 import { afterRestart } from "../../src/reader/member-serialisation.ts";
@@ -518,7 +519,7 @@ describe("a member whose document has not arrived", () => {
     ]);
   });
 
-  it("has its document rejected while the cache is full", () => {
+  it.runIf(isCi())("has its document rejected while the cache is full", () => {
     const bytes = new TextEncoder().encode('{"instances":[]}'.padEnd(CACHE_BYTES_LIMIT / 256));
     const add = (index: number) => {
       const tags = { "serf.services": `hash${index}:` };
@@ -784,7 +785,7 @@ describe("large numbers of instances", () => {
     ]);
   });
 
-  it("are omitted above the limit until space is freed", { timeout: 60_000 }, () => {
+  it.runIf(isCi())("are omitted above the limit until space is freed", { timeout: 60_000 }, () => {
     arrive(Math.ceil(CATALOGUE_INSTANCE_LIMIT / 256) + 1);
     const [last = "", ...others] = catalogue.leftOut;
     expect([catalogue.instancesOn(last), others]).toEqual([[], []]);

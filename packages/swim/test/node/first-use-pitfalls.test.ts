@@ -1,4 +1,5 @@
 /** Tests common first-time usage and the hints that common mistakes produce. */
+import { workload } from "@x/test-support";
 import { afterEach, describe, expect, it, vi } from "vitest";
 import { payloadText } from "@x/swim";
 import { endpointText, startSwim, type StartSwimOptions } from "@x/swim/node";
@@ -17,7 +18,7 @@ describe("members that stop together", () => {
     [3, false],
     [12, true],
   ])("all leave without an error: %i of them, eagerGossip %s", async (count, eagerGossip) => {
-    for (let seed = 1; seed <= 5; seed += 1) {
+    for (let seed = 1; seed <= workload({ local: 2, ci: 5 }); seed += 1) {
       await using network = createTestNetwork({ seed, latencyMs: 1 });
       const names = Array.from({ length: count }, (_, index) => `worker-${index}`);
       const members = await network.startCluster(names, { eagerGossip });

@@ -1,4 +1,5 @@
 import { isIP } from "node:net";
+import { runCount } from "@x/test-support";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import {
@@ -113,7 +114,7 @@ describe("addresses", () => {
         expect(isIP(text)).toBe(canonicalAddress(bytes).length === 4 ? 4 : 6);
         expect(addressBytes(text)).toEqual(canonicalAddress(bytes));
       }),
-      { numRuns: 1000 },
+      { numRuns: runCount(1000) },
     );
   });
 

@@ -1,3 +1,4 @@
+import { isCi, runCount } from "@x/test-support";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { WireError } from "../../src/wire/errors.ts";
@@ -20,7 +21,7 @@ describe("LZW", () => {
       fc.property(fc.oneof(fc.uint8Array({ maxLength: 300 }), compressible), (bytes) => {
         expect(Buffer.compare(decompressLzw(compressLzw(bytes), bytes.length), bytes)).toBe(0);
       }),
-      { numRuns: 300 },
+      { numRuns: runCount(300) },
     );
   });
 
@@ -35,7 +36,7 @@ describe("LZW", () => {
           expect(Buffer.compare(decompressLzw(compressLzw(bytes), length), bytes)).toBe(0);
         },
       ),
-      { numRuns: 300 },
+      { numRuns: runCount(300) },
     );
   });
 
@@ -47,7 +48,7 @@ describe("LZW", () => {
 
         expect(compressLzw(second)).toEqual(alone);
       }),
-      { numRuns: 50 },
+      { numRuns: runCount(50) },
     );
   });
 
@@ -66,7 +67,7 @@ describe("LZW", () => {
           expect(expansion.writtenBytes).toBe(one.length);
         },
       ),
-      { numRuns: 100 },
+      { numRuns: runCount(100) },
     );
   });
 
@@ -79,7 +80,7 @@ describe("LZW", () => {
           expect(error).toBeInstanceOf(WireError);
         }
       }),
-      { numRuns: 2000 },
+      { numRuns: runCount(2000) },
     );
   });
 
@@ -94,7 +95,7 @@ describe("LZW", () => {
           expect(error).toBeInstanceOf(WireError);
         }
       }),
-      { numRuns: 300 },
+      { numRuns: runCount(300) },
     );
   });
 
@@ -110,17 +111,20 @@ describe("LZW", () => {
     );
   });
 
-  it("accepts 20 MiB + 1 byte and rejects 40 MiB + 1 byte (wire specification §7)", () => {
-    const limit = 40 * mebibyte;
+  it.runIf(isCi())(
+    "accepts 20 MiB + 1 byte and rejects 40 MiB + 1 byte (wire specification §7)",
+    () => {
+      const limit = 40 * mebibyte;
 
-    expect(decompressLzw(compressLzw(new Uint8Array(20 * mebibyte + 1)), limit).length).toBe(
-      20 * mebibyte + 1,
-    );
-    const tooLarge = compressLzw(new Uint8Array(limit + 1));
-    expect(() => decompressLzw(tooLarge, limit)).toThrow(
-      expect.objectContaining({ code: "too-large" }),
-    );
-  });
+      expect(decompressLzw(compressLzw(new Uint8Array(20 * mebibyte + 1)), limit).length).toBe(
+        20 * mebibyte + 1,
+      );
+      const tooLarge = compressLzw(new Uint8Array(limit + 1));
+      expect(() => decompressLzw(tooLarge, limit)).toThrow(
+        expect.objectContaining({ code: "too-large" }),
+      );
+    },
+  );
 
   it("decodes a stream that fills the code table without clearing it (wire specification §7)", () => {
     // Build a stream of literal codes whose width grows from 9 to 12 bits as the table fills.

@@ -1,3 +1,4 @@
+import { runCount } from "@x/test-support";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { WireError } from "../../src/wire/errors.ts";
@@ -16,7 +17,7 @@ describe("messages", () => {
       fc.property(datagramMessage, (message) => {
         expect(decodeMessage(encodeMessage(message))).toEqual(message);
       }),
-      { numRuns: 2000 },
+      { numRuns: runCount(2000) },
     );
   });
 
@@ -27,7 +28,7 @@ describe("messages", () => {
 
         expect(hex(encodeMessage(decodeMessage(encoded)))).toBe(hex(encoded));
       }),
-      { numRuns: 500 },
+      { numRuns: runCount(500) },
     );
   });
 
@@ -69,7 +70,7 @@ describe("messages", () => {
           expect(error).toBeInstanceOf(WireError);
         }
       }),
-      { numRuns: 5000 },
+      { numRuns: runCount(5000) },
     );
   });
 
@@ -88,7 +89,7 @@ describe("messages", () => {
           expect(error).toBeInstanceOf(WireError);
         }
       }),
-      { numRuns: 5000 },
+      { numRuns: runCount(5000) },
     );
   });
 });

@@ -1,3 +1,4 @@
+import { deepStrictEqual } from "node:assert";
 import { describe, expect, it } from "vitest";
 import { WireError } from "../../src/wire/errors.ts";
 import { MessageType, type DatagramMessage } from "../../src/wire/message.ts";
@@ -135,10 +136,11 @@ describe("message encoding matches memberlist byte for byte (wire specification 
     const message = messageOf(String(vector.input["type"]), vector.input["body"] as Body);
     const bytes = typeof vector.bytes === "string" ? unhex(vector.bytes) : encodeMessage(message);
 
-    expect(withoutDefaults(decodeBody(bytes))).toEqual(withoutDefaults(message));
+    // `toEqual` is slow for the payloads of 64 KiB.
+    deepStrictEqual(withoutDefaults(decodeBody(bytes)), withoutDefaults(message));
     const rejection = rejectedHere[vector.name];
     if (rejection === undefined) {
-      expect(withoutDefaults(decodeMessage(bytes))).toEqual(withoutDefaults(message));
+      deepStrictEqual(withoutDefaults(decodeMessage(bytes)), withoutDefaults(message));
     } else {
       expect(() => decodeMessage(bytes)).toThrow(
         expect.objectContaining({ code: rejection.split(":")[0] }),

@@ -1,4 +1,5 @@
 import { decode, encode } from "@msgpack/msgpack";
+import { runCount } from "@x/test-support";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { WireError } from "../../src/wire/errors.ts";
@@ -168,7 +169,7 @@ describe("msgpack", () => {
           expect(error).toBeInstanceOf(WireError);
         }
       }),
-      { numRuns: 5000 },
+      { numRuns: runCount(5000) },
     );
   });
 });
@@ -193,7 +194,7 @@ describe("MsgpackScanner", () => {
           expect(position).toBe(bytes.length);
         },
       ),
-      { numRuns: 500 },
+      { numRuns: runCount(500) },
     );
   });
 
@@ -222,7 +223,7 @@ describe("MsgpackScanner", () => {
 
         expect(scanned).toBe(skipped);
       }),
-      { numRuns: 3000 },
+      { numRuns: runCount(3000) },
     );
   });
 });

@@ -1,3 +1,4 @@
+import { deepStrictEqual } from "node:assert";
 import { expect, it } from "vitest";
 import { allocatePacket } from "../../src/wire/packet-allocator.ts";
 
@@ -6,7 +7,7 @@ it("allocates zero-filled packets that do not overlap", () => {
 
   const packets = lengths.map((length, index) => {
     const packet = allocatePacket(length);
-    expect(packet).toEqual(new Uint8Array(length));
+    deepStrictEqual(packet, new Uint8Array(length));
     return packet.fill(index + 1);
   });
 

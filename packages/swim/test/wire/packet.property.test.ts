@@ -1,3 +1,4 @@
+import { runCount } from "@x/test-support";
 import fc from "fast-check";
 import { beforeAll, describe, expect, it } from "vitest";
 import { rethrowDecoderBugs } from "../../src/wire/error-boundary.ts";
@@ -59,7 +60,7 @@ describe("packets", () => {
           expect(open(packet, using)).toEqual({ messages: list, errors: [] });
         },
       ),
-      { numRuns: 500 },
+      { numRuns: runCount(500) },
     );
   });
 
@@ -68,7 +69,7 @@ describe("packets", () => {
       fc.property(settings, fc.uint8Array({ maxLength: 200 }), (using, bytes) => {
         for (const error of open(bytes, using).errors) expect(error).toBeInstanceOf(WireError);
       }),
-      { numRuns: 3000 },
+      { numRuns: runCount(3000) },
     );
   });
 
@@ -93,7 +94,7 @@ describe("packets", () => {
         for (const error of open(packet, permissive).errors)
           expect(error).toBeInstanceOf(WireError);
       }),
-      { numRuns: 3000 },
+      { numRuns: runCount(3000) },
     );
   });
 
@@ -116,7 +117,7 @@ describe("packets", () => {
           expect(open(packet.subarray(6), stranger).messages).toEqual([]);
         }
       }),
-      { numRuns: 100 },
+      { numRuns: runCount(100) },
     );
   });
 });

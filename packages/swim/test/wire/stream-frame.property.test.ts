@@ -1,3 +1,4 @@
+import { runCount } from "@x/test-support";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { WireError } from "../../src/wire/errors.ts";
@@ -69,7 +70,7 @@ describe("streams", () => {
           expect(read(bytes, using, reader, chunkSizes, maxNodes)).toEqual(message);
         },
       ),
-      { numRuns: 500 },
+      { numRuns: runCount(500) },
     );
   });
 
@@ -87,7 +88,7 @@ describe("streams", () => {
           read(bytes, using, "dialler", chunkSizes);
         },
       ),
-      { numRuns: 2000 },
+      { numRuns: runCount(2000) },
     );
   });
 
@@ -110,7 +111,7 @@ describe("streams", () => {
           }
         },
       ),
-      { numRuns: 2000 },
+      { numRuns: runCount(2000) },
     );
   });
 });

@@ -1,3 +1,4 @@
+import { runCount } from "@x/test-support";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { decodeName, encodeName, nameByteLength } from "../../src/wire/utf8.ts";
@@ -11,7 +12,7 @@ describe("names", () => {
         expect(encodeName(decodeName(bytes))).toEqual(bytes);
       }),
       {
-        numRuns: 2000,
+        numRuns: runCount(2000),
         examples: [
           [Uint8Array.of(0xed, 0xb2, 0x80)],
           [Uint8Array.of(0xf0, 0x9f, 0x98, 0x80, 0x80)],
@@ -25,7 +26,7 @@ describe("names", () => {
       fc.property(fc.uint8Array({ maxLength: 6 }), fc.uint8Array({ maxLength: 6 }), (a, b) => {
         expect(decodeName(a) === decodeName(b)).toBe(Buffer.compare(a, b) === 0);
       }),
-      { numRuns: 2000 },
+      { numRuns: runCount(2000) },
     );
   });
 
@@ -37,7 +38,7 @@ describe("names", () => {
         expect(encodeName(name)).toEqual(bytes);
         expect(decodeName(bytes)).toBe(name);
       }),
-      { numRuns: 2000 },
+      { numRuns: runCount(2000) },
     );
   });
 
@@ -57,7 +58,7 @@ describe("names", () => {
           /[\udc80-\udcff]/.test(decodeName(bytes).replace(/[\ud800-\udbff][\udc00-\udfff]/g, "")),
         ).toBe(!isValid(bytes));
       }),
-      { numRuns: 5000 },
+      { numRuns: runCount(5000) },
     );
   });
 

@@ -1,4 +1,5 @@
 /** Runs the fuzzer in `npm test`, dividing a fixed number of cases among the targets. */
+import { workload } from "@x/test-support";
 import { expect } from "vitest";
 import { allTargets, shareOf, type TargetName } from "../../src/fuzz/all-targets.ts";
 import { runFuzzer } from "../../src/fuzz/fuzzer.ts";
@@ -8,7 +9,7 @@ import { runFuzzer } from "../../src/fuzz/fuzzer.ts";
  * `FUZZ_CASES`, for example `FUZZ_CASES=2000000`.
  */
 export const CASE_COUNT: number = Number(
-  process.env["FUZZ_CASES"] ?? (process.env["CI"] ? 200_000 : 50_000),
+  process.env["FUZZ_CASES"] ?? workload({ local: 10_000, ci: 200_000 }),
 );
 
 /**

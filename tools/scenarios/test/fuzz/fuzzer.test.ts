@@ -2,6 +2,7 @@ import { readdirSync, readFileSync } from "node:fs";
 import { SeededRandom } from "@x/simulator";
 import { encodeMessage, openPacket } from "@x/swim/wire";
 import { rethrowDecoderBugs, toWireError } from "@x/swim/wire/internal";
+import { workload } from "@x/test-support";
 import { describe, expect, it } from "vitest";
 import { packetSettings } from "../../../../packages/swim/test/support/packet-settings.ts";
 import { enlargeDatagram } from "../../src/fuzz/gossip-enlarger.ts";
@@ -12,8 +13,12 @@ import { CASE_COUNT } from "./campaign.ts";
 import { regressionCorpus } from "./regression-corpus.ts";
 
 /** Runs three fuzz cases against a stub target, and returns the findings. */
-function fuzzed(make: () => FuzzTarget, limits?: { readonly ms: number; readonly bytes: number }) {
-  const plan = { name: "rpc-answer", make, seeds: [Uint8Array.of(1)], caseCount: 3, seed: 1 };
+function fuzzed(
+  make: () => FuzzTarget,
+  limits?: { readonly ms: number; readonly bytes: number },
+  caseCount = 3,
+) {
+  const plan = { name: "rpc-answer", make, seeds: [Uint8Array.of(1)], caseCount, seed: 1 };
   return runFuzzer({ ...plan, name: "rpc-answer", ...(limits && { limits }) }).findings;
 }
 
@@ -43,6 +48,9 @@ describe("the fuzz campaign", () => {
 });
 
 describe("runFuzzer", () => {
+  // Each case that exceeds a limit causes many full garbage collections.
+  const slowCaseCount = workload({ local: 1, ci: 3 });
+
   it("reports an exception with the input that caused it", () => {
     const [finding] = fuzzed(() => () => {
       throw new TypeError("boom");
@@ -53,7 +61,7 @@ describe("runFuzzer", () => {
   });
 
   it("reports an input that is consistently slow", () => {
-    const [finding] = fuzzed(() => () => spin(8), { ms: 5, bytes: Infinity });
+    const [finding] = fuzzed(() => () => spin(8), { ms: 5, bytes: Infinity }, slowCaseCount);
 
     expect(finding?.what).toMatch(/^took \d+ ms$/);
   });
@@ -120,8 +128,8 @@ describe("runFuzzer", () => {
     };
     const wasteful = (): FuzzTarget => () => void new Uint8Array(4_000_000);
 
-    expect(fuzzed(hoarding, limits)[0]?.what).toMatch(/^holds \d+ bytes$/);
-    expect(fuzzed(wasteful, limits)).toEqual([]);
+    expect(fuzzed(hoarding, limits, slowCaseCount)[0]?.what).toMatch(/^holds \d+ bytes$/);
+    expect(fuzzed(wasteful, limits, slowCaseCount)).toEqual([]);
   });
 });
 

@@ -1,4 +1,5 @@
 import { WireError } from "@x/swim/wire";
+import { runCount } from "@x/test-support";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { FrameSplitter, requestLimits } from "../../../src/rpc/codec/frame-codec.ts";
@@ -49,7 +50,7 @@ describe("FrameSplitter properties", () => {
       fc.property(garbage, ({ bytes, segments }) => {
         expect(outcomeOf(segments)).toEqual(outcomeOf([bytes]));
       }),
-      { numRuns: 500 },
+      { numRuns: runCount(500) },
     );
   });
 

@@ -1,5 +1,6 @@
 import { decode, encode } from "@msgpack/msgpack";
 import { flag, float, list, signed, signed64, unsigned64, WireError } from "@x/swim/wire";
+import { runCount } from "@x/test-support";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import {
@@ -197,7 +198,7 @@ describe("values (RPC specification §2 and §13)", () => {
           expect(error).toBeInstanceOf(WireError);
         }
       }),
-      { numRuns: 1000 },
+      { numRuns: runCount(1000) },
     );
   });
 });

@@ -1,4 +1,5 @@
 import { encode } from "@msgpack/msgpack";
+import { runCount } from "@x/test-support";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { commandCodecs } from "../../../../src/rpc/commands/command.ts";
@@ -69,7 +70,7 @@ describe("RpcConnection properties", () => {
         }
         bench.connection.handleEnd();
       }),
-      { numRuns: 300 },
+      { numRuns: runCount(300) },
     );
   });
 
@@ -85,7 +86,7 @@ describe("RpcConnection properties", () => {
         const segments = borders.slice(1).map((end, index) => bytes.subarray(borders[index], end));
         expect(transcript(segments)).toEqual(transcript([bytes]));
       }),
-      { numRuns: 200 },
+      { numRuns: runCount(200) },
     );
   });
 });
