@@ -84,6 +84,7 @@ function printInstallCommands(packages) {
     console.log(`\n  npm install ${isProgram ? "--global " : ""}${files}`);
   }
   console.log("\nTo upgrade with pnpm or Yarn 1, first remove all @x packages from the project.");
+  console.log("With Yarn 1, also run `yarn cache clean`.");
 }
 
 if (isMain(import.meta.url)) {

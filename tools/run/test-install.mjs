@@ -129,44 +129,55 @@ async function tryLibraries(manager, files, args, node = [process.execPath]) {
     command(project, ...node, "blocked.mjs", "busy", "127.0.0.1:0");
     command(project, ...node, "--input-type=module", "--eval", 'import "@x/shards";');
   });
-  await step(`${manager} upgrades vendored libraries`, () => upgradeLibraries(files, args, node));
+  // Builds between two releases have the same version number.
+  for (const from of ["0.0.1", manifestIn(files[0]).version]) {
+    await step(`${manager} upgrades vendored libraries from an older build of ${from}`, () =>
+      upgradeLibraries(from, files, args, node),
+    );
+  }
   return project;
 }
 
-/** Vendors an older version of the libraries, and then follows docs/operations/upgrading.md. */
-function upgradeLibraries(files, args, node) {
+/** Vendors an older build of the libraries, and then follows docs/operations/upgrading.md. */
+function upgradeLibraries(oldVersion, files, args, node) {
   const project = emptyProject();
   const vendor = join(project, "vendor");
   const names = "{shards,serf,services,swim,gossip-broadcast,vivaldi}";
   const manager = (words) => command(project, "bash", "-c", `"$@" ${words}`, "bash", ...args);
   const install = () => manager(`add ./vendor/x-${names}-[0-9]*.tgz`);
-  const assertInstalled = (version) => {
+  const cleanCache = () => args.includes(yarnClassic) && manager("cache clean");
+  const assertInstalled = (build) => {
     for (const { name } of files.map(manifestIn)) {
-      const code = `require("${name}/package.json").version`;
-      assert.equal(command(project, ...node, "--print", code).trim(), version, name);
+      const code = `require("${name}/package.json").build ?? "new"`;
+      assert.equal(command(project, ...node, "--print", code).trim(), build, name);
     }
   };
   mkdirSync(vendor);
-  for (const file of files) repackAs("0.0.1", file, vendor);
+  for (const file of files) repackAsOld(oldVersion, file, vendor);
+  cleanCache();
   install();
-  assertInstalled("0.0.1");
+  assertInstalled("old");
 
   packInto(vendor);
   manager(`remove @x/${names}`);
+  cleanCache();
   install();
 
-  assertInstalled(manifestIn(files[0]).version);
+  assertInstalled("new");
 }
 
-/** Copies a tarball into the directory `target`, with a different version number. */
-function repackAs(version, file, target) {
+/** Copies a tarball into the directory `target`, marked as an old build of `version`. */
+function repackAsOld(version, file, target) {
   const unpacked = mkdtempSync(join(tempDirectory, "unpacked-"));
   const manifest = manifestIn(file);
   const name = basename(file).replace(manifest.version, version);
   const peers = manifest.peerDependencies ?? {};
   for (const peer of Object.keys(peers)) if (peer.startsWith("@x/")) peers[peer] = `^${version}`;
   command(unpacked, "tar", "-xzf", file);
-  writeFileSync(join(unpacked, "package/package.json"), JSON.stringify({ ...manifest, version }));
+  writeFileSync(
+    join(unpacked, "package/package.json"),
+    JSON.stringify({ ...manifest, version, build: "old" }),
+  );
   command(unpacked, "tar", "-czf", join(target, name), "package");
 }
 
