@@ -43,7 +43,7 @@ jobs:
             run: npx vitest run scenarios/test/networks.nightly
           - what: random membership histories with 500 seeds
             run: npx vitest run member-history.sim.nightly
-          - what: rolling upgrade and rollback for every earlier release
+          - what: rolling upgrade and rollback for earlier releases
             run: apt-get update -qq && apt-get install -y -qq serf iproute2 dnsmasq-base && npx vitest run rolling-migration.nightly
           - what: Vault, Nomad and differential tests against Consul
             run: >-

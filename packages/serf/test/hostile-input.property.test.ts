@@ -8,7 +8,7 @@ import { Keyring } from "@x/swim";
 import { runCount } from "@x/test-support";
 import fc from "fast-check";
 import { readFileSync } from "node:fs";
-import { beforeAll, describe, expect, it } from "vitest";
+import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { rethrowDecoderBugs } from "@x/swim/wire/internal";
 import { encodeSerfMessage } from "../src/wire/message-codec.ts";
 import { SerfParts } from "./support/serf-parts.ts";
@@ -42,6 +42,7 @@ const mutated = fc
   });
 
 beforeAll(() => rethrowDecoderBugs(true));
+afterAll(() => rethrowDecoderBugs(false));
 
 describe("hostile input", () => {
   it("arbitrary bytes never make message dispatch, push/pull or query replies throw", () => {

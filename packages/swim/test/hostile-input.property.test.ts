@@ -1,6 +1,6 @@
 import { runCount } from "@x/test-support";
 import fc from "fast-check";
-import { beforeAll, describe, expect, it } from "vitest";
+import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { rethrowDecoderBugs } from "../src/wire/error-boundary.ts";
 import { encodeMessage, type DatagramMessage } from "@x/swim/wire";
 import { aliveOf, endpoint, CoreHarness } from "./support/core-harness.ts";
@@ -60,6 +60,7 @@ const message: fc.Arbitrary<DatagramMessage> = fc.oneof(
 );
 
 beforeAll(() => rethrowDecoderBugs(true));
+afterAll(() => rethrowDecoderBugs(false));
 
 describe("a core", () => {
   it("stays alive and never lowers an incarnation for any message sequence", () => {

@@ -92,7 +92,7 @@ describe("the checks of an instance", () => {
       }
     });
 
-    fc.assert(property, { numRuns: runCount(300) });
+    fc.assert(property, { numRuns: 300 });
     expect(lastResorts).toEqual(new Set([undefined, "held", "failed-member", "fail-open"]));
   });
 

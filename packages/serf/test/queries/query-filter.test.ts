@@ -1,7 +1,7 @@
 import { MsgpackWriter } from "@x/swim/wire";
 import { runCount } from "@x/test-support";
 import fc from "fast-check";
-import { beforeAll, describe, expect, it } from "vitest";
+import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { rethrowDecoderBugs } from "@x/swim/wire/internal";
 import { QueryFilterMatcher } from "../../src/queries/query-filter.ts";
 import { compileRe2 } from "../../src/queries/re2-expression.ts";
@@ -17,6 +17,7 @@ const matchesFilters: QueryFilterMatcher["matches"] = (...query) =>
   new QueryFilterMatcher().matches(...query);
 
 beforeAll(() => rethrowDecoderBugs(true));
+afterAll(() => rethrowDecoderBugs(false));
 
 describe("QueryFilterMatcher, with an empty cache", () => {
   it("is compared with all 16 decisions recorded from HashiCorp Serf", () => {

@@ -1,6 +1,6 @@
 import { runCount } from "@x/test-support";
 import fc from "fast-check";
-import { beforeAll, describe, expect, it } from "vitest";
+import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { rethrowDecoderBugs } from "../../src/wire/error-boundary.ts";
 import { WireError } from "../../src/wire/errors.ts";
 import type { DatagramMessage } from "../../src/wire/message.ts";
@@ -44,6 +44,7 @@ function open(
 }
 
 beforeAll(() => rethrowDecoderBugs(true));
+afterAll(() => rethrowDecoderBugs(false));
 
 describe("packets", () => {
   it("round-trip under all settings", () => {

@@ -1,4 +1,4 @@
-import { beforeAll, describe, expect, it } from "vitest";
+import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { rethrowDecoderBugs } from "../../src/wire/error-boundary.ts";
 import { maxCompoundParts } from "../../src/wire/compound.ts";
 import { compressEnvelope } from "../../src/wire/compression.ts";
@@ -43,6 +43,7 @@ function compound(...parts: Uint8Array[]): Uint8Array {
 }
 
 beforeAll(() => rethrowDecoderBugs(true));
+afterAll(() => rethrowDecoderBugs(false));
 
 describe("sealPacket (wire specification §2)", () => {
   it("sends one part as it is, and several as one compound message", () => {
