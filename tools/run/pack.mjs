@@ -32,7 +32,8 @@ export function packInto(target, { isForRegistry = false } = {}) {
   mkdirSync(target, { recursive: true });
   const packed = mkdtempSync(join(tmpdir(), "serf-pack-"));
   // Clean up in an exit handler, because `fail` exits without running `finally` blocks.
-  process.on("exit", () => rmSync(packed, { recursive: true, force: true }));
+  const cleanUp = () => rmSync(packed, { recursive: true, force: true });
+  process.on("exit", cleanUp);
   const filters = publishedPackages().map((name) => `--filter=${name}`);
   const hooks = `--config.pnpmfile=${join(root, "tools", "run", "packed-manifest.cjs")}`;
   const args = [hooks, ...filters, "--recursive", "pack", "--pack-destination", packed];
@@ -43,6 +44,8 @@ export function packInto(target, { isForRegistry = false } = {}) {
     copyFileSync(join(packed, name), join(target, name));
     return join(target, name);
   });
+  process.off("exit", cleanUp);
+  cleanUp();
   const packages = new Map(files.map((file) => [manifestIn(file).name, file]));
   for (const name of readdirSync(target)) {
     const file = join(target, name);
