@@ -36,6 +36,7 @@ const ownProcess = [
   "packages/swim/test/node/{node-driver,running-swim,suspend-meter,transport}.test.ts",
   "packages/swim/test/wire/stream-buffer.test.ts",
   "tools/interop/test/object-leaks.test.ts",
+  "tools/scenarios/test/fuzz/*.test.ts",
   // These expect warnings that a process emits only once.
   "packages/gateway/test/node/start-node.test.ts",
   "packages/serf/test/node/log-option.test.ts",
