@@ -55,7 +55,14 @@ const { words, env } = turboCommand(
     ...(isCi ? ["--concurrency=1"] : []),
     ...args.filter((arg) => arg !== "--executable"),
   ],
-  { TEST_BUILT: "1", TEST_MACHINE: machine },
+  {
+    TEST_BUILT: "1",
+    TEST_MACHINE: machine,
+    // With extra CAs, Node 20 loads all certificates at startup, which more than doubles the cost of
+    // each `serf` command. Tests that download packages restore the variable with `downloadEnv`.
+    NODE_EXTRA_CA_CERTS: undefined,
+    TEST_EXTRA_CA_CERTS: process.env.NODE_EXTRA_CA_CERTS,
+  },
 );
 
 const reports = new TestReports((line) => console.log(line));

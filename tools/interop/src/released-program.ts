@@ -5,6 +5,7 @@ import { homedir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
+import { downloadEnv } from "@x/test-support";
 import type { Program } from "./programs.ts";
 
 const root = fileURLToPath(new URL("../../../", import.meta.url));
@@ -24,7 +25,7 @@ export async function releasedCheckout(commit: string): Promise<string> {
   if (existsSync(join(directory, "built"))) return directory;
   mkdirSync(directory, { recursive: true });
   const env = Object.fromEntries(
-    Object.entries(process.env).filter(([name]) => !/^(TURBO|npm)_/.test(name)),
+    Object.entries(downloadEnv()).filter(([name]) => !/^(TURBO|npm)_/.test(name)),
   );
   const args = [`${directory}.lock`, "sh", "-ec", BUILD, "build", root, commit];
   await promisify(execFile)("flock", args, { cwd: directory, env });

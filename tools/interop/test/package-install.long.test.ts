@@ -4,6 +4,7 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "nod
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
+import { downloadEnv } from "@x/test-support";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 
 const root = fileURLToPath(new URL("../../../", import.meta.url));
@@ -47,7 +48,7 @@ function runReadme(name: string, needs: readonly string[]): string {
   writeFileSync(join(place, "package.json"), '{"private": true, "type": "module"}');
   const files = [name, ...needs].map((needed) => tarballs.get(needed) ?? "");
   const words = ["install", "--no-audit", "--no-fund", "--prefer-offline", ...files];
-  execFileSync("npm", words, { cwd: place, stdio: "ignore" });
+  execFileSync("npm", words, { cwd: place, env: downloadEnv(), stdio: "ignore" });
   const readme = readFileSync(join(root, "packages", name, "README.md"), "utf8");
   const [, language, code = ""] = /```(ts|js)\n([\s\S]*?)```/.exec(readme) ?? [];
   writeFileSync(join(place, `program.${language}`), code);

@@ -3,6 +3,7 @@ import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
+import { downloadEnv } from "@x/test-support";
 import { describe, expect, it } from "vitest";
 
 const root = fileURLToPath(new URL("../../../", import.meta.url));
@@ -24,7 +25,9 @@ describe("the examples in docs/guides/libraries.md", () => {
   it("behave as documented with the packed libraries", async () => {
     const script = join(root, "tools", "run", "try-node-program.mjs");
 
-    const { stdout } = await promisify(execFile)(process.execPath, [script]);
+    const { stdout } = await promisify(execFile)(process.execPath, [script], {
+      env: downloadEnv(),
+    });
 
     expect(programs.filter((name) => !stdout.includes(`ok: ${name} `))).toEqual([]);
     expect(stdout.match(/: 0 of \d{3,} requests failed/g)).toHaveLength(3);

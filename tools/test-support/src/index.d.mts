@@ -41,3 +41,9 @@ export function workload<T>(choices: { readonly local: T; readonly ci: T }): T;
  * of them. It never reduces the count below 10.
  */
 export function runCount(ci: number): number;
+
+/**
+ * The environment for a child process that downloads packages. It restores `NODE_EXTRA_CA_CERTS`,
+ * which `npm test` unsets, because a proxy or a private registry may need it.
+ */
+export function downloadEnv(): Record<string, string | undefined>;

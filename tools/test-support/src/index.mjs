@@ -1,4 +1,5 @@
 /** Shared test helpers. See `index.d.mts` for their documentation. */
+export { downloadEnv } from "./download-env.mjs";
 export { freePort } from "./free-port.mjs";
 export { hasIpv6, loopback } from "./loopback.mjs";
 export { waitTimeoutMs, until } from "./until.mjs";
