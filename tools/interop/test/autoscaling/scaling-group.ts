@@ -133,7 +133,11 @@ export async function runChurn(machineCount: number): Promise<void> {
   await new Promise<void>((resolve) => void web.listen(0, "127.0.0.1", resolve));
   const green = /<<'END'\n(.*?)END/s.exec(DEPLOYMENT)?.[1] ?? "";
   const { port } = web.address() as AddressInfo;
-  writeFileSync(join(directory, "green.json"), green.replace("8081", String(port)));
+  // The web server shares an event loop with all machines, so it responds slowly on a busy host.
+  const definition = green
+    .replace("8081", String(port))
+    .replace('"http"', '"timeout": "30s", "http"');
+  writeFileSync(join(directory, "green.json"), definition);
   const first = { node: "lb-1", bindPort: await freePort(), httpPort: await freePort() };
   const second = { node: "lb-2", bindPort: await freePort(), httpPort: await freePort() };
   const site = {
