@@ -1,14 +1,15 @@
 /**
- * A churn test for the autoscaling recipe. Two load balancer agents and Prometheus run as child
- * processes. For speed, the agents of the autoscaled machines run inside the test process.
+ * A churn test for the autoscaling recipe. For speed, the agents of the short-lived machines run
+ * inside the test process. Starting a wave of them blocks its event loop, so everything that must
+ * stay available runs as a child process.
  */
 import { execFileSync } from "node:child_process";
+import { randomBytes } from "node:crypto";
 import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { createServer } from "node:http";
-import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { AgentLog, loadConfig } from "@x/agent";
+import { connectRpc } from "@x/agent/rpc-client";
 import { freePort, until } from "@x/test-support";
 import { expect } from "vitest";
 import { runCli } from "../../../../packages/cli/src/main.ts";
@@ -27,17 +28,19 @@ const [CLEANING = ""] = commandsOf(RECIPE);
 const DEPLOYMENT =
   commandsOf("docs/guides/services.md").find((text) => text.includes("green.json")) ?? "";
 const GROUP = ".eu-west-1.compute.internal";
+const WEB_SERVER = `
+  const server = require("node:http").createServer((_, response) => response.end());
+  server.listen(0, "127.0.0.1", () => console.log("port " + server.address().port));`;
 
 const directory = mkdtempSync(join(tmpdir(), "serf-autoscaling-"));
 const agents = new AgentGroup();
-const machines = new Set<RunningNode>();
-const web = createServer((_, response) => response.end());
+const machines = new Set<Machine>();
+let web: RunningProgram | undefined;
 let prometheus: RunningProgram | undefined;
 
 /** Stops everything that `runChurn` started. */
 export async function closeGroup(): Promise<void> {
-  await Promise.all([agents.close(), prometheus?.kill(), kill([...machines])]);
-  web.close();
+  await Promise.all([agents.close(), prometheus?.kill(), web?.kill(), kill([...machines])]);
   rmSync(directory, { recursive: true });
 }
 
@@ -47,7 +50,14 @@ interface Balancer {
   readonly httpPort: number;
 }
 
-function siteFlags(disk: string): string[] {
+/** An agent inside the test process. */
+interface Machine extends Pick<AgentProcess, "rpc" | "output"> {
+  readonly node: RunningNode;
+}
+
+function siteFlags(disk: string, image?: string): string[] {
+  if (image !== undefined)
+    cpSync(join(directory, image), join(directory, disk), { recursive: true });
   mkdirSync(join(directory, disk), { recursive: true });
   return [`-config-file=${directory}/site.json`, `-snapshot=${directory}/${disk}/snapshot`];
 }
@@ -57,35 +67,35 @@ function startBalancer({ node, bindPort, httpPort }: Balancer): Promise<AgentPro
   return agents.start(ourProgram(), { node, bindPort, flags });
 }
 
-async function startMachine(name: string, image?: string): Promise<RunningNode> {
-  if (image !== undefined)
-    cpSync(join(directory, image), join(directory, name), { recursive: true });
-  const words = [...siteFlags(name), "-bind=127.0.0.1:0", "-rpc-addr=127.0.0.1:0"];
+async function startMachine(name: string, image?: string): Promise<Machine> {
+  const words = [...siteFlags(name, image), "-bind=127.0.0.1:0", "-rpc-addr=127.0.0.1:0"];
   const { config } = loadConfig(words, () => name);
   const now = (): Date => new Date();
-  const log = new AgentLog({ level: "ERR", format: "text", writeTerminal: () => {}, now });
-  const machine = await startNode({ config, log });
+  const writeTerminal = (line: string): void => void (machine.output += line);
+  const log = new AgentLog({ level: "INFO", format: "text", writeTerminal, now });
+  const node = await startNode({ config, log });
+  const machine = { node, rpc: node.rpcAddress ?? "", output: "" };
+  log.openGate();
   machines.add(machine);
-  await machine.ready;
+  await node.ready;
   return machine;
 }
 
 /** Stops the machines without a graceful leave. */
-async function kill(doomed: readonly RunningNode[]): Promise<void> {
+async function kill(doomed: readonly Machine[]): Promise<void> {
   for (const machine of doomed) machines.delete(machine);
-  await Promise.all(doomed.map((machine) => machine.close()));
+  await Promise.all(doomed.map(({ node }) => node.close()));
 }
 
 /** Registers the blue instance, then runs the documented deployment with no drain delay. */
-async function deploy({ rpcAddress = "" }: RunningNode): Promise<void> {
-  const { port } = web.address() as AddressInfo;
+async function deploy(machine: Machine | AgentProcess, port: string): Promise<void> {
   const lines = [...DEPLOYMENT.matchAll(/^serf ([^#\n]*)/gm)].map(([, line = ""]) =>
     line.replace("green.json", `${directory}/green.json`).replace(/^drain/, "drain -wait=0s"),
   );
   for (const line of [`register -wait=30s -service=web:${port}:/ -id=blue`, ...lines]) {
-    const terminal = new FakeTerminal({ environment: { SERF_RPC_ADDR: rpcAddress } });
+    const terminal = new FakeTerminal({ environment: { SERF_RPC_ADDR: machine.rpc } });
     const exitCode = await runCli(line.trim().split(" "), terminal);
-    expect(exitCode, `serf ${line}: ${terminal.stdout}${terminal.stderr}`).toBe(0);
+    expect(exitCode, `serf ${line}: ${terminal.stdout}${terminal.stderr}${machine.output}`).toBe(0);
     if (line.startsWith("drain")) expect(terminal.stdout).toContain("Confirmed by lb-1, lb-2\n");
   }
 }
@@ -130,14 +140,10 @@ async function startPrometheus(
  */
 export async function runChurn(machineCount: number): Promise<void> {
   const waveCount = machineCount / WAVE_SIZE;
-  await new Promise<void>((resolve) => void web.listen(0, "127.0.0.1", resolve));
+  web = new RunningProgram(process.execPath, ["--eval", WEB_SERVER], {}, "the web server");
+  const port = await web.sees(/port (\d+)\n/);
   const green = /<<'END'\n(.*?)END/s.exec(DEPLOYMENT)?.[1] ?? "";
-  const { port } = web.address() as AddressInfo;
-  // The web server shares an event loop with all machines, so it responds slowly on a busy host.
-  const definition = green
-    .replace("8081", String(port))
-    .replace('"http"', '"timeout": "30s", "http"');
-  writeFileSync(join(directory, "green.json"), definition);
+  writeFileSync(join(directory, "green.json"), green.replace("8081", port));
   const first = { node: "lb-1", bindPort: await freePort(), httpPort: await freePort() };
   const second = { node: "lb-2", bindPort: await freePort(), httpPort: await freePort() };
   const site = {
@@ -145,7 +151,8 @@ export async function runChurn(machineCount: number): Promise<void> {
     ...(JSON.parse(SETTINGS.replace('"1h"', '"6s"')) as object),
     profile: "local",
     label: "prod",
-    encrypt_key: "BsR2BNqtUt1BRwYVNnc6fw==",
+    // A concurrent run may get a dead machine's port. With the same key, the clusters would merge.
+    encrypt_key: randomBytes(16).toString("base64"),
     retry_join: [first, second].map(({ bindPort }) => `127.0.0.1:${bindPort}`),
   };
   writeFileSync(join(directory, "site.json"), JSON.stringify(site));
@@ -161,11 +168,16 @@ export async function runChurn(machineCount: number): Promise<void> {
     "-ec",
     CLEANING.replaceAll(/\/(?:var\/lib|etc)\/serf/g, `${directory}/cleaned`),
   ]);
-  const survivor = await startMachine("survivor", "builder");
-  await deploy(survivor);
+  const survivor = await agents.start(ourProgram(), {
+    node: "survivor",
+    flags: siteFlags("survivor", "builder"),
+  });
+  await using client = await connectRpc({ address: survivor.rpc });
+  await until("the survivor is ready", async () => (await client.readiness())?.isReady === true);
+  await deploy(survivor, port);
   const promQuery = await startPrometheus([first, second]);
 
-  let previous: readonly RunningNode[] = [];
+  let previous: readonly Machine[] = [];
   let restarting: Promise<unknown> | undefined;
   for (let wave = 0; wave < waveCount; wave += 1) {
     const started = await Promise.all(
@@ -174,7 +186,7 @@ export async function runChurn(machineCount: number): Promise<void> {
       ),
     );
     if (wave === waveCount >> 1) restarting = restarted.kill().then(() => startBalancer(second));
-    await Promise.all([...started.map(deploy), kill(previous)]);
+    await Promise.all([...started.map((machine) => deploy(machine, port)), kill(previous)]);
     previous = started;
   }
   await Promise.all([restarting, kill(previous)]);
@@ -197,7 +209,7 @@ export async function runChurn(machineCount: number): Promise<void> {
   );
   await expect.poll(() => promQuery("ALERTS"), { timeout: 45_000 }).toEqual([]);
   expect(await promQuery("up == 1")).toHaveLength(2);
-  expect(survivor.agent.readiness.missingMembers).toEqual([]);
+  expect((await client.readiness())?.missingMembers).toEqual([]);
   for (const node of nodes) expect(fileOf(node).length).toBeLessThan(4_000);
 
   // The snapshot is append-only until it is compacted at 128 KiB, so it may still mention dead
