@@ -200,6 +200,10 @@ export class RecordFormat<Value extends object> implements Format<Value> {
   readonly #names: readonly string[];
   readonly #formats: readonly Format<unknown>[];
   readonly #hasOmissions: boolean;
+  /** `MISSING` for each field. Copying an array is faster than filling a new one. */
+  readonly #noItems: readonly unknown[];
+  /** The zero value of each field, once it is known to be a primitive, which records can share. */
+  readonly #zeros: unknown[];
 
   /**
    * Creates the format of a record with these fields.
@@ -214,6 +218,8 @@ export class RecordFormat<Value extends object> implements Format<Value> {
     this.#names = parts.map(([name]) => name);
     this.#formats = parts.map(([, [, format]]) => format);
     this.#hasOmissions = this.#formats.some((format) => "omits" in format);
+    this.#noItems = parts.map(() => MISSING);
+    this.#zeros = this.#noItems.slice();
   }
 
   write(writer: MsgpackWriter, value: Value): void {
@@ -231,7 +237,7 @@ export class RecordFormat<Value extends object> implements Format<Value> {
 
   read(reader: MsgpackReader): Value {
     const formats = this.#formats;
-    const items = Array<unknown>(formats.length).fill(MISSING);
+    const items = this.#noItems.slice();
     reader.readRecord(this.#fields, (index) => {
       items[index] = formats[index]?.read(reader);
     });
@@ -240,14 +246,20 @@ export class RecordFormat<Value extends object> implements Format<Value> {
     const value = this.#start() as Record<string, unknown>;
     for (let index = 0; index < formats.length; index += 1) {
       const name = this.#names[index] as string;
-      const format = formats[index] as Format<unknown>;
       if (items[index] !== MISSING) value[name] = items[index];
-      else if (format.omits === undefined && !(name in value)) {
+      else if (formats[index]?.omits === undefined && !(name in value)) {
         reader.charge(1);
-        value[name] = zeroValue(format);
+        value[name] = this.#zeroOf(index);
       }
     }
     return value as Value;
+  }
+
+  #zeroOf(index: number): unknown {
+    if (this.#zeros[index] !== MISSING) return this.#zeros[index];
+    const zero = zeroValue(this.#formats[index] as Format<unknown>);
+    if (typeof zero !== "object") this.#zeros[index] = zero;
+    return zero;
   }
 
   #omittedCount(value: Value): number {
