@@ -7,7 +7,7 @@ import {
   streamTarget,
 } from "./core-targets.ts";
 import { dnsTarget, dnsQueries } from "./dns-target.ts";
-import type { Enlarger } from "./fuzz-target.ts";
+import type { Enlarger, FuzzTarget } from "./fuzz-target.ts";
 import {
   configTarget,
   keyringTarget,
@@ -15,7 +15,6 @@ import {
   snapshotTarget,
   tagsFileTarget,
 } from "./file-targets.ts";
-import type { FuzzPlan } from "./fuzzer.ts";
 import { enlargeDatagram, enlargeStream } from "./gossip-enlarger.ts";
 import { HTTP_REQUESTS, httpTarget } from "./http-target.ts";
 import {
@@ -32,20 +31,17 @@ import { rpcResponseTarget, rpcRequestTarget } from "./rpc-targets.ts";
 import { DEFINITIONS, definitionTarget, DOCUMENTS, documentTarget } from "./service-targets.ts";
 import { enlargeMsgpack } from "./value-enlarger.ts";
 
-export interface TargetPlan extends Pick<FuzzPlan, "make" | "enlarge" | "enlargedLimitMs"> {
+export interface TargetPlan {
+  readonly make: () => FuzzTarget;
   /** The target's share of all cases. Complex or widely exposed parsers get a larger share. */
   readonly percent: number;
   readonly recorded: () => readonly Uint8Array[];
+  /** Default: `enlargeText`. */
+  readonly enlarge?: Enlarger;
 }
 
 const enlargeRpc: Enlarger = (bytes, random) =>
   enlargeMsgpack(bytes, { start: 0, maxBytes: 1_000_000 }, random);
-
-/**
- * An enlarged stream can be a push/pull whose Serf state is near the limits. Its time limit is the
- * one in docs/operations/security.md.
- */
-const STREAM_INPUTS = { recorded: streams, enlarge: enlargeStream, enlargedLimitMs: 1_000 };
 
 const TARGETS = {
   datagram: { make: datagramTarget, percent: 20, recorded: datagrams, enlarge: enlargeDatagram },
@@ -55,8 +51,13 @@ const TARGETS = {
     recorded: datagrams,
     enlarge: enlargeDatagram,
   },
-  stream: { make: streamTarget, percent: 16, ...STREAM_INPUTS },
-  "sealed-stream": { make: encryptedStreamTarget, percent: 6, ...STREAM_INPUTS },
+  stream: { make: streamTarget, percent: 16, recorded: streams, enlarge: enlargeStream },
+  "sealed-stream": {
+    make: encryptedStreamTarget,
+    percent: 6,
+    recorded: streams,
+    enlarge: enlargeStream,
+  },
   mdns: { make: () => mdnsTarget, percent: 3, recorded: mdnsPackets },
   dns: { make: dnsTarget, percent: 3, recorded: dnsQueries },
   "rpc-request": {

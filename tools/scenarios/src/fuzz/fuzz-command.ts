@@ -28,7 +28,7 @@ export function fuzzCommand(args: readonly string[]): number {
   const casesForAll = (cases * 100) / percentOfAll;
   let findingCount = 0;
   for (const name of targets) {
-    const { enlarge, enlargedLimitMs, make, percent, recorded } = allTargets[name];
+    const { enlarge, make, percent, recorded } = allTargets[name];
     const seeds = recorded();
     const startMs = performance.now();
     const { caseCount, findings } = runFuzzer({
@@ -36,7 +36,6 @@ export function fuzzCommand(args: readonly string[]): number {
       make,
       seeds,
       enlarge,
-      enlargedLimitMs,
       enlargeEvery: numbers["enlarge"] ?? DEFAULT_ENLARGE_EVERY,
       caseCount: shareOf(name, casesForAll),
       durationMs: (totalMs * percent) / percentOfAll,

@@ -15,8 +15,8 @@ import { enlargeText } from "./value-enlarger.ts";
 
 /** The maximum CPU time per turn of the event loop, and the maximum retained memory per case. */
 export const CASE_LIMITS = { ms: 50, bytes: 64 * 1_048_576 } as const;
-/** An enlarged input can have megabytes, so it gets more CPU time. */
-const ENLARGED_LIMIT_MS = 500;
+/** An enlarged input can have megabytes, so it gets this many times the CPU time. */
+const ENLARGED_TIME_FACTOR = 10;
 
 const CASES_PER_INSTANCE = 2_000;
 /**
@@ -53,8 +53,6 @@ export interface FuzzPlan {
   readonly enlarge?: Enlarger | undefined;
   /** Enlarges one in this many inputs. Default: none. */
   readonly enlargeEvery?: number;
-  /** The maximum CPU time per turn for an enlarged input. Default: `ENLARGED_LIMIT_MS`. */
-  readonly enlargedLimitMs?: number | undefined;
   readonly limits?: { readonly ms: number; readonly bytes: number };
 }
 
@@ -125,7 +123,7 @@ function runEnlarged(plan: FuzzPlan, caseIndex: number, settle?: () => void): Ou
   const { enlarge = enlargeText, limits = CASE_LIMITS, make, name, seed, seeds } = plan;
   const random = new SeededRandom(seed).fork(name).fork(caseIndex);
   const bytes = new Uint8Array(enlarge(random.pick(seeds), random));
-  const ms = plan.enlargedLimitMs ?? ENLARGED_LIMIT_MS;
+  const ms = limits.ms * ENLARGED_TIME_FACTOR;
   return { bytes, violation: violationOf(make(), bytes, random, { ...limits, ms }, settle) };
 }
 

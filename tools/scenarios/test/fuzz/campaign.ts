@@ -21,7 +21,7 @@ const SEED = seedSetting === "random" ? Date.now() : Number(seedSetting);
 
 /** Fuzzes a target with its share of the cases, and asserts that there are no findings. */
 export function findsNothingAt(name: TargetName): void {
-  const { enlarge, enlargedLimitMs, make, recorded } = allTargets[name];
+  const { enlarge, make, recorded } = allTargets[name];
   const caseCount = shareOf(name, CASE_COUNT);
   const { findings } = runFuzzer({
     name,
@@ -30,7 +30,6 @@ export function findsNothingAt(name: TargetName): void {
     caseCount,
     seed: SEED,
     enlarge,
-    enlargedLimitMs,
     enlargeEvery: 500,
   });
   expect(findings, `seed ${SEED}`).toEqual([]);
