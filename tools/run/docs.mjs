@@ -17,6 +17,7 @@ function node(...args) {
 node("tools/run/prepare.mjs", "--no-build");
 const modules = installExtra({
   typedoc: "0.28.20",
+  "typedoc-plugin-missing-exports": "4.1.4",
   // TypeDoc does not support TypeScript 7.
   typescript: "5.9.3",
   vitepress: "1.6.4",
@@ -26,7 +27,7 @@ const vitepress = toolScript("vitepress", "vitepress", modules);
 
 // VitePress runs first, because it empties the output directory.
 node(vitepress, "build", "docs");
-node("--import=tsx", "tools/site/src/typedoc-input.ts");
+node("--import=tsx", "tools/site/src/typedoc-input.ts", modules);
 node(toolScript("typedoc", "typedoc", modules), "--options", ".cache/typedoc/typedoc.json");
 
 if (serve) process.exitCode = run(process.execPath, [vitepress, "preview", "docs"]);

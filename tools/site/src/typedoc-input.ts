@@ -1,5 +1,6 @@
 /**
- * Writes TypeDoc's configuration and entry points to `.cache/typedoc`.
+ * Writes TypeDoc's configuration and entry points to `.cache/typedoc`. The argument is the
+ * `node_modules` directory that contains TypeDoc's plugins.
  *
  * TypeDoc ignores `@deprecated` on a re-export, and would show such a name as current. It therefore
  * gets a stand-in for each entry point that exports only the current names, and the deprecated
@@ -12,6 +13,7 @@ import { root } from "../../run/workspace.mjs";
 import { entryPoints, exportedNames } from "./exported-names.ts";
 import { code, groupBy, sortedBy } from "./markdown.ts";
 
+const [, , modules = ""] = process.argv;
 const directory = join(root, ".cache/typedoc");
 rmSync(directory, { recursive: true, force: true });
 mkdirSync(directory, { recursive: true });
@@ -58,6 +60,12 @@ write("typedoc.json", {
   // The build checks the types, with the right libraries for each directory.
   skipErrorChecking: true,
   treatWarningsAsErrors: true,
+  plugin: [
+    // Documents the types that appear in signatures but cannot be imported.
+    join(modules, "typedoc-plugin-missing-exports/index.js"),
+    join(root, "tools/site/src/typedoc-plugin.mjs"),
+  ],
+  internalModule: "Referenced types",
   readme: "none",
   projectDocuments: [
     write(

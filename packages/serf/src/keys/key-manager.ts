@@ -73,6 +73,7 @@ export class KeyManager {
   #runningLists = 0;
   #isChanging = false;
 
+  /** @internal */
   constructor(context: SerfContext, queries: Queries) {
     this.#context = context;
     this.#queries = queries;

@@ -90,7 +90,12 @@ export class RpcClient implements AsyncDisposable {
   readonly #openConnection: ((options: Cancellable) => Promise<RpcSession>) | undefined;
   readonly #optional: OptionalCommands;
 
-  /** @param connectAgain - opens a second connection to the same agent. */
+  /**
+   * Use `connectRpc` to create a client.
+   *
+   * @internal
+   * @param connectAgain - opens a second connection to the same agent.
+   */
   constructor(session: RpcSession, connectAgain?: (options: Cancellable) => Promise<RpcSession>) {
     this.#session = session;
     this.#openConnection = connectAgain;

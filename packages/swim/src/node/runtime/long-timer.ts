@@ -8,7 +8,12 @@
 /** The maximum delay that `setTimeout` supports. */
 const MAX_TIMER_MS = 2_147_483_647;
 
-/** A running timer. @internal */
+/**
+ * A running timer.
+ *
+ * @internal
+ * @inline
+ */
 export interface LongTimer {
   /** Cancels the timer. Does nothing if the callback has run. */
   cancel(): void;
