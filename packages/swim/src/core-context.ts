@@ -40,6 +40,8 @@ export interface SwimEnvironment {
   /**
    * A record pool that state machines in one process can share, so that each member description is
    * stored only once.
+   *
+   * @internal
    */
   readonly records?: MemberRecordPool;
   /**

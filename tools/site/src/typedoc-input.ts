@@ -79,6 +79,7 @@ write("typedoc.json", {
     ),
   ],
   searchInDocuments: true,
+  includeHierarchySummary: false,
   navigation: { includeFolders: false },
   navigationLinks: { Manual: `${base}docs/` },
   excludeInternal: true,

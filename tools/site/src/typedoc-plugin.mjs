@@ -2,9 +2,12 @@
 import { createRequire } from "node:module";
 
 // TypeDoc is installed on demand, outside the workspace.
-const { Converter, makeRecursiveVisitor, ReflectionKind } = createRequire(process.argv[1])(
+const { Comment, Converter, makeRecursiveVisitor, ReflectionKind } = createRequire(process.argv[1])(
   "typedoc",
 );
+
+const UNEXPORTED_NOTE =
+  "These types appear in public signatures, but are not meant to be imported.";
 
 /** @param {import("typedoc").Application} app */
 export function load(app) {
@@ -40,6 +43,7 @@ function removeUnreachable(project, moduleName) {
     else reflection.traverse((child) => void reachable.add(child));
   }
   for (const module of unexported) {
+    module.comment = new Comment([{ kind: "text", text: UNEXPORTED_NOTE }]);
     const unreachable = module.children?.filter((child) => !reachable.has(child)) ?? [];
     for (const child of unreachable) project.removeReflection(child);
     if (!module.children?.length) project.removeReflection(module);

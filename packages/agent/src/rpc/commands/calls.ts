@@ -100,7 +100,7 @@ interface Call<Given, Caller> {
 }
 
 /**
- * The RPC commands that this project adds to HashiCorp Serf's protocol. CONTRIBUTING.md explains
+ * The RPC commands that this project adds to HashiCorp Serf's protocol. `CONTRIBUTING.md` explains
  * how to add one. If an entry is incomplete, the compiler reports the error in `callOf`, not here.
  */
 export const calls = {
