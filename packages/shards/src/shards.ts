@@ -58,7 +58,7 @@ export class Shards implements Disposable {
    *
    * @param name - the name of the local member.
    */
-  constructor(name: string, /** @internal */ followed?: Followed) {
+  constructor(name: string, followed?: Followed) {
     this.#name = name;
     this.#followed = followed;
   }
