@@ -116,7 +116,7 @@ it("an agent that restarts without its cluster serves the persisted catalogue to
   await expect.poll(() => ports("web"), soon).toBe("ENOTFOUND");
 });
 
-it.each(["afed908c", "6c579021"])(
+it.each(["afed908c", "6c579021", "10c81bf7"])(
   "%s and the current version open each other's catalogue files",
   async (release) => {
     const last = await releasedProgram(release);

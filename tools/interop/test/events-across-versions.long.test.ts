@@ -41,6 +41,7 @@ describe.concurrent("user events", { timeout: 240_000 }, () => {
     "afed908c",
     "6c579021",
     "a9de168a",
+    "10c81bf7",
     ...(reference === undefined ? [] : ["HashiCorp"]),
   ];
 

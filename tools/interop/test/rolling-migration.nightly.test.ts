@@ -8,7 +8,7 @@ import { ADDRESSINGS, replaceInTurn } from "../src/rolling-migration.ts";
 const reference = referenceProgram() as Program;
 const canRun = reference !== undefined && (await canRunPods());
 
-describe.skipIf(!canRun).each(["38cab67", "c1e7e54", "e206de5", "a9de168a"])(
+describe.skipIf(!canRun).each(["38cab67", "c1e7e54", "e206de5", "a9de168a", "10c81bf7"])(
   "upgrade from %s and rollback",
   (commit) => {
     let earlier: Program;
