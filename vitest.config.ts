@@ -2,6 +2,7 @@ import { readdirSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { defineConfig, type Plugin } from "vitest/config";
+import { isFullSuite } from "./tools/test-support/src/index.mjs";
 
 const root = fileURLToPath(new URL(".", import.meta.url));
 
@@ -17,11 +18,11 @@ const otherPackages = packages.filter((directory) => ownPackage && directory !==
 
 /**
  * The kinds of test file to exclude from this run. Long and nightly tests are excluded unless they
- * are selected by name, as in `npx vitest run recipes.long`. Long tests also run when `CI` is set.
+ * are selected by name, as in `npx vitest run recipes.long`. Long tests also run in the full suite.
  */
 const excludedKinds = ["long", "nightly"].filter((kind) => {
   const isNamed = process.argv.some((arg) => arg.includes(`.${kind}`));
-  return !isNamed && !(kind === "long" && process.env["CI"]);
+  return !isNamed && !(kind === "long" && isFullSuite());
 });
 
 /**
@@ -89,7 +90,7 @@ const excludedFiles = ["**/node_modules/**", "**/dist/**", "**/*.types.test.ts"]
   excludedKinds.map((kind) => `**/*.${kind}.test.ts`),
   otherPackages.map((directory) => `${directory}/**`),
   process.platform === "win32" ? needsPosix : [],
-  // The standalone binary has no compile cache, and CI counts skipped tests as failures.
+  // The standalone binary has no compile cache, and a skipped test fails the full suite.
   process.env["SERF_OURS"] ? ["apps/cli/test/compile-cache.long.test.ts"] : [],
 );
 
@@ -128,8 +129,8 @@ export default defineConfig({
     server: { deps: { external: [BUILT] } },
     setupFiles: ["tools/run/property-seed.ts"],
     ...(process.env["TURBO_HASH"] && { reporters: ["minimal", ["json", report]] }),
-    // Simulations use 2 seeds locally, 100 in CI and 1,000 in the nightly workflow.
-    env: process.env["CI"] ? {} : { SIM_SEEDS: process.env["SIM_SEEDS"] ?? "2" },
+    // Simulations use 2 seeds locally, 100 in the full suite and 1,000 in the nightly workflow.
+    env: isFullSuite() ? {} : { SIM_SEEDS: process.env["SIM_SEEDS"] ?? "2" },
     // Coverage does not include agent processes that tests spawn, so a line that is reported as
     // uncovered may still be exercised.
     coverage: {
@@ -139,9 +140,9 @@ export default defineConfig({
       reportOnFailure: true,
     },
     pool: "forks",
-    // Outside CI, turbo tests several packages at once. A second worker for each would only load
-    // and optimise the same sources again.
-    maxWorkers: process.env["TURBO_HASH"] && !process.env["CI"] ? 1 : 2,
+    // Except in the full suite, turbo tests several packages at once. A second worker for each would
+    // only load and optimise the same sources again.
+    maxWorkers: process.env["TURBO_HASH"] && !isFullSuite() ? 1 : 2,
     testTimeout: 60_000,
     hookTimeout: 60_000,
     projects: [

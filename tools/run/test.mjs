@@ -16,12 +16,12 @@ import { CORE_PROGRAM_TESTS, testExecutable } from "./executable-suites.mjs";
 import { prepare, root, turboCommand } from "./prepare.mjs";
 import { TestReports } from "./test-reports.mjs";
 
-const isCi = Boolean(process.env.CI);
+const isFullSuite = process.env.TEST_FULL === "1";
 const args = process.argv.slice(2);
 
 // The compiler and the type-aware linter are Go programs, which need about 15 % less CPU time with
 // fewer garbage collections. CI keeps the default, because its tests measure HashiCorp Serf.
-if (!isCi) process.env.GOGC ??= "300";
+if (!isFullSuite) process.env.GOGC ??= "300";
 
 await prepare((line) => console.log(line));
 
@@ -52,7 +52,7 @@ const { words, env } = turboCommand(
     "--continue=dependencies-successful",
     "--log-order=grouped",
     // Run one task at a time in CI, because the long tests are sensitive to CPU contention.
-    ...(isCi ? ["--concurrency=1"] : []),
+    ...(isFullSuite ? ["--concurrency=1"] : []),
     ...args.filter((arg) => arg !== "--executable"),
   ],
   {

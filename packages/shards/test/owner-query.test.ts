@@ -1,4 +1,4 @@
-import { isCi } from "@x/test-support";
+import { isFullSuite } from "@x/test-support";
 import { describe, expect, it } from "vitest";
 import { announceService, type LocalSerf } from "@x/serf/node";
 import { createTestNetwork, type SerfTestNetwork } from "@x/serf/testing";
@@ -64,7 +64,7 @@ describe("an owner query", () => {
     expect(await network.until(response)).toBe("web-2");
   });
 
-  it.runIf(isCi())("loses no requests during restarts, a crash and a pause", async () => {
+  it.runIf(isFullSuite())("loses no requests during restarts, a crash and a pause", async () => {
     await using network = createTestNetwork({ latencyMs: 2, lossRatio: 0.02 });
     const handled: number[] = [];
     const workers = await startWorkers(network, handled);

@@ -4,7 +4,7 @@ import { createTestNetwork } from "@x/swim/testing";
 import { aliveOf, CoreHarness, type CoreHarnessSettings } from "./support/core-harness.ts";
 
 const namesOf = (count: number): string[] => Array.from({ length: count }, (_, i) => `web-${i}`);
-const SEEDS = workload({ local: [1, 2], ci: [1, 2, 3, 4, 5] });
+const SEEDS = workload({ local: [1, 2], full: [1, 2, 3, 4, 5] });
 
 describe("a killed member of a small cluster", () => {
   it.each([

@@ -7,7 +7,7 @@ import { describe, expect, it } from "vitest";
 import { defaultVivaldiOptions, referenceVivaldiOptions } from "@x/vivaldi";
 import { resultOf, shapes } from "./support/regions.ts";
 
-describe.each(workload({ local: [20], ci: [20, 100] }))(
+describe.each(workload({ local: [20], full: [20, 100] }))(
   "After %i samples, the default settings",
   (samples) => {
     it.each(shapes)("roughly match or beat HashiCorp Serf: $title", (shape) => {

@@ -310,7 +310,7 @@ const keyOne = "6TT/jqsMbQKNl8nFsBPLfA==";
 const keyTwo = "HvY8ubRZMgafUOWvrOadwOckVa1wN3QWAo46FVKbVN8=";
 
 describe.skipIf(reference === undefined)("keys of a mixed cluster", () => {
-  it.concurrent.each(workload({ local: actors.slice(0, 1), ci: [...actors] }))(
+  it.concurrent.each(workload({ local: actors.slice(0, 1), full: [...actors] }))(
     "are installed, used, removed and listed from $side",
     async ({ actor, other }) => {
       const cluster = await MixedCluster.start(() => [`-encrypt=${keyOne}`]);

@@ -1,4 +1,4 @@
-import { isCi } from "@x/test-support";
+import { isFullSuite } from "@x/test-support";
 import { describe, expect, it } from "vitest";
 import { exploreAll } from "../src/explore/model-checker.ts";
 import { exploreSwim } from "../src/explore/random-exploration.ts";
@@ -7,7 +7,7 @@ import { ThreeMemberModel, type Budget } from "../src/explore/three-member-model
 const budget: Budget = { drops: 2, duplicates: 1, crashes: 1, incarnation: 4, inFlight: 0 };
 
 describe("the model checker", () => {
-  it.runIf(isCi())(
+  it.runIf(isFullSuite())(
     "explores 1,500 states, including suspicions, without finding a violation",
     () => {
       const result = exploreAll(

@@ -7,7 +7,7 @@ const MEMBERS = 60;
 describe("members that join simultaneously", () => {
   // With these regression seeds, join broadcasts hit their retransmit limit before they reach every
   // member. Without a catch-up push/pull, seed 23 would wait 22 s for a periodic push/pull.
-  it.each(workload({ local: [23], ci: [10, 23, 42, 48, 52] }))(
+  it.each(workload({ local: [23], full: [10, 23, 42, 48, 52] }))(
     "converge within two seconds (seed %i)",
     (seed) => {
       const cluster = new Cluster({ seed, layer: "serf", digest: false, keepEvents: 8 });

@@ -7,7 +7,7 @@ describe("an event from an eager member in a cluster that also uses standard gos
     { memberCount: 16, everyNth: 2 },
     { memberCount: 16, everyNth: 4 },
     { memberCount: 16, everyNth: 16 },
-    { memberCount: workload({ local: 20, ci: 40 }), everyNth: 5 },
+    { memberCount: workload({ local: 20, full: 40 }), everyNth: 5 },
   ])(
     "reaches all $memberCount members within 10 ms when 1 in $everyNth is eager",
     ({ memberCount, everyNth }) => {

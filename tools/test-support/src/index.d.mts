@@ -28,19 +28,19 @@ export function until(what: string, holds: Condition, withinMs?: number): Promis
 export function until(holds: Condition, withinMs?: number): Promise<void>;
 
 /**
- * Whether the environment variable `CI` is set. Use `it.runIf(isCi())` for a slow test that only
- * makes sense at full size, provided that other tests cover its feature.
+ * Whether `TEST_FULL=1` selects the full suite. Use `it.runIf(isFullSuite())` for a slow test that
+ * only makes sense at full size, provided that other tests cover its feature.
  */
-export function isCi(): boolean;
+export function isFullSuite(): boolean;
 
 /** Selects the seeds or the size of a slow test. The `local` choice keeps `npm test` quick. */
-export function workload<T>(choices: { readonly local: T; readonly ci: T }): T;
+export function workload<T>(choices: { readonly local: T; readonly full: T }): T;
 
 /**
- * The {@link workload} of a property test or a seed sweep: `ci` runs in CI, and otherwise a tenth
- * of them. It never reduces the count below 10.
+ * The {@link workload} of a property test or a seed sweep: `full` runs in the full suite, and
+ * otherwise a tenth of them. It never reduces the count below 10.
  */
-export function runCount(ci: number): number;
+export function runCount(full: number): number;
 
 /**
  * The environment for a child process that downloads packages. It restores `NODE_EXTRA_CA_CERTS`,

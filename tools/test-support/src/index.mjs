@@ -3,4 +3,4 @@ export { downloadEnv } from "./download-env.mjs";
 export { freePort } from "./free-port.mjs";
 export { hasIpv6, loopback } from "./loopback.mjs";
 export { waitTimeoutMs, until } from "./until.mjs";
-export { isCi, runCount, workload } from "./workload.mjs";
+export { isFullSuite, runCount, workload } from "./workload.mjs";

@@ -1,11 +1,11 @@
-export function isCi() {
-  return Boolean(process.env.CI);
+export function isFullSuite() {
+  return process.env.TEST_FULL === "1";
 }
 
-export function workload({ local, ci }) {
-  return isCi() ? ci : local;
+export function workload({ local, full }) {
+  return isFullSuite() ? full : local;
 }
 
-export function runCount(ci) {
-  return workload({ local: Math.min(ci, Math.max(10, Math.ceil(ci / 10))), ci });
+export function runCount(full) {
+  return workload({ local: Math.min(full, Math.max(10, Math.ceil(full / 10))), full });
 }

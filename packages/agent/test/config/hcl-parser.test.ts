@@ -1,7 +1,7 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { isCi, runCount } from "@x/test-support";
+import { isFullSuite, runCount } from "@x/test-support";
 import fc from "fast-check";
 import { describe, expect, it, onTestFinished } from "vitest";
 import {
@@ -55,7 +55,7 @@ describe("HCL", () => {
     expect(() => parseHcl(text)).toThrow(why);
   });
 
-  it.runIf(isCi())("accepts input up to the size limit, and rejects longer input", () => {
+  it.runIf(isFullSuite())("accepts input up to the size limit, and rejects longer input", () => {
     const text = "a{}\n".repeat(HCL_LENGTH_LIMIT / 4);
 
     expect(parseHcl(text)["a"]).toHaveLength(HCL_LENGTH_LIMIT / 4);

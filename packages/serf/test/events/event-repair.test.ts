@@ -1,4 +1,4 @@
-import { isCi, runCount } from "@x/test-support";
+import { isFullSuite, runCount } from "@x/test-support";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { MEMBER_BYTES_PER_SECOND } from "../../src/core/response-byte-budget.ts";
@@ -92,19 +92,22 @@ describe("event anti-entropy", () => {
     expect(a.userEvents.runs.active(a.nowMs)).toHaveLength(SESSION_LIMIT);
   });
 
-  it.runIf(isCi())("converges even if the two members have evicted different sessions", () => {
-    const [a, b] = pair();
-    receiveSessions(a, SESSION_LIMIT + 100);
-    receiveSessions(b, SESSION_LIMIT, 101);
-    receiveSessions(b, 100);
+  it.runIf(isFullSuite())(
+    "converges even if the two members have evicted different sessions",
+    () => {
+      const [a, b] = pair();
+      receiveSessions(a, SESSION_LIMIT + 100);
+      receiveSessions(b, SESSION_LIMIT, 101);
+      receiveSessions(b, 100);
 
-    const changedMs = [a, b].map(({ userEvents }) => userEvents.runs.changedMs);
-    ping(a.advance(1_000), b.advance(1_000));
-    ping(b, a);
+      const changedMs = [a, b].map(({ userEvents }) => userEvents.runs.changedMs);
+      ping(a.advance(1_000), b.advance(1_000));
+      ping(b, a);
 
-    expect([a, b].map(({ userEvents }) => userEvents.runs.changedMs)).toEqual(changedMs);
-    expect(a.advance(60_000).userEvents.repair.digestForAck(a.nowMs)).toBeUndefined();
-  });
+      expect([a, b].map(({ userEvents }) => userEvents.runs.changedMs)).toEqual(changedMs);
+      expect(a.advance(60_000).userEvents.repair.digestForAck(a.nowMs)).toBeUndefined();
+    },
+  );
 
   it("rate-limits responses per member and ignores requests from a failed member", () => {
     const [a, b] = pair();

@@ -4,9 +4,9 @@ import { EVENT_RETENTION_MS } from "../../src/core/event-retention.ts";
 import { SESSION_LIMIT } from "../../src/wire/session-codec.ts";
 import { A, event, Listener } from "../support/sequenced-events.ts";
 
-const GAP_COUNT = workload({ local: 9_000, ci: 30_000 });
+const GAP_COUNT = workload({ local: 9_000, full: 30_000 });
 
-// In CI, this test would take minutes if processing time grew quadratically with the number of gaps.
+// At full size, this test would take minutes if its cost grew quadratically with the gap count.
 it.each(["rising", "falling"])(
   "a faulty peer cannot stall a member by creating thousands of sequence gaps in %s order",
   (order) => {

@@ -1,4 +1,4 @@
-import { isCi } from "@x/test-support";
+import { isFullSuite } from "@x/test-support";
 import { expect, it } from "vitest";
 import { eventBytes } from "../../src/core/event-bytes.ts";
 import { SLICE_BYTES, STATE_BYTES_LIMIT } from "../../src/inbound/push-pull-events.ts";
@@ -20,7 +20,7 @@ const large = Array.from({ length: 2_200 }, (_, index) => ({
 }));
 const fittingCount = Math.floor(STATE_BYTES_LIMIT / eventBytes(event));
 
-it.runIf(isCi())(
+it.runIf(isFullSuite())(
   "merges the newest 8 MiB of a large state in slices, and reports the dropped events",
   () => {
     const parts = new SerfParts().mergeEvents(large);
@@ -35,7 +35,7 @@ it.runIf(isCi())(
   },
 );
 
-it.runIf(isCi())(
+it.runIf(isFullSuite())(
   "encodes at most 8 MiB of recent events, each in its ring buffer slot (Serf specification §3.3)",
   () => {
     const parts = new SerfParts({ options: { eventBufferSlots: 4 } });

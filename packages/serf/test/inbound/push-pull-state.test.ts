@@ -1,4 +1,4 @@
-import { isCi } from "@x/test-support";
+import { isFullSuite } from "@x/test-support";
 import { describe, expect, it } from "vitest";
 import { MAX_UNCHECKED_TIME, STEP_LIMIT } from "../../src/core/lamport-clock.ts";
 import type { PushPullStateMessage } from "../../src/wire/message.ts";
@@ -222,7 +222,7 @@ describe("PushPullState (Serf specification §8.4, §8.5)", () => {
     expect(parts.statusTime("last")).toBe(7n);
   });
 
-  it.runIf(isCi())("merges synchronously when the backlog of joins is full", () => {
+  it.runIf(isFullSuite())("merges synchronously when the backlog of joins is full", () => {
     const parts = new SerfParts().joined("last");
     const limit = pushPullStateLimits.memberCount;
     const crowd = new Map(Array.from({ length: limit }, (_, index) => [`m${index}`, 7n] as const));

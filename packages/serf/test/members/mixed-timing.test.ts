@@ -8,7 +8,7 @@ const FAST = { probeIntervalMs: 200, probeTimeoutMs: 100 };
 describe.each([FAST, { probeIntervalMs: 500, probeTimeoutMs: 250 }, { suspicionMultiplier: 8 }])(
   "a rolling change to %j",
   (swim) => {
-    it.each(workload({ local: [3], ci: [1, 3, 5] }))(
+    it.each(workload({ local: [3], full: [1, 3, 5] }))(
       "keeps members in agreement about a flapping member when %i use the new settings",
       async (count) => {
         await using network = createTestNetwork({ latencyMs: 1 });

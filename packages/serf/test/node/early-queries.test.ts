@@ -1,4 +1,4 @@
-import { isCi } from "@x/test-support";
+import { isFullSuite } from "@x/test-support";
 import { describe, expect, it, onTestFinished } from "vitest";
 import type { StartSerfOptions } from "@x/serf/node";
 import { createTestNetwork } from "@x/serf/testing";
@@ -56,7 +56,7 @@ describe("a query that precedes its handler", () => {
     expect(await handleLate()).toEqual([]);
   });
 
-  it.runIf(isCi())("is evicted by 1,024 newer queries", async () => {
+  it.runIf(isFullSuite())("is evicted by 1,024 newer queries", async () => {
     const { ask, handleLate } = await setUp();
 
     for (let value = 0; value <= 1_024; value += 1) ask(value);

@@ -1,7 +1,7 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { isCi, workload } from "@x/test-support";
+import { isFullSuite, workload } from "@x/test-support";
 import { assert, beforeEach, describe, expect, it } from "vitest";
 import { type LocalSerf, startSerf, type StartSerfOptions } from "@x/serf/node";
 import { createTestNetwork, type SerfTestNetwork } from "@x/serf/testing";
@@ -250,7 +250,7 @@ describe("a peer that expired during the downtime", () => {
     },
   );
 
-  it.runIf(isCi())("is tried even among hundreds of dead peers", async () => {
+  it.runIf(isFullSuite())("is tried even among hundreds of dead peers", async () => {
     const rack = [await start("x"), await start("y"), await start("z")];
     const peers = [
       ...Array.from({ length: 300 }, (_, index) => [`spot-${index}`, `198.19.0.1:${index + 1}`]),
@@ -280,7 +280,7 @@ describe("a peer that expired during the downtime", () => {
   });
 });
 
-it.runIf(isCi())("a partition heals quickly among hundreds of failed members", async () => {
+it.runIf(isFullSuite())("a partition heals quickly among hundreds of failed members", async () => {
   const members = await network.startCluster(["a", "b", "c"], { swim: options.swim });
   const past = network.transport("past");
   for (let index = 0; index < 300; index += 1) {
@@ -398,7 +398,7 @@ describe("a machine that moves to another cluster with its snapshot", () => {
     expect(merges).toContainEqual(["p1", "p2"]);
   });
 
-  it.each(workload({ local: [20], ci: [20, 600] }))(
+  it.each(workload({ local: [20], full: [20, 600] }))(
     "runs every query of the new cluster after %i queries in the old cluster",
     async (queryCount) => {
       const young = await network.startCluster(["a", "b", "c", "d", "e"]);

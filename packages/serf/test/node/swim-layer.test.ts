@@ -20,7 +20,7 @@ describe("a Serf member", () => {
   it.each([true, false])(
     "does not time out when all members leave at once, eagerGossip %s",
     async (eagerGossip) => {
-      for (let seed = 1; seed <= workload({ local: 2, ci: 5 }); seed += 1) {
+      for (let seed = 1; seed <= workload({ local: 2, full: 5 }); seed += 1) {
         await using network = createTestNetwork({ seed, latencyMs: 1 });
         const kinds: string[] = [];
         const onReport = ({ kind }: { readonly kind: string }): void => void kinds.push(kind);

@@ -3,7 +3,7 @@ import { type AddressInfo, createServer } from "node:net";
 import { documentAnswer, type HashedDocument, type TaggedMember } from "@x/serf/services";
 import { CatalogueDriver, tryTcp } from "@x/serf/services/node";
 import { createTestNetwork } from "@x/serf/testing";
-import { isCi } from "@x/test-support";
+import { isFullSuite } from "@x/test-support";
 import { describe, expect, it } from "vitest";
 import { type Offering, offering } from "../support/service-fixtures.ts";
 
@@ -50,45 +50,48 @@ function responder(documents: readonly HashedDocument[], byteLimit = 96_000): Re
 
 const blue = offering([{ service: "web", id: "blue", port: 80 }]);
 
-describe.runIf(isCi())("40 consumers that receive the same update in a cluster of 1,000", () => {
-  const others = Array.from({ length: 999 }, () => ({ tags: {} }));
-  const readers = Array.from({ length: 40 });
-  const busiest10Ms = (times: readonly number[]): number =>
-    Math.max(...times.map((from) => times.filter((at) => at >= from && at < from + 10).length));
+describe.runIf(isFullSuite())(
+  "40 consumers that receive the same update in a cluster of 1,000",
+  () => {
+    const others = Array.from({ length: 999 }, () => ({ tags: {} }));
+    const readers = Array.from({ length: 40 });
+    const busiest10Ms = (times: readonly number[]): number =>
+      Math.max(...times.map((from) => times.filter((at) => at >= from && at < from + 10).length));
 
-  it("spread their document requests over 0.2 s", async () => {
-    const firstMs: number[] = [];
-    for (const _ of readers) {
-      const reader = start(responder([blue.document]));
-      reader.enter([blue, ...others]);
-      await reader.network.advance(220);
-      expect(reader.ids("m0")).toEqual(["blue"]);
-      firstMs.push(...reader.askedMs);
-    }
+    it("spread their document requests over 0.2 s", async () => {
+      const firstMs: number[] = [];
+      for (const _ of readers) {
+        const reader = start(responder([blue.document]));
+        reader.enter([blue, ...others]);
+        await reader.network.advance(220);
+        expect(reader.ids("m0")).toEqual(["blue"]);
+        firstMs.push(...reader.askedMs);
+      }
 
-    expect(busiest10Ms(firstMs)).toBeLessThan(25);
-  });
+      expect(busiest10Ms(firstMs)).toBeLessThan(25);
+    });
 
-  it("spread their connection tests over 0.2 s", async () => {
-    const web = { tags: offering([{ service: "web", port: 80 }]).tags };
-    const failed = { name: "m0", status: "failed", address: "10.0.1.185", ...web };
-    const firstMs: number[] = [];
-    for (const _ of readers) {
-      const reader = start(responder([]));
-      reader.enter([web, ...others]);
-      reader.driver.update({ members: [{ ...failed, status: "alive" }] });
-      reader.driver.update({ members: [failed] });
-      await reader.network.advance(210);
-      firstMs.push(...reader.triedMs);
-    }
+    it("spread their connection tests over 0.2 s", async () => {
+      const web = { tags: offering([{ service: "web", port: 80 }]).tags };
+      const failed = { name: "m0", status: "failed", address: "10.0.1.185", ...web };
+      const firstMs: number[] = [];
+      for (const _ of readers) {
+        const reader = start(responder([]));
+        reader.enter([web, ...others]);
+        reader.driver.update({ members: [{ ...failed, status: "alive" }] });
+        reader.driver.update({ members: [failed] });
+        await reader.network.advance(210);
+        firstMs.push(...reader.triedMs);
+      }
 
-    expect(firstMs).toHaveLength(readers.length);
-    expect(busiest10Ms(firstMs)).toBeLessThan(25);
-  });
-});
+      expect(firstMs).toHaveLength(readers.length);
+      expect(busiest10Ms(firstMs)).toBeLessThan(25);
+    });
+  },
+);
 
 describe("service documents", () => {
-  it.runIf(isCi())(
+  it.runIf(isFullSuite())(
     "are fetched once each within 5 s when 5,000 members share 50 documents",
     async () => {
       const kinds = Array.from({ length: 50 }, (_, id) =>

@@ -144,7 +144,7 @@ describe("when both seeds restart at once without snapshots, and first find each
     return cluster;
   };
 
-  it.each(workload({ local: [1, 2], ci: [1, 2, 3, 4, 5] }))(
+  it.each(workload({ local: [1, 2], full: [1, 2, 3, 4, 5] }))(
     "they rejoin the cluster within 5 s, and their events are delivered: seed %i",
     (seed) => {
       const cluster = restarted(seed);

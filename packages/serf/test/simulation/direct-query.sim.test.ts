@@ -34,7 +34,7 @@ function echoingCluster(setup: Partial<ClusterSetup> = {}) {
 describe("a direct query", () => {
   it("does not advance the query clocks, so a gossiped query still works after many calls", () => {
     // More calls than the 512 slots of the query buffer.
-    const callCount = workload({ local: 1_000, ci: 10_000 });
+    const callCount = workload({ local: 1_000, full: 10_000 });
     const { cluster, ask, answers } = echoingCluster();
     const clocks = () => cluster.names.map((name) => cluster.core(name).lamportTimes.query);
     const before = clocks();

@@ -2,7 +2,7 @@ import { workload } from "@x/test-support";
 import { describe, expect, it } from "vitest";
 import { Cluster, type ClusterSetup } from "../support/cluster.ts";
 
-const SEEDS = workload({ local: [1], ci: [1, 2, 3] });
+const SEEDS = workload({ local: [1], full: [1, 2, 3] });
 
 /** Forms a cluster, crashes `m1`, and restarts it after `pauseMs` on the machine `reborn`. */
 function restarted(setup: ClusterSetup, pauseMs: number): Cluster {

@@ -140,7 +140,7 @@ describe("a deployment", () => {
     const member = new TestMember({ services: [], tags: { zone: "eu-west-1a" } });
     member.apply(register(...Array.from({ length: 255 }, (_, n) => container(n))));
 
-    for (let n = 0; n < workload({ local: 10, ci: 160 }); n += 1) {
+    for (let n = 0; n < workload({ local: 10, full: 160 }); n += 1) {
       member.apply(register(container(1_000 + n)));
       member.apply({ kind: "deregister", id: `web-${n}` });
     }

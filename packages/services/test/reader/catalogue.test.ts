@@ -7,7 +7,7 @@ import {
   type TaggedMember,
 } from "@x/services/internal";
 import { documentHash } from "@x/services/node";
-import { isCi } from "@x/test-support";
+import { isFullSuite } from "@x/test-support";
 import { beforeEach, describe, expect, it } from "vitest";
 import { CACHE_BYTES_LIMIT } from "../../src/reader/document-cache.ts";
 import { afterRestart } from "../../src/reader/member-serialisation.ts";
@@ -519,7 +519,7 @@ describe("a member whose document has not arrived", () => {
     ]);
   });
 
-  it.runIf(isCi())("has its document rejected while the cache is full", () => {
+  it.runIf(isFullSuite())("has its document rejected while the cache is full", () => {
     const bytes = new TextEncoder().encode('{"instances":[]}'.padEnd(CACHE_BYTES_LIMIT / 256));
     const add = (index: number) => {
       const tags = { "serf.services": `hash${index}:` };
@@ -785,14 +785,18 @@ describe("large numbers of instances", () => {
     ]);
   });
 
-  it.runIf(isCi())("are omitted above the limit until space is freed", { timeout: 60_000 }, () => {
-    arrive(Math.ceil(CATALOGUE_INSTANCE_LIMIT / 256) + 1);
-    const [last = "", ...others] = catalogue.leftOut;
-    expect([catalogue.instancesOn(last), others]).toEqual([[], []]);
+  it.runIf(isFullSuite())(
+    "are omitted above the limit until space is freed",
+    { timeout: 60_000 },
+    () => {
+      arrive(Math.ceil(CATALOGUE_INSTANCE_LIMIT / 256) + 1);
+      const [last = "", ...others] = catalogue.leftOut;
+      expect([catalogue.instancesOn(last), others]).toEqual([[], []]);
 
-    catalogue.update({ removed: ["m500"] }, nowMs);
-    catalogue.handleTimeout(nowMs);
+      catalogue.update({ removed: ["m500"] }, nowMs);
+      catalogue.handleTimeout(nowMs);
 
-    expect([catalogue.instancesOn(last).length, catalogue.leftOut.size]).toEqual([256, 0]);
-  });
+      expect([catalogue.instancesOn(last).length, catalogue.leftOut.size]).toEqual([256, 0]);
+    },
+  );
 });

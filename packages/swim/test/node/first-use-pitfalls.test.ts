@@ -18,7 +18,7 @@ describe("members that stop together", () => {
     [3, false],
     [12, true],
   ])("all leave without an error: %i of them, eagerGossip %s", async (count, eagerGossip) => {
-    for (let seed = 1; seed <= workload({ local: 2, ci: 5 }); seed += 1) {
+    for (let seed = 1; seed <= workload({ local: 2, full: 5 }); seed += 1) {
       await using network = createTestNetwork({ seed, latencyMs: 1 });
       const names = Array.from({ length: count }, (_, index) => `worker-${index}`);
       const members = await network.startCluster(names, { eagerGossip });

@@ -1,4 +1,4 @@
-import { isCi, runCount } from "@x/test-support";
+import { isFullSuite, runCount } from "@x/test-support";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { WireError } from "../../src/wire/errors.ts";
@@ -111,7 +111,7 @@ describe("LZW", () => {
     );
   });
 
-  it.runIf(isCi())(
+  it.runIf(isFullSuite())(
     "accepts 20 MiB + 1 byte and rejects 40 MiB + 1 byte (wire specification §7)",
     () => {
       const limit = 40 * mebibyte;

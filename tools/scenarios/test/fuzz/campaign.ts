@@ -9,7 +9,7 @@ import { runFuzzer } from "../../src/fuzz/fuzzer.ts";
  * `FUZZ_CASES`, for example `FUZZ_CASES=2000000`.
  */
 export const CASE_COUNT: number = Number(
-  process.env["FUZZ_CASES"] ?? workload({ local: 10_000, ci: 200_000 }),
+  process.env["FUZZ_CASES"] ?? workload({ local: 10_000, full: 200_000 }),
 );
 
 /**

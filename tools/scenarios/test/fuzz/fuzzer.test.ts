@@ -49,7 +49,7 @@ describe("the fuzz campaign", () => {
 
 describe("runFuzzer", () => {
   // Each case that exceeds a limit causes many full garbage collections.
-  const slowCaseCount = workload({ local: 1, ci: 3 });
+  const slowCaseCount = workload({ local: 1, full: 3 });
 
   it("reports an exception with the input that caused it", () => {
     const [finding] = fuzzed(() => () => {
