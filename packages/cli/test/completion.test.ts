@@ -29,10 +29,14 @@ afterAll(() => rmSync(directory, { recursive: true, force: true }));
 describe.skipIf(!has("bash"))("serf completion bash", () => {
   /** Returns bash's completions for the last of the given arguments. */
   function offers(...words: string[]): string[] {
+    // Stub `compopt`, which prints an error outside a real completion.
+    return offersAfter("compopt() { :; }", words);
+  }
+
+  function offersAfter(setup: string, words: string[]): string[] {
     const program = [
-      `source '${join(directory, "bash")}'`,
-      // Stub `compopt`, which prints an error outside a real completion.
-      "compopt() { :; }",
+      `eval "$(cat '${join(directory, "bash")}')"`,
+      setup,
       `COMP_WORDS=(serf "$@")`,
       `COMP_CWORD=$#`,
       "_serf",
@@ -56,6 +60,13 @@ describe.skipIf(!has("bash"))("serf completion bash", () => {
   it("completes the flags of a command", () => {
     expect(offers("members", "-st")).toEqual(["-status="]);
     expect(offers("query", "-no")).toEqual(["-node=", "-no-ack"]);
+  });
+
+  it("supports bash 3, which lacks compopt and does not split at the equals sign", () => {
+    const withoutCompopt = "enable -n compopt 2>/dev/null";
+
+    expect(offersAfter(withoutCompopt, ["members", "-st"])).toEqual(["-status"]);
+    expect(offersAfter(withoutCompopt, ["members", "-status=le"])).toEqual(["leaving", "left"]);
   });
 
   it("completes the values of a flag, which bash splits at the equals sign", () => {

@@ -23,7 +23,7 @@ export function completionCommand(entries: readonly CommandEntry[]): Command {
     name: "completion",
     usageWords: "[options] bash|zsh|fish|members",
     description:
-      "Prints a shell completion script. For bash: source <(serf completion bash); for zsh: " +
+      'Prints a shell completion script. For bash: eval "$(serf completion bash)"; for zsh: ' +
       "source <(serf completion zsh); for fish: serf completion fish | source. The scripts " +
       "call serf completion members to list member names, one per line.",
     flags: connectionFlags,

@@ -31,7 +31,7 @@ function choiceLines(
     .join("");
 }
 
-/** Generates the script for `source <(serf completion bash)`. */
+/** Generates the script for `eval "$(serf completion bash)"`. */
 export function bashCompletion(commands: readonly CompletionSpec[]): string {
   const names = commands.map((command) => command.name).join(" ");
   const cases = commands.map((command) => {
@@ -63,8 +63,10 @@ _serf() {
     COMPREPLY=($(compgen -W "${names}" -- "$word"))
     return
   fi
-  # Bash splits -flag=value into three words.
-  if [ "$word" = "=" ]; then
+  # Bash splits -flag=value into three words, except in version 3, which macOS ships.
+  if [[ "$word" == -*=* ]]; then
+    flag="\${word%%=*}" value="\${word#*=}"
+  elif [ "$word" = "=" ]; then
     flag="\${COMP_WORDS[COMP_CWORD-1]}"
   elif [ "\${COMP_WORDS[COMP_CWORD-1]}" = "=" ]; then
     flag="\${COMP_WORDS[COMP_CWORD-2]}" value="$word"
@@ -76,7 +78,10 @@ ${cases.join("")}  esac
   # Booleans have no equals sign in the list: what follows them is an argument.
   if [[ " $words " == *" $flag= "* ]]; then word="$value" takes_members=""; fi
   case "$word" in
-    -*) COMPREPLY=($(compgen -W "$words" -- "$word")); [[ "\${COMPREPLY[0]}" == *= ]] && compopt -o nospace ;;
+    -*) COMPREPLY=($(compgen -W "$words" -- "$word"))
+        # Without compopt, bash 3 always appends a space, so offer the form -flag value.
+        if ! type compopt >/dev/null 2>&1; then COMPREPLY=("\${COMPREPLY[@]%=}")
+        elif [[ "\${COMPREPLY[0]}" == *= ]]; then compopt -o nospace; fi ;;
     *) if [ -n "$takes_members" ]; then _serf_members "$word"; return; fi
        local IFS=$'\\n'; COMPREPLY=($(compgen -f -- "$word")) ;;
   esac
