@@ -1,5 +1,6 @@
 /**
  * `npm run build:executable [FILE]`: builds `serf` as a standalone binary that does not need Node.
+ * `-- --target=linux-x64` or `linux-arm64` cross-compiles it, for example for a container image.
  *
  * `bun build --compile` combines the bundles, their bytecode and the Bun runtime. Set `BUN` to
  * compile with a different Bun executable.
@@ -8,14 +9,25 @@
  */
 import { mkdirSync, statSync, writeFileSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
-import { bunExecutable } from "./bun.mjs";
+import { parseArgs } from "node:util";
+import { bunExecutable, installBun } from "./bun.mjs";
 import { standaloneNotices } from "./standalone-notices.mjs";
 import { fail, installExtra, prepare, root, run } from "./prepare.mjs";
 
-const isWindows = process.platform === "win32";
+const TARGETS = ["linux-x64", "linux-arm64"];
+
+const { values, positionals } = parseArgs({
+  options: { target: { type: "string" } },
+  allowPositionals: true,
+});
+const { target } = values;
+if (target !== undefined && !TARGETS.includes(target)) {
+  fail(`--target must be ${TARGETS.join(" or ")}, got "${target}".`);
+}
+const isWindows = target === undefined && process.platform === "win32";
 
 await prepare();
-const [, , wanted = join(root, "dist", isWindows ? "serf.exe" : "serf")] = process.argv;
+const [wanted = join(root, "dist", isWindows ? "serf.exe" : "serf")] = positionals;
 const file = resolve(wanted);
 mkdirSync(dirname(file), { recursive: true });
 // `bun-types` supplies Bun's licence list. Use the release that is closest to `BUN_VERSION`.
@@ -32,6 +44,9 @@ const status = run(
     "build",
     join(root, "tools", "run", "standalone-entry.cjs"),
     "--compile",
+    ...(target
+      ? [`--target=bun-${target}`, `--compile-executable-path=${installBun(target)}`]
+      : []),
     `--outfile=${file}`,
     // Precompiled bytecode halves the startup time. It requires the CommonJS format.
     "--bytecode",

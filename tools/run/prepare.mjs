@@ -15,6 +15,10 @@ export { root };
 
 const stampFile = join(root, "node_modules", ".prepared");
 
+// `npx --package=NAME npm test` exports its own options, which every nested npx would inherit.
+delete process.env.npm_config_package;
+delete process.env.npm_config_call;
+
 /** Prints an error message and exits. */
 export function fail(message, exitCode = 1) {
   process.stderr.write(`${message}\n`);
@@ -32,11 +36,13 @@ export function run(command, args, options = {}) {
 }
 
 /**
- * Installs packages that are too large or too rarely needed to be project dependencies.
+ * Installs packages that are too large or too rarely needed to be project dependencies. Install
+ * scripts never run, so the result is the same with every npm version and configuration.
  * @param versions - maps each package name to an exact version.
+ * @param flags - additional flags for `npm install`.
  * @returns the `node_modules` directory that contains the packages.
  */
-export function installExtra(versions) {
+export function installExtra(versions, flags = []) {
   const wanted = Object.entries(versions).map(([name, version]) => `${name}@${version}`);
   const directory = join(root, "node_modules", ".cache", "extra", wanted.join("+"));
   const stamp = join(directory, "installed");
@@ -47,7 +53,9 @@ export function installExtra(versions) {
       `--prefix=${directory}`,
       "--no-audit",
       "--no-fund",
+      "--ignore-scripts",
       "--loglevel=error",
+      ...flags,
     ];
     const status = run(...npmCommand("npm", [...words, ...wanted]), { stdio: ["ignore", 2, 2] });
     if (status !== 0) fail(`Installing ${wanted.join(", ")} failed: see the lines above.`);

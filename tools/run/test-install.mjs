@@ -11,16 +11,17 @@ import { execFileSync, spawn } from "node:child_process";
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
+import { bunExecutable } from "./bun.mjs";
 import { addPrograms, programChecks, runUsersTest } from "./node-program.mjs";
 import { manifestIn, packInto, withOurs } from "./pack.mjs";
 import { prepare, root } from "./prepare.mjs";
 
 const publint = "publint@0.3.25";
 const areTheTypesWrong = "@arethetypeswrong/cli@0.18.5";
-const bun = "bun@1.5.0";
 const yarnClassic = "yarn@1.22.22";
 const yarnModern = "@yarnpkg/cli-dist@4.19.0";
 const deno = "deno@2.9.6";
+const allowGit = "--allow-git=root";
 const stepTimeoutMs = 300_000;
 const readyTimeoutMs = 30_000;
 
@@ -60,7 +61,7 @@ try {
   const libraries = withOurs("@x/shards", packages);
   const withNpm = await tryLibraries("npm", libraries, ["npm", "--no-audit"]);
   const withPnpm = await tryLibraries("pnpm", libraries, ["npx", "--yes", packageManager]);
-  await tryLibraries("Bun", libraries, ["npx", "--yes", bun]);
+  await tryLibraries("Bun", libraries, [bunExecutable()]);
   const oldYarn = ["env", ...yarnClassicEnv, "npx", "--yes", yarnClassic];
   await tryLibraries("Yarn 1", libraries, oldYarn);
   // Yarn 4 uses Plug'n'Play, so programs must be started through Yarn.
@@ -72,12 +73,17 @@ try {
   await step("the git URL: a clone gives the libraries to npm and pnpm", librariesFromGit);
   const url = `git+file://${root}`;
   await step("the git URL: npx runs the program", () => {
-    assertVersion(command(emptyProject(), "npx", "--yes", url, "version"));
+    assertVersion(command(emptyProject(), "npx", "--yes", allowGit, url, "version"));
   });
   await step("the git URL: npm installs the program globally", () => {
     const prefix = join(tempDirectory, "from-git");
-    command(tempDirectory, "npm", "install", "--global", `--prefix=${prefix}`, "--no-audit", url);
+    command(tempDirectory, "npm", "install", "--global", `--prefix=${prefix}`, allowGit, url);
     assertVersion(command(tempDirectory, join(prefix, "bin", "serf"), "version"));
+  });
+  await step("the git URL: npm installs the program in a project", () => {
+    const project = emptyProject();
+    command(project, "npm", "install", allowGit, url);
+    assertVersion(command(project, join(project, "node_modules", ".bin", "serf"), "version"));
   });
   await step("the git URL: pnpm adds the program", () => {
     const project = emptyProject();
@@ -187,12 +193,11 @@ async function runPrograms(runtime, checks) {
 
 async function tryRuntimes(project) {
   const tools = emptyProject();
-  const program = (name) => join(tools, "node_modules", ".bin", name);
-  await step("Bun and Deno are installed", () =>
-    command(tools, "npm", "install", "--no-audit", bun, deno),
-  );
-  await runPrograms("Bun", programChecks(project, [program("bun")]));
-  await runPrograms("Deno", programChecks(project, [program("deno"), "run", "--allow-all"]));
+  const program = join(tools, "node_modules", ".bin", "deno");
+  writeFileSync(join(tools, "package.json"), '{ "allowScripts": { "deno": true } }');
+  await step("Deno is installed", () => command(tools, "npm", "install", "--no-audit", deno));
+  await runPrograms("Bun", programChecks(project, [bunExecutable()]));
+  await runPrograms("Deno", programChecks(project, [program, "run", "--allow-all"]));
 }
 
 /** Installs the libraries from a clone, following docs/installation.md. */
