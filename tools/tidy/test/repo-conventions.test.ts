@@ -152,6 +152,21 @@ describe("comments and pages", () => {
   });
 });
 
+describe("shell commands in the docs", () => {
+  it("can be pasted into zsh, where # starts no comment and ? is a glob", () => {
+    const literal = /<<-?\s*'?(\w+)'?[^]*?\n\s*\1\n|'[^']*'|"(?:\\.|[^"\\])*"/g;
+    const broken = files("*.md").flatMap((path) =>
+      // A block with a shebang is a file's content.
+      [...read(path).matchAll(/```(?:sh|bash|shell)\n(?!#!)([^]*?)```/g)]
+        .flatMap(([, block = ""]) => block.replaceAll(literal, "''").split("\n"))
+        .filter((line) => /(^|\s)#|(?<!\$)\?/.test(line))
+        .map((line) => `${path}: ${line}`),
+    );
+
+    expect(broken).toEqual([]);
+  });
+});
+
 describe("changesets", () => {
   it("refer only to packages and apps that exist", () => {
     const published = files("packages/*/package.json", "apps/*/package.json").map(
