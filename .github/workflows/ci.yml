@@ -47,27 +47,6 @@ jobs:
           name: digest-${{ matrix.node }}
           path: digest-${{ matrix.node }}.txt
 
-  other-systems:
-    name: ${{ matrix.system }}
-    runs-on: ${{ matrix.system }}
-    timeout-minutes: 45
-    strategy:
-      fail-fast: false
-      matrix:
-        system: [windows-2025, macos-15]
-    steps:
-      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
-        with:
-          persist-credentials: false
-      - uses: actions/setup-node@820762786026740c76f36085b0efc47a31fe5020 # v7.0.0
-        with:
-          node-version: 24
-          package-manager-cache: false
-      - run: npm test
-        env:
-          # Clear CI to skip the long tests, which need Linux.
-          CI: ""
-
   same-timeline:
     name: Simulation is identical on every Node version
     needs: test

@@ -10,7 +10,7 @@ permissions:
   contents: read
 
 env:
-  CI: "true"
+  TEST_FULL: "1"
 
 jobs:
   pods:

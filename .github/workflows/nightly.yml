@@ -9,15 +9,12 @@ on:
 permissions:
   contents: read
 
-env:
-  CI: "true"
-
 jobs:
   search:
     name: ${{ matrix.what }}
     runs-on: ubuntu-24.04
     container:
-      image: node:22-bookworm
+      image: node:${{ matrix.node || '22' }}-bookworm
       # Tests create network namespaces.
       options: --privileged
     timeout-minutes: 300
@@ -44,19 +41,21 @@ jobs:
           - what: random membership histories with 500 seeds
             run: npx vitest run member-history.sim.nightly
           - what: rolling upgrade and rollback for earlier releases
-            run: apt-get update -qq && apt-get install -y -qq serf iproute2 dnsmasq-base && npx vitest run rolling-migration.nightly
+            run: npx vitest run rolling-migration.nightly
           - what: Vault, Nomad and differential tests against Consul
             run: >-
-              micromamba create --yes --prefix "$PWD/.cache/conda" --file tools/interop/conda-forge.yml &&
               micromamba create --yes --prefix "$PWD/.cache/conda-nightly" --file tools/interop/conda-forge-nightly.yml &&
-              apt-get update -qq && apt-get install -y -qq iproute2 &&
               HISTORY_SEED=$((GITHUB_RUN_NUMBER * 200)) npx vitest run consul-vault-nomad.nightly consul-histories.nightly
           - what: the acceptance tests of the npm package consul
             run: >-
               git clone https://github.com/silas/node-consul .cache/node-consul &&
               git -C .cache/node-consul checkout 3e81b54d21509a8be33df3338177eae74fddff30 &&
               npm install --prefix .cache/node-consul --ignore-scripts &&
-              apt-get update -qq && apt-get install -y -qq iproute2 && npx vitest run consul-client.nightly
+              npx vitest run consul-client.nightly
+          - what: an autoscaling group of 200 machines
+            run: npx vitest run autoscaling.nightly
+          - what: slow HTTP clients
+            run: npx vitest run http-slow-clients.nightly
           - what: a day of churn
             run: npx vitest run day-of-churn.nightly
           - what: four days of machines being replaced
@@ -64,7 +63,7 @@ jobs:
           - what: memory and descriptor leaks in real processes
             run: TEST_BUILT=1 npx vitest run soak.nightly
           - what: all CLI and interoperability tests with the standalone binary
-            run: .ci/run node tools/run/test-executable.mjs
+            run: node tools/run/test-executable.mjs
           - what: memory and descriptor leaks in the standalone binary
             run: npm run build:executable && SERF_OURS="$PWD/dist/serf" TEST_BUILT=1 npx vitest run soak.nightly
           - what: storms among 2,000 members
@@ -72,19 +71,34 @@ jobs:
           - what: standard gossip joins with 100 seeds
             run: npx vitest run standard-gossip-joins.nightly --testTimeout=600000
           - what: every finding of serf doctor
-            run: apt-get update -qq && apt-get install -y -qq serf nftables iproute2 && npx vitest run doctor.nightly --testTimeout=600000
+            run: npx vitest run doctor.nightly --testTimeout=600000
           - what: the Redis recipe compared with Sentinel alone
-            run: apt-get update -qq && apt-get install -y -qq serf nftables iproute2 dnsmasq-base bind9-dnsutils curl jq redis-server redis-sentinel && npx vitest run recipe-redis.nightly
+            run: npx vitest run recipe-redis.nightly
           - what: the production guide under systemd
-            run: apt-get update -qq && apt-get install -y -qq systemd-container debootstrap debhelper iproute2 dnsmasq-base && npx vitest run systemd.nightly
+            packages: systemd-container debootstrap debhelper
+            run: npx vitest run systemd.nightly
           - what: property tests with a random seed
             run: PROPERTY_SEED=random npx vitest run packages
           - what: release dry run
             run: npm run release:rehearse
           - what: Node for Windows under Wine
-            run: apt-get update -qq && apt-get install -y -qq --no-install-recommends wine64 wine && npx vitest run windows.nightly
-          - what: npm start and npm test on a minimal host
-            run: apt-get update -qq && apt-get install -y -qq iproute2 && npx vitest run quick-start.nightly
+            packages: wine64 wine
+            run: npx vitest run windows.nightly
+          - what: npm start and npm test on minimal hosts
+            packages: busybox
+            run: npx vitest run quick-start.nightly
+          - what: installation methods with npm 10
+            node: "20"
+            packages: debhelper
+            run: npm install --global npm@10 && npm run test:install && npm run build:debian
+          - what: installation methods with npm 11
+            node: "24"
+            packages: debhelper
+            run: npm install --global npm@11 && npm run test:install && npm run build:debian
+          - what: installation methods with npm 12
+            node: "26"
+            packages: debhelper
+            run: npm install --global npm@12 && npm run test:install && npm run build:debian
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
@@ -95,5 +109,7 @@ jobs:
       - uses: mamba-org/setup-micromamba@d7c9bd84e824b79d2af72a2d4196c7f4300d3476 # v3.0.0
         with:
           init-shell: none
-      - run: node tools/run/prepare.mjs
-      - run: ${{ matrix.run }}
+      - run: .ci/run bash -ec "$JOB"
+        env:
+          JOB: ${{ matrix.run }}
+          EXTRA_PACKAGES: ${{ matrix.packages }}

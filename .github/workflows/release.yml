@@ -64,7 +64,9 @@ jobs:
   versions:
     name: Bump versions
     needs: pack
-    if: needs.pack.outputs.has-changesets == 'true'
+    # The pull request is based on the tip of main (github.sha). If main has moved during CI, leave
+    # the pull request to the newer commit's run.
+    if: needs.pack.outputs.has-changesets == 'true' && github.event.workflow_run.head_sha == github.sha
     runs-on: ubuntu-24.04
     timeout-minutes: 10
     permissions:

@@ -2,7 +2,7 @@ import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { packageFolders } from "../../run/workspace.mjs";
+import { files } from "./project-files.ts";
 
 const root = fileURLToPath(new URL("../../../", import.meta.url));
 const workflowsDirectory = join(root, ".github/workflows");
@@ -39,16 +39,15 @@ describe("workflows", () => {
     expect(paths.filter((path) => !existsSync(join(root, path)))).toEqual([]);
   });
 
-  it("select only nightly tests that exist", () => {
-    const testFiles = packageFolders()
-      .map((name) => join(root, name, "test"))
-      .filter((directory) => existsSync(directory))
-      .flatMap((directory) => readdirSync(directory, { recursive: true, encoding: "utf8" }));
-    const filters = readFileSync(join(workflowsDirectory, "nightly.yml"), "utf8").match(
-      /[\w.-]+\.nightly/g,
+  it("run every nightly test, and select only nightly tests that exist", () => {
+    const testFiles = files("*.nightly.test.ts");
+    const filters = names.flatMap(
+      (name) =>
+        readFileSync(join(workflowsDirectory, name), "utf8").match(/[\w.-]+\.nightly/g) ?? [],
     );
 
-    expect(filters?.filter((name) => !testFiles.some((path) => path.includes(name)))).toEqual([]);
+    expect(filters.filter((name) => !testFiles.some((path) => path.includes(name)))).toEqual([]);
+    expect(testFiles.filter((path) => !filters.some((name) => path.includes(name)))).toEqual([]);
   });
 
   it("test the oldest supported Node version in CI", () => {
