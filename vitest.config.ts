@@ -2,9 +2,14 @@ import { readdirSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { defineConfig, type Plugin } from "vitest/config";
-import { isFullSuite } from "./tools/test-support/src/index.mjs";
+import { isFullSuite, waitTimeoutMs } from "./tools/test-support/src/index.mjs";
 
 const root = fileURLToPath(new URL(".", import.meta.url));
+
+// Tests and their child processes must not depend on the user's agent, colours or service manager.
+const USER_VARIABLE =
+  /^(SERF_(RPC_.*|SELF_.*|ERRORS|EVENT)|FORCE_COLOR|JOURNAL_STREAM|NOTIFY_SOCKET|KUBERNETES_SERVICE_HOST|SUDO_USER)$/;
+for (const name of Object.keys(process.env)) if (USER_VARIABLE.test(name)) delete process.env[name];
 
 /**
  * The directories of all workspace packages. When Vitest is started in one of them, the tests of
@@ -145,6 +150,7 @@ export default defineConfig({
     maxWorkers: process.env["TURBO_HASH"] && !isFullSuite() ? 1 : 2,
     testTimeout: 60_000,
     hookTimeout: 60_000,
+    expect: { poll: { timeout: waitTimeoutMs } },
     projects: [
       {
         extends: true,

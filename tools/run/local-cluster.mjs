@@ -2,9 +2,11 @@
 import { spawn } from "node:child_process";
 import { createServer } from "node:http";
 import { uptime } from "node:os";
+import { isFreePort } from "../test-support/src/free-port.mjs";
 
 const members = ["alpha", "beta", "gamma"];
 const firstPorts = { bind: 7946, rpc: 7373, http: 8373, web: 8081 };
+const rpcVariables = ["SERF_RPC_ADDR", "SERF_RPC_AUTH", "SERF_RPC_AUTH_FILE"];
 const portTries = 200;
 const leaveTimeoutMs = 15_000;
 const parentPollMs = 500;
@@ -55,18 +57,10 @@ function onStop(stop) {
   }, parentPollMs).unref();
 }
 
-function isFree(port) {
-  return new Promise((resolve) => {
-    const server = createServer();
-    server.once("error", () => resolve(false));
-    server.listen(port, "127.0.0.1", () => server.close(() => resolve(true)));
-  });
-}
-
 /** Finds the first free port at or above `from` that is not in `taken`, and adds it to `taken`. */
 async function nextPort(from, taken) {
   for (let port = from; port < from + portTries; port += 1) {
-    if (!taken.has(port) && (await isFree(port))) {
+    if (!taken.has(port) && (await isFreePort(port))) {
       taken.add(port);
       return port;
     }
@@ -89,6 +83,9 @@ function serveWeb(name, port) {
 
 /** Runs three agents until the user stops them, then exits. */
 export async function runCluster(program) {
+  // These variables are meant for another agent, and the demo's agents would reject their token.
+  const inherited = rpcVariables.filter((name) => process.env[name]);
+  for (const name of inherited) delete process.env[name];
   const taken = new Set();
   const nodes = [];
   for (const name of members) {
@@ -123,7 +120,7 @@ export async function runCluster(program) {
   for (const [index, node] of nodes.entries()) {
     if (leaving) return;
     const args = [`-node=${node.name}`, `-bind=${node.bind}`, `-rpc-addr=${node.rpc}`];
-    args.push("-profile=local", `-tag=role=${index === 0 ? "web" : "db"}`);
+    args.push("-profile=local", "-tag=role=web");
     args.push(`-service=web:${node.webPort}:/health`);
     args.push(`-event-handler=query:uptime=${uptimeHandler}`);
     args.push(index > 0 ? `-join=${nodes[0].bind}` : `-http-addr=${http}`);
@@ -145,7 +142,7 @@ export async function runCluster(program) {
   // below the instructions.
   await new Promise((resolve) => setTimeout(resolve, settleMs));
   if (leaving) return;
-  printInstructions(nodes, http);
+  printInstructions(nodes, http, inherited);
   hasStarted = true;
 }
 
@@ -189,7 +186,15 @@ function startNode(program, node, args, isShown) {
   return child;
 }
 
-function printInstructions(nodes, http) {
+function unsetAdvice(names) {
+  if (names.length === 0) return "";
+  const command = isWindows
+    ? `Remove-Item ${names.map((name) => `Env:${name}`).join(", ")}`
+    : `unset ${names.join(" ")}`;
+  return `\nYour environment configures the CLI for another agent. In each terminal, first run:\n\n  ${command}\n`;
+}
+
+function printInstructions(nodes, http, inherited) {
   const serf = isWindows ? String.raw`.\serf` : "./serf";
   // Put a space between the flag and its value, because PowerShell splits `-flag=127.0.0.1` at the
   // first dot.
@@ -199,20 +204,23 @@ function printInstructions(nodes, http) {
   const web = `http://127.0.0.1:${second.webPort}`;
   console.log(`
 The cluster is running. Dashboard:  http://${http}/ui/
-
+${unsetAdvice(inherited)}
 Try these commands from another terminal in this directory:
 
   ${serf} members${address}
   ${serf} event${address} deploy v1
   ${serf} query${address} -no-ack uptime
-  ${serf} leave${at(last)}        (${last.name} leaves; the others notice)
 
-Each member runs the service "web". Break it on ${second.name} and watch its health check fail:
+Each member runs the service "web". Break it on ${second.name}, and its check fails two seconds later:
 
   curl ${web}/break
-  ${serf} services${address} web        (two seconds later: critical, with the reason)
+  ${serf} services${address} web
   curl ${web}/repair
-  ${serf} drain${at(second)}        (drain for maintenance; add -off to undo)
+
+Drain ${second.name} for maintenance (add -off to undo), or make ${last.name} leave:
+
+  ${serf} drain${at(second)}
+  ${serf} leave${at(last)}
 
 Cluster events appear below; ${serf} monitor${address} shows an agent's full log.
 Press Ctrl-C here to shut down every node gracefully.

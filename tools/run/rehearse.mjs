@@ -41,8 +41,8 @@ try {
   step(`Pack ${version}`, clone, npm("run", "pack:packages", "--", "--for-registry"));
   step("Test what depends on the version", clone, npm("exec", "vitest", "run", ...tests), {
     ...process.env,
-    // Clear `CI`, because Vitest would otherwise run the long tests too.
-    CI: "",
+    // Clear `TEST_FULL`, because Vitest would otherwise run the long tests too.
+    TEST_FULL: "",
   });
 
   const port = await freePort();

@@ -4,6 +4,7 @@
  */
 import { readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
+import { isFullSuite } from "../test-support/src/index.mjs";
 import { packageFolders, root } from "./workspace.mjs";
 
 export class TestReports {
@@ -49,9 +50,9 @@ export class TestReports {
     let failed = this.totals.failed || (hasSucceeded ? 0 : 1);
     if (skipped > 0) {
       this.#print(
-        `${skipped} tests were skipped: they run only under CI, or need something that is missing here (Linux, root, IPv6 or a program listed in .ci/run).`,
+        `${skipped} tests were skipped: they run only with TEST_FULL=1, or need something that is missing here (Linux, root, IPv6 or a program listed in .ci/run).`,
       );
-      if (process.env.CI) failed += skipped;
+      if (isFullSuite()) failed += skipped;
     }
     this.#print(`${passed} passed, ${failed} failed`);
     return failed === 0 && passed > 0 ? 0 : 1;

@@ -1,27 +1,44 @@
 /**
- * `npm test`: installs, builds, checks types, style and format, and runs every test.
+ * `npm test`: installs, builds and tests the product.
  *
  * turbo runs the tasks of all packages, and skips any task that has already passed with the same
  * inputs. Extra arguments are passed to turbo: `npm test -- --force`,
  * `npm test -- --filter=@x/swim`. The last line is `N passed, N failed`; the exit code is 0 only if
  * nothing failed.
  *
- * `npm test -- --executable` then also builds the standalone binary and runs its core tests.
+ * - `--check` (`npm run check`) adds the lint, the format and type checks, and the tests of the
+ *   repository's conventions and development tools.
+ * - `--executable` also builds the standalone binary and runs its core tests.
+ * - `TEST_FULL=1` selects the full suite: long tests, all seeds and sizes, and no skipped test.
  */
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { statSync } from "node:fs";
+import { availableParallelism } from "node:os";
 import { delimiter } from "node:path";
+import { isFullSuite } from "../test-support/src/index.mjs";
 import { CORE_PROGRAM_TESTS, testExecutable } from "./executable-suites.mjs";
 import { prepare, root, turboCommand } from "./prepare.mjs";
 import { TestReports } from "./test-reports.mjs";
+import { packageFolders } from "./workspace.mjs";
 
-const isFullSuite = process.env.TEST_FULL === "1";
+/** The tools whose tests exercise the product rather than the tool. */
+const PRODUCT_SUITES = ["tools/interop", "tools/releases", "tools/scenarios"];
+
 const args = process.argv.slice(2);
+const isCheck = args.includes("--check");
+const hasFilter = args.some((arg) => /^(--filter|-F)/.test(arg));
+const onlyProduct = packageFolders(["tools"])
+  .filter((directory) => !PRODUCT_SUITES.includes(directory))
+  .map((directory) => `--filter=!./${directory}`);
+
+// The long tests are sensitive to CPU contention. Larger machines use the limit in turbo.json.
+if (isFullSuite()) process.env.TURBO_CONCURRENCY ??= "1";
+else if (availableParallelism() <= 2) process.env.TURBO_CONCURRENCY ??= "3";
 
 // The compiler and the type-aware linter are Go programs, which need about 15 % less CPU time with
-// fewer garbage collections. CI keeps the default, because its tests measure HashiCorp Serf.
-if (!isFullSuite) process.env.GOGC ??= "300";
+// fewer garbage collections. The full suite keeps the default, because it measures HashiCorp Serf.
+if (!isFullSuite()) process.env.GOGC ??= "300";
 
 await prepare((line) => console.log(line));
 
@@ -47,13 +64,11 @@ function changedAtMs(directory) {
 const { words, env } = turboCommand(
   [
     "test",
-    "typecheck:all",
-    "lint:all",
+    ...(isCheck ? ["typecheck:all", "lint:all"] : []),
+    ...(isCheck || hasFilter ? [] : onlyProduct),
     "--continue=dependencies-successful",
     "--log-order=grouped",
-    // Run one task at a time in CI, because the long tests are sensitive to CPU contention.
-    ...(isFullSuite ? ["--concurrency=1"] : []),
-    ...args.filter((arg) => arg !== "--executable"),
+    ...args.filter((arg) => arg !== "--executable" && arg !== "--check"),
   ],
   {
     TEST_BUILT: "1",

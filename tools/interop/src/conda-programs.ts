@@ -1,11 +1,12 @@
 /** Locates test dependencies from conda-forge. See `../conda-forge*.yml` for installation. */
 import { existsSync } from "node:fs";
 import { fileURLToPath } from "node:url";
+import { reportMissing } from "@x/test-support";
 
 /**
  * Returns the path of a binary from conda-forge. These binaries are kept off `PATH`, where their
  * Prometheus would clash with Debian's. If the binary is missing, this warns and returns
- * `undefined`, or throws if `CI` is set.
+ * `undefined`, or throws in the full suite.
  */
 export function condaProgram(
   name: "consul" | "node" | "nomad" | "prometheus" | "traefik" | "vault",
@@ -15,9 +16,7 @@ export function condaProgram(
     new URL(`../../../.cache/conda${kind}/bin/${name}`, import.meta.url),
   );
   if (existsSync(executable)) return executable;
-  const advice = `no ${name} in .cache/conda${kind}; install it as tools/interop/conda-forge${kind}.yml says`;
-  if (process.env["CI"]) throw new Error(`CI has ${advice}`);
-  console.warn(`SKIPPED: ${advice}`);
+  reportMissing(`${name} in .cache/conda${kind} (see tools/interop/conda-forge${kind}.yml)`);
   return undefined;
 }
 

@@ -1,12 +1,12 @@
 /** Network and mount namespaces that let a test use any address. Requires Linux and root. */
 import { spawnSync } from "node:child_process";
+import { reportMissing } from "@x/test-support";
 import { outputOf, RunningProgram } from "./running-program.ts";
 
-/** Checks whether namespaces can be created. If not, it warns, or throws if `CI` is set. */
+/** Checks whether namespaces can be created. If not, it warns, or throws in the full suite. */
 export function canCreateNamespaces(): boolean {
   if (spawnSync("unshare", ["--net", "--mount", "true"]).status === 0) return true;
-  if (process.env["CI"]) throw new Error("CI must be able to make network namespaces");
-  console.warn("SKIPPED: this account cannot make a network of its own");
+  reportMissing("network namespaces (Linux and root)");
   return false;
 }
 

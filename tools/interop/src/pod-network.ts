@@ -10,6 +10,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { promisify } from "node:util";
+import { reportMissing } from "@x/test-support";
 import type { Program } from "./programs.ts";
 
 /** The IP version. IPv6 pods get global addresses from the documentation range. */
@@ -173,10 +174,7 @@ export class PodNetwork implements AsyncDisposable {
   }
 }
 
-/**
- * Returns whether this machine can run simulated pods, and warns if it cannot. The caller then
- * skips its tests, which `tools/run/test.mjs` counts as a failure in CI.
- */
+/** Checks whether simulated pods can run. If not, it warns, or throws in the full suite. */
 export async function canRunPods(): Promise<boolean> {
   try {
     await promisify(execFile)("unshare", [
@@ -188,7 +186,7 @@ export async function canRunPods(): Promise<boolean> {
     ]);
     return true;
   } catch {
-    console.warn("SKIPPED: pods need Linux, root, and the programs unshare, ip, dnsmasq and curl");
+    reportMissing("Linux, root, and the programs unshare, ip, dnsmasq and curl");
     return false;
   }
 }

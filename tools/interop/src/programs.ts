@@ -1,8 +1,10 @@
 /** Locates the binaries that the interoperability tests run, including HashiCorp Serf. */
-import { execFileSync } from "node:child_process";
-import { accessSync, constants, existsSync } from "node:fs";
-import { delimiter, join } from "node:path";
+import { existsSync } from "node:fs";
+import { join } from "node:path";
 import { fileURLToPath } from "node:url";
+import { hashicorpSerf } from "@x/test-support";
+
+export { programOnPath } from "@x/test-support";
 
 /** A Serf implementation: an executable and the arguments that precede the subcommand. */
 export interface Program {
@@ -12,11 +14,6 @@ export interface Program {
 }
 
 const root = fileURLToPath(new URL("../../../", import.meta.url));
-
-/** Thrown if `SERF_REFERENCE` does not point to a working HashiCorp Serf binary. */
-export class ProgramError extends Error {
-  override readonly name = "ProgramError";
-}
 
 /**
  * Returns our built CLI, or the binary that the environment variable `SERF_OURS` names. The CLI
@@ -31,68 +28,8 @@ export function ourProgram(): Program {
   return { name: "ours", executable: process.execPath, words: [script] };
 }
 
-function onPath(name: string): string | undefined {
-  for (const directory of (process.env["PATH"] ?? "").split(delimiter)) {
-    const candidate = join(directory, name);
-    try {
-      accessSync(candidate, constants.X_OK);
-      return candidate;
-    } catch {
-      // Try the next directory.
-    }
-  }
-  return undefined;
-}
-
-/**
- * Locates HashiCorp Serf through the environment variable `SERF_REFERENCE`, or else on `PATH`.
- *
- * A missing binary causes a warning that tests are skipped, or an error if `CI` is set.
- *
- * @throws {ProgramError} if `SERF_REFERENCE` does not point to HashiCorp Serf.
- */
+/** Returns HashiCorp Serf, if {@link hashicorpSerf} finds it. */
 export function referenceProgram(): Program | undefined {
-  const named = process.env["SERF_REFERENCE"];
-  const executable = named || onPath("serf");
-  if (executable !== undefined) {
-    const version = versionOf(executable);
-    if (version?.includes("Agent Protocol: 5") === true) {
-      return { name: "reference", executable, words: [] };
-    }
-    if (named) {
-      const why = version === undefined ? "cannot be run" : "is not HashiCorp Serf";
-      throw new ProgramError(`SERF_REFERENCE names ${named}, which ${why}`);
-    }
-  }
-  if (process.env["CI"]) {
-    throw new Error("CI needs HashiCorp Serf (Debian's package serf)");
-  }
-  console.warn("SKIPPED: no reference serf on this machine; install Debian's package serf");
-  return undefined;
-}
-
-/**
- * Locates a test dependency on `PATH`.
- *
- * A missing binary causes a warning that tests are skipped, or an error if `CI` is set.
- *
- * @param name - the name of the executable.
- * @param debianPackage - the Debian package that provides the executable.
- */
-export function programOnPath(name: string, debianPackage: string = name): string | undefined {
-  const executable = onPath(name);
-  if (executable !== undefined) return executable;
-  if (process.env["CI"]) throw new Error(`CI needs ${name} (Debian's package ${debianPackage})`);
-  console.warn(`SKIPPED: no ${name} on this machine; install Debian's package ${debianPackage}`);
-  return undefined;
-}
-
-/** Returns the output of the `version` subcommand, or `undefined` if it fails. */
-function versionOf(executable: string): string | undefined {
-  try {
-    const stdio = ["ignore", "pipe", "ignore"] as const;
-    return execFileSync(executable, ["version"], { encoding: "utf8", stdio: [...stdio] });
-  } catch {
-    return undefined;
-  }
+  const executable = hashicorpSerf();
+  return executable === undefined ? undefined : { name: "reference", executable, words: [] };
 }

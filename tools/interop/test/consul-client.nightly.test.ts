@@ -9,6 +9,7 @@
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
+import { reportMissing } from "@x/test-support";
 import { expect, it, onTestFinished } from "vitest";
 import { ConsulLab } from "../src/consul-api.ts";
 import { canCreateNamespaces, NetworkNamespace } from "../src/network-namespace.ts";
@@ -31,8 +32,7 @@ const FAILING = {
 
 function hasCheckout(): boolean {
   if (existsSync(join(checkout, "node_modules"))) return true;
-  if (process.env["CI"]) throw new Error(`CI has no ${checkout}`);
-  console.warn(`SKIPPED: no ${checkout}; the first lines of this test say how to make it`);
+  reportMissing(`${checkout}; the first lines of this test say how to make it`);
   return false;
 }
 

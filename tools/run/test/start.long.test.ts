@@ -2,36 +2,38 @@
  * Runs `npm start` and the commands that it suggests. The test uses a network namespace because the
  * demo cluster binds the default ports.
  */
-import { spawnSync } from "node:child_process";
 import { join } from "node:path";
-import { until } from "@x/test-support";
+import { programOnPath, until } from "@x/test-support";
 import { expect, it, onTestFinished } from "vitest";
+import { canCreateNamespaces } from "../../interop/src/network-namespace.ts";
 import { root } from "../../interop/src/recipe-cluster.ts";
 import { outputOf, RunningProgram } from "../../interop/src/running-program.ts";
+import { pastedIntoZsh, quickStart } from "./support/quick-start.ts";
 
-const hasNamespaces = spawnSync("unshare", ["--net", "true"]).status === 0;
-if (!hasNamespaces) console.warn("SKIPPED: network namespaces need Linux and root");
+/** Variables that the user has exported for another agent. */
+const EXPORTED = { SERF_RPC_ADDR: "127.0.0.1:1", SERF_RPC_AUTH: "other" };
 
-it.skipIf(!hasNamespaces)(
-  "prints instructions, then logs only the effects of the suggested commands",
+it.skipIf(!canCreateNamespaces() || programOnPath("zsh") === undefined)(
+  "prints instructions that work in zsh, then logs only the effects of the suggested commands",
   async () => {
     const inside = ["--net", "sh", "-c", 'ip link set lo up && exec "$@"', "sh"];
-    const start = new RunningProgram("unshare", [
-      ...inside,
-      process.execPath,
-      join(root, "tools/run/start.mjs"),
-    ]);
+    const script = join(root, "tools/run/start.mjs");
+    const start = new RunningProgram("unshare", [...inside, process.execPath, script], EXPORTED);
     onTestFinished(async () => void (await start.kill("SIGINT")));
-    const type = async (printed: RegExp): Promise<string> => {
-      const line = await start.sees(printed, 150_000);
+    const unset = await start.sees(/unset .*\n/, 150_000);
+    const paste = (lines: string): Promise<string> => {
+      const terminal = [`--net=/proc/${start.pid}/ns/net`, `--wd=${root}`, "env"];
+      const variables = Object.entries(EXPORTED).map((entry) => entry.join("="));
       return outputOf("nsenter", [
-        `--net=/proc/${start.pid}/ns/net`,
-        `--wd=${root}`,
+        ...terminal,
+        ...variables,
         "sh",
         "-c",
-        line,
+        pastedIntoZsh(unset + lines),
       ]);
     };
+    const type = async (printed: RegExp): Promise<string> =>
+      paste(await start.sees(new RegExp(`${printed.source}.*\\n`)));
     const shown = (): Promise<string> => type(/\.\/serf services web/);
     await until("three pass", async () => (await shown()).match(/passing/g)?.length === 3);
 
@@ -51,6 +53,16 @@ it.skipIf(!hasNamespaces)(
     const [before = ""] = start.output.split("The cluster is running");
     expect(before).not.toMatch(/==>|\[INFO\]/);
     expect(start.output).not.toMatch(/Accepted client|query: serf\./);
+
+    const output = await paste(quickStart.commands);
+
+    expect(output.match(/ alive\b/g)).toHaveLength(3);
+    expect(output).toContain("Total Responses: 3");
+    expect(output).not.toMatch(/\bdb\b/);
+
+    await start.kill("SIGINT");
+
+    expect(start.output).toContain("All nodes have left");
   },
   240_000,
 );

@@ -6,7 +6,7 @@
  * until the process exits.
  */
 import { createSocket } from "node:dgram";
-import { createServer } from "node:net";
+import { connect, createServer } from "node:net";
 
 /**
  * The start of the first block of ports. All blocks lie below the ephemeral port range (from 32,768
@@ -38,7 +38,7 @@ async function* ownPorts() {
     if (lock === undefined) continue;
     lock.unref();
     for (let port = start + 1; port < start + BLOCK_SIZE; port += 1) {
-      if (await isFree(port)) yield port;
+      if (await isFreePort(port)) yield port;
     }
   }
 }
@@ -51,10 +51,23 @@ function listenIfFree(port) {
   });
 }
 
-async function isFree(port) {
+function acceptsConnections(port) {
+  return new Promise((resolve) => {
+    const socket = connect(port, "127.0.0.1");
+    socket.on("error", () => resolve(false));
+    socket.once("connect", () => {
+      socket.destroy();
+      resolve(true);
+    });
+  });
+}
+
+export async function isFreePort(port) {
   const server = await listenIfFree(port);
   if (server === undefined) return false;
   await new Promise((resolve) => server.close(resolve));
+  // macOS and Windows allow binding 127.0.0.1 beside a wildcard listener, which then loses traffic.
+  if (await acceptsConnections(port)) return false;
   return new Promise((resolve) => {
     const socket = createSocket("udp4");
     socket.once("error", () => socket.close(() => resolve(false)));

@@ -47,3 +47,21 @@ export function runCount(full: number): number;
  * which `npm test` unsets, because a proxy or a private registry may need it.
  */
 export function downloadEnv(): Record<string, string | undefined>;
+
+/**
+ * Warns that tests are skipped because this machine lacks a requirement.
+ *
+ * @throws {Error} in the full suite, which must run every test.
+ */
+export function reportMissing(requirement: string): void;
+
+/** Locates a program on `PATH`, and calls {@link reportMissing} if there is none. */
+export function programOnPath(name: string, debianPackage?: string): string | undefined;
+
+/**
+ * Locates HashiCorp Serf through `SERF_REFERENCE`, or else on `PATH`, where it skips this project's
+ * own `serf`. Calls {@link reportMissing} if there is none.
+ *
+ * @throws {Error} if `SERF_REFERENCE` does not point to HashiCorp Serf.
+ */
+export function hashicorpSerf(): string | undefined;

@@ -2,5 +2,6 @@
 export { downloadEnv } from "./download-env.mjs";
 export { freePort } from "./free-port.mjs";
 export { hasIpv6, loopback } from "./loopback.mjs";
+export { hashicorpSerf, programOnPath, reportMissing } from "./programs.mjs";
 export { waitTimeoutMs, until } from "./until.mjs";
 export { isFullSuite, runCount, workload } from "./workload.mjs";

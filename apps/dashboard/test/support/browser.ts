@@ -1,18 +1,13 @@
 /** Drives the system's Chromium with Playwright. */
 import { existsSync } from "node:fs";
+import { reportMissing } from "@x/test-support";
 import { chromium, type Browser, type Page } from "playwright-core";
 
 const places = ["/usr/bin/chromium", "/usr/bin/chromium-browser", "/usr/bin/google-chrome"];
 
-/**
- * The path of the Chromium executable. If Chromium is not installed, the browser tests fail in CI
- * and are skipped with a warning elsewhere.
- */
+/** The path of the Chromium executable, if it is installed. */
 export const chromiumPath: string | undefined = places.find((path) => existsSync(path));
-if (chromiumPath === undefined) {
-  if (process.env["CI"]) throw new Error("CI needs Chromium (Debian's package chromium)");
-  console.warn("SKIPPED: the dashboard needs Chromium (Debian: chromium)");
-}
+if (chromiumPath === undefined) reportMissing("Chromium (Debian's package chromium)");
 
 /** Console errors that are expected when a test stops a server. */
 const EXPECTED = /net::ERR_|Failed to load resource/;

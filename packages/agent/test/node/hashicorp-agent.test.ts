@@ -1,25 +1,16 @@
-/**
- * Tests our RPC client against a real HashiCorp Serf agent.
- *
- * If `serf` is not on the PATH, these tests fail in CI and are skipped with a warning elsewhere.
- */
-import { spawn, spawnSync } from "node:child_process";
+/** Tests our RPC client against a real HashiCorp Serf agent. */
+import { spawn } from "node:child_process";
 import type { ChildProcess } from "node:child_process";
 import { once } from "node:events";
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { freePort } from "@x/test-support";
-import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { freePort, hashicorpSerf, waitTimeoutMs } from "@x/test-support";
+import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
 import { connectRpc } from "../../src/rpc/client/index.ts";
 import type { RpcClient, RpcEvent } from "../../src/rpc/client/index.ts";
 
-const hasSerf = spawnSync("serf", ["version"]).status === 0;
-if (!hasSerf) {
-  const text = "no `serf` in the path: the client was NOT tested against HashiCorp Serf";
-  if (process.env["CI"]) throw new Error(text);
-  console.warn(text);
-}
+const serf = hashicorpSerf() ?? "";
 
 const AUTH_KEY = "s3cret";
 const ENCRYPTION_KEY = "HvY8ubRZMgafUOWvrOadwOckVa1wN3QWAo46FVKbVN8=";
@@ -39,19 +30,12 @@ async function startAgent(): Promise<void> {
   const config = join(directory, "agent.json");
   await writeFile(config, JSON.stringify({ rpc_auth: AUTH_KEY, encrypt_key: ENCRYPTION_KEY }));
   const more = [`-config-file=${config}`, "-tag=role=web", "-log-level=debug"];
-  agent = spawn("serf", ["agent", ...flags, ...more], { stdio: "ignore" });
-  for (let attempt = 0; attempt < 200; attempt += 1) {
-    try {
-      client = await connectRpc({ address, authKey: AUTH_KEY });
-      return;
-    } catch {
-      await new Promise((resolve) => setTimeout(resolve, 50));
-    }
-  }
-  throw new Error("the HashiCorp Serf agent did not start within ten seconds");
+  agent = spawn(serf, ["agent", ...flags, ...more], { stdio: "ignore" });
+  const connect = (): Promise<RpcClient> => connectRpc({ address, authKey: AUTH_KEY });
+  client = await vi.waitFor(connect, waitTimeoutMs);
 }
 
-describe.skipIf(!hasSerf)("RpcClient against HashiCorp Serf's agent", () => {
+describe.skipIf(serf === "")("RpcClient against HashiCorp Serf's agent", () => {
   beforeAll(startAgent);
   afterAll(async () => {
     if (agent.exitCode === null && agent.signalCode === null) {

@@ -2,24 +2,18 @@
  * Runs HashiCorp Serf's CLI against our RPC server, with a scripted backend that reproduces a
  * recorded agent. The exit code and output must match the recording, except for the order of map
  * entries, which varies between runs of HashiCorp Serf.
- *
- * If `serf` is not on the PATH, these tests fail in CI and are skipped with a warning elsewhere.
  */
-import { spawn, spawnSync } from "node:child_process";
+import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { text } from "node:stream/consumers";
+import { hashicorpSerf } from "@x/test-support";
 import { describe, expect, it } from "vitest";
 import { startRpcServer } from "../../src/rpc/server/session/rpc-server.ts";
 import { scriptAgent } from "../support/recorded-agent.ts";
 import { conversations } from "../support/recorded-conversations.ts";
 import { ScriptedBackend } from "../support/scripted-backend.ts";
 
-const hasSerf = spawnSync("serf", ["version"]).status === 0;
-if (!hasSerf) {
-  const why = "no `serf` in the path: the server was NOT tested with the HashiCorp Serf CLI";
-  if (process.env["CI"]) throw new Error(why);
-  console.warn(why);
-}
+const serf = hashicorpSerf() ?? "";
 
 /**
  * Recordings that are skipped here because the command runs until it is interrupted.
@@ -38,7 +32,7 @@ function withoutOrder(printed: string): string[] {
   return printed.split(/[\s,]+/).toSorted();
 }
 
-describe.skipIf(!hasSerf)("HashiCorp Serf's command line against our server", () => {
+describe.skipIf(serf === "")("HashiCorp Serf's command line against our server", () => {
   it.each(invocations.map((conversation) => [conversation.name, conversation] as const))(
     "prints the recorded output for %s",
     async (name, conversation) => {
@@ -49,7 +43,7 @@ describe.skipIf(!hasSerf)("HashiCorp Serf's command line against our server", ()
       const [command = "", ...rest] = conversation.input.args ?? [];
       const address = `-rpc-addr=127.0.0.1:${server.address.port}`;
 
-      const child = spawn("serf", [command, address, ...rest]);
+      const child = spawn(serf, [command, address, ...rest]);
       const output = Promise.all([text(child.stdout), text(child.stderr), once(child, "exit")]);
       const [stdout, stderr, [exitCode]] = await output;
 
