@@ -35,7 +35,8 @@ describe("resolveNetwork (agent specification §1, §2)", () => {
   });
 
   it.each([
-    ["bind", "nosuch.invalid", "Invalid bind address: lookup nosuch.invalid: no such host"],
+    // The trailing dot bypasses search domains, which may have a wildcard record.
+    ["bind", "nosuch.invalid.", "Invalid bind address: lookup nosuch.invalid.: no such host"],
     ["bind", "::1", "Invalid bind address: address ::1: too many colons in address: use [::1]"],
     [
       "advertise",
@@ -49,8 +50,8 @@ describe("resolveNetwork (agent specification §1, §2)", () => {
     ],
     [
       "advertise",
-      "nosuch.invalid",
-      "Invalid advertise address: lookup nosuch.invalid: no such host",
+      "nosuch.invalid.",
+      "Invalid advertise address: lookup nosuch.invalid.: no such host",
     ],
     ["advertise", "1.2.3.4:foo", "Invalid advertise address: lookup tcp/foo: unknown port"],
     [

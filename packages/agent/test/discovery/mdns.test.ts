@@ -2,7 +2,7 @@ import { createSocket } from "node:dgram";
 import { once } from "node:events";
 import { freePort, loopback, until } from "@x/test-support";
 import { decode, encode, type Packet, type Question } from "dns-packet";
-import { afterEach, describe, expect, it } from "vitest";
+import { afterEach, describe, expect, it, vi } from "vitest";
 import type { ResponsePacket } from "multicast-dns";
 import {
   DISCOVERED_HOST_LIMIT,
@@ -119,6 +119,7 @@ describe("MdnsDiscovery", () => {
   const running: MdnsDiscovery[] = [];
   afterEach(() => {
     for (const discovery of running.splice(0)) discovery.close();
+    vi.useRealTimers();
   });
 
   async function start(options: Partial<MdnsOptions>): Promise<void> {
@@ -159,6 +160,8 @@ describe("MdnsDiscovery", () => {
     const port = await freePort();
     const joined = new Set<string>();
     const responder = await startResponder(port, DISCOVERED_HOST_LIMIT + 50);
+    // Poll in virtual time, so that no host expires on a slow machine.
+    vi.useFakeTimers({ toFake: ["setInterval", "clearInterval"] });
     try {
       await start({
         port,
@@ -170,9 +173,12 @@ describe("MdnsDiscovery", () => {
         },
       });
 
-      await until("as many hosts as it remembers", () => joined.size >= DISCOVERED_HOST_LIMIT - 1);
-      const queriesBefore = responder.queryCount();
-      await until("all hosts once more", () => responder.queryCount() >= queriesBefore + 23);
+      // Every host is announced twice.
+      for (let polls = 1; polls <= 45; polls += 1) {
+        const expected = Math.min(polls * batchSize, DISCOVERED_HOST_LIMIT - 1);
+        await until(() => responder.queryCount() >= polls && joined.size >= expected);
+        vi.advanceTimersToNextTimer();
+      }
 
       expect(joined.size).toBe(DISCOVERED_HOST_LIMIT - 1);
     } finally {

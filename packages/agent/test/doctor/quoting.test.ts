@@ -1,7 +1,11 @@
 import { execFileSync } from "node:child_process";
+import { programOnPath } from "@x/test-support";
 import { describe, expect, it } from "vitest";
 import { shellWord, quoteIfNeeded } from "../../src/doctor/facts/quoting.ts";
 import { agentCommand, forceLeave } from "../../src/doctor/rules/remedies.ts";
+
+/** Unprintable characters are quoted as `$'…'`, which not every `sh` supports. */
+const hasBash = programOnPath("bash") !== undefined;
 
 const NAMES = [
   "web-1",
@@ -15,7 +19,7 @@ const NAMES = [
 ];
 
 describe("an untrusted string", () => {
-  it("passes through the shell unchanged, as one argument on one line", () => {
+  it.runIf(hasBash)("passes through the shell unchanged, as one argument on one line", () => {
     const line = `printf '%s\\0' ${NAMES.map(shellWord).join(" ")}`;
 
     expect(line).not.toMatch(/[\p{Cc}\p{Cf}\p{Zl}]/u);
@@ -25,7 +29,7 @@ describe("an untrusted string", () => {
     ]);
   });
 
-  it("is passed unchanged to each force-leave in a loop", () => {
+  it.runIf(hasBash)("is passed unchanged to each force-leave in a loop", () => {
     const names = [...NAMES, "-prune"];
     const line = `serf() { printf '%s\\0' "$*"; }; ${forceLeave(agentCommand(), names)}`;
 

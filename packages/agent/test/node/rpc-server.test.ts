@@ -1,5 +1,5 @@
 import { until } from "@x/test-support";
-import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import { startRpcServer } from "../../src/rpc/server/session/rpc-server.ts";
 import type { RpcServer, RpcServerOptions } from "../../src/rpc/server/session/rpc-server.ts";
 import { RawRpcClient } from "../support/raw-rpc-client.ts";
@@ -13,6 +13,7 @@ beforeEach(() => {
   backend = new ScriptedBackend();
 });
 afterEach(async () => {
+  vi.useRealTimers();
   for (const client of clients.splice(0)) client.end();
   await server.close();
 });
@@ -192,6 +193,8 @@ describe("RpcServer", () => {
 
     for (let Seq = 1; Seq < 40; Seq += 1) stalled.send({ Command: "members", Seq });
     await until("it was cut off", () => server.connectionCount === 1);
+    // Stop the clock, so that the other client meets the write timeout on a slow machine too.
+    vi.useFakeTimers({ toFake: ["performance"] });
     good.send({ Command: "members", Seq: 1 });
 
     const values = await good.receive(3);
@@ -205,16 +208,23 @@ describe("RpcServer", () => {
     backend.memberList = Array.from({ length: 5000 }, (_, index) => member(`member-${index}`));
     const slow = await open();
     const begunMs = performance.now();
+    vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout", "performance"] });
+    vi.advanceTimersByTime(begunMs);
     let reads = 0;
-    slow.socket.on("data", () => {
-      reads += 1;
-      slow.socket.pause();
-      setTimeout(() => slow.socket.resume(), 40);
+    const finished = new Promise((resolve) => {
+      slow.socket.once("close", resolve).on("data", () => {
+        reads += 1;
+        slow.socket.pause();
+        vi.advanceTimersByTime(40);
+        setImmediate(() => slow.socket.resume());
+        if (slow.values.length === 21) resolve(undefined);
+      });
     });
 
     for (let Seq = 1; Seq <= 10; Seq += 1) slow.send({ Command: "members", Seq });
 
-    await slow.receive(21);
+    await finished;
+    expect(slow.values).toHaveLength(21);
     expect(reads).toBeGreaterThan(50);
     expect(performance.now() - begunMs).toBeGreaterThan(writeTimeoutMs);
     expect(server.connectionCount).toBe(1);

@@ -36,7 +36,11 @@ it("restores members as failed, except members that had left", async () => {
   expect(saved?.parts.flatMap(({ members }) => members)).toMatchObject([
     { member: { ...member, status: "failed" }, isAbsent: true },
   ]);
-  expect([lines, (await stat(path)).mode & 0o077]).toEqual([[], 0]);
+  expect(lines).toEqual([]);
+});
+
+it.skipIf(process.platform === "win32")("is accessible only to its owner", async () => {
+  expect((await stat(path)).mode & 0o077).toBe(0);
 });
 
 it.each([

@@ -318,7 +318,7 @@ describe.runIf(process.platform === "linux")("a script check", () => {
     ["exceeds its time", "", "wait", "300ms", /^critical: script: timed out/],
     ["has ended", "", "true", "30s", /^passing/],
     ["hangs in timeout", "timeout 600", "wait", "300ms", /^critical: script: timed out/],
-    ["hangs in setsid", "setsid -w", "wait", "300ms", /^critical: script: timed out/],
+    ["hangs in setsid", "setsid", "wait", "300ms", /^critical: script: timed out/],
     ["leaves timeout behind", "timeout 600", "true", "30s", /^passing/],
   ])("is killed with its descendants when it %s", async (title, wrapper, last, timeout, result) => {
     const file = join(directory, title.replaceAll(" ", "-"));

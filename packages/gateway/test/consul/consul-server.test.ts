@@ -154,8 +154,20 @@ describe("the Consul read endpoints", () => {
 });
 
 describe("a blocking query", () => {
-  it("outlasts the idle timeout, and ignores unrelated changes", async () => {
-    const { catalogue, ask } = await serve({ limits: { idleMs: 20, requestMs: 50 } });
+  it("outlasts the idle and request timeouts", async () => {
+    const { ask } = await serve({ limits: { idleMs: 20, requestMs: 50 } });
+    const blocksUntilWaitEnds = async (): Promise<boolean> => {
+      const { index } = await ask("health/service/web", { agent: false });
+      const reply = await ask(`health/service/web?index=${index}&wait=150ms`, { agent: false });
+      return reply.status === 200 && reply.index === index;
+    };
+
+    // Node's request timeout has no virtual clock, and a busy machine can exceed it while sending.
+    await expect.poll(blocksUntilWaitEnds).toBe(true);
+  });
+
+  it("ignores unrelated changes", async () => {
+    const { catalogue, ask } = await serve();
     const offer = (web: "passing" | "critical", db: "passing" | "critical"): void =>
       enter(catalogue, member("a"), [
         { service: "web", port: 80, state: web },

@@ -1,4 +1,14 @@
-import { lstat, mkdtemp, readdir, readFile, rm, stat, symlink, writeFile } from "node:fs/promises";
+import {
+  chmod,
+  lstat,
+  mkdtemp,
+  readdir,
+  readFile,
+  rm,
+  stat,
+  symlink,
+  writeFile,
+} from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
@@ -86,7 +96,8 @@ describe("a snapshot on a real disk", () => {
 
   it("keeps its symlink and mode during compaction, and stale temporary files are removed", async () => {
     const path = join(directory, "snap");
-    await writeFile(join(directory, "data"), "clock: 1\n", { mode: 0o640 });
+    await writeFile(join(directory, "data"), "clock: 1\n");
+    await chmod(join(directory, "data"), 0o640);
     await symlink("data", path);
     await writeFile(join(directory, "data.01234567-89ab-4cde-8f01-23456789abcd.tmp"), "clock: ");
     await writeFile(join(directory, "data.notes.tmp"), "mine");

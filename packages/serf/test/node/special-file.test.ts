@@ -1,4 +1,4 @@
-import { execFileSync } from "node:child_process";
+import { execFileSync, spawnSync } from "node:child_process";
 import { once } from "node:events";
 import { lstatSync, mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { symlinkSync, writeFileSync } from "node:fs";
@@ -34,6 +34,14 @@ async function expectRejected(kind: string): Promise<void> {
   expect(readdirSync(directory).toSorted()).toEqual(["file", "link"]);
 }
 
+/** Even root cannot create device nodes in a rootless container, or open them on a `nodev` mount. */
+function canUseDevices(): boolean {
+  const cwd = mkdtempSync(join(tmpdir(), "device-"));
+  const { status } = spawnSync("sh", ["-c", "mknod null c 1 3 && cat null"], { cwd });
+  rmSync(cwd, { recursive: true });
+  return status === 0;
+}
+
 describe("a path that is not a regular file", () => {
   it("is rejected if it is a pipe, without waiting for a writer", async () => {
     execFileSync("mkfifo", [path]);
@@ -49,9 +57,8 @@ describe("a path that is not a regular file", () => {
     await expectRejected("socket");
   });
 
-  // These tests create their own device nodes with the device numbers of /dev/zero and /dev/null,
-  // which requires root.
-  describe.runIf(process.platform === "linux" && process.getuid?.() === 0)("as a device", () => {
+  // These tests create their own device nodes with the device numbers of /dev/zero and /dev/null.
+  describe.runIf(process.platform === "linux" && canUseDevices())("as a device", () => {
     it("is rejected", async () => {
       execFileSync("mknod", [path, "c", "1", "5"]);
 

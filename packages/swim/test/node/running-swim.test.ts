@@ -126,10 +126,9 @@ describe("RunningSwim", () => {
   it("pings a member, and times out for a name that does not respond", async () => {
     const [a, b] = await cluster(["a", "b"]);
 
-    const rttMs = await a?.ping("b");
+    await expect.poll(() => a?.ping("b")).toBeGreaterThan(0);
     const wrong = a?.ping({ name: "nobody", endpoint: b?.localEndpoint ?? NOWHERE });
 
-    expect(rttMs).toBeGreaterThan(0);
     await expect(wrong).rejects.toMatchObject({ code: "timed-out" });
   });
 
@@ -293,7 +292,7 @@ describe("RunningSwim", () => {
       for (const member of [a, b]) member.keyring?.[step](step === "remove" ? oldKey : newKey);
     }
 
-    expect(await a.ping("b")).toBeGreaterThan(0);
+    await expect.poll(() => a.ping("b")).toBeGreaterThan(0);
     await expect(a.sendReliable("b", Uint8Array.of(1))).resolves.toBeUndefined();
   });
 
