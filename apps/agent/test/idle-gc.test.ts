@@ -1,3 +1,4 @@
+import { waitTimeoutMs } from "@x/test-support";
 import { describe, expect, it, vi } from "vitest";
 import { garbageCollector, IdleGc } from "../src/idle-gc.ts";
 
@@ -56,6 +57,6 @@ describe("garbageCollector", () => {
     await vi.waitFor(() => {
       collect?.();
       expect(dropped.deref() === undefined).toBe(true);
-    });
+    }, waitTimeoutMs);
   });
 });

@@ -5,6 +5,7 @@ import { join } from "node:path";
 import { freePort } from "@x/test-support";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { AgentGroup, type AgentProcess } from "../src/agent-process.ts";
+import { canCreateNamespaces } from "../src/network-namespace.ts";
 import { outputOf, RunningProgram } from "../src/running-program.ts";
 import { ourProgram, programOnPath, referenceProgram } from "../src/programs.ts";
 
@@ -77,7 +78,7 @@ describe.skipIf(reference === undefined || programOnPath("dig", "bind9-dnsutils"
       expect((await dig("serf", "SOA"))[0]).toMatch(/^ns\.serf\. hostmaster\.serf\. \d+/);
     });
 
-    it("answers the system's resolver", async () => {
+    it.runIf(canCreateNamespaces())("answers the system's resolver", async () => {
       const directory = mkdtempSync(join(tmpdir(), "serf-resolver-"));
       writeFileSync(join(directory, "resolv.conf"), "nameserver 127.0.0.1\n");
       // Private namespaces let the test bind port 53 and replace /etc/resolv.conf.
@@ -92,14 +93,7 @@ describe.skipIf(reference === undefined || programOnPath("dig", "bind9-dnsutils"
       kill -9 $agent`;
       const words = ["--net", "--mount", "sh", "-c", script, "sh", ours.executable, ...ours.words];
       try {
-        const output = await outputOf("unshare", words).catch((error: unknown) => {
-          if (/not permitted|ENOENT/.test(String(error))) return undefined;
-          throw error;
-        });
-        if (output === undefined) {
-          console.warn("SKIPPED: this account cannot make a network of its own");
-          return;
-        }
+        const output = await outputOf("unshare", words);
 
         expect(output.replaceAll(/ +/g, " ")).toBe(
           "10.99.0.1 db-1.node.serf\n10.99.0.1 STREAM db.service.serf\n10.99.0.1 db-1.node.serf\n",

@@ -216,8 +216,10 @@ describe("RpcServer", () => {
         reads += 1;
         slow.socket.pause();
         vi.advanceTimersByTime(40);
-        setImmediate(() => slow.socket.resume());
-        if (slow.values.length === 21) resolve(undefined);
+        setImmediate(() => {
+          slow.socket.resume();
+          if (slow.values.length === 21) resolve(undefined);
+        });
       });
     });
 
