@@ -159,8 +159,9 @@ export interface SwimOptions {
    */
   readonly believeRefusals: boolean;
   /**
-   * The fraction of each packet reserved for the delegate's broadcasts while membership updates are
-   * queued, from 0 to 0.5. Default 0.25.
+   * The fraction of packet space reserved for the delegate's broadcasts while membership updates
+   * are queued, from 0 to 0.5. It is an average over packets, so a broadcast may be larger than
+   * this fraction of one packet. Default 0.25.
    */
   readonly userBroadcastShare: number;
 

@@ -225,7 +225,7 @@ describe("an ack", () => {
     },
   );
 
-  it("reserves the delegate's share again four packets after the delegate had no broadcasts", () => {
+  it("reserves the delegate's share immediately after the delegate had no broadcasts", () => {
     let payloads: Uint8Array[] = [];
     const delegate = {
       // An offer of more than 200 bytes means that the delegate's share of the packet was reserved.
@@ -247,6 +247,6 @@ describe("an ack", () => {
         .some((message) => message.kind === "user" && message.payload.length > 0);
     });
 
-    expect(hasShare).toEqual([false, false, false, true]);
+    expect(hasShare).toEqual([true, true, true, true]);
   });
 });

@@ -141,10 +141,11 @@ export class Dissemination {
   /**
    * Sends the broadcasts that have never been sent to `gossipFanout` live peers. No later round can
    * make up for a bad choice, so suspects are chosen last, and all targets get the same packets.
+   * The delegate's broadcasts go before updates about peers, which other members can also spread.
    */
   sendFinalRound(): void {
     if (!this.#broadcasts.hasFresh) return;
-    const { options, random, table } = this.#context;
+    const { delegate, options, random, table } = this.#context;
     const targets = Array.from({ length: table.size }, (_, row) => row)
       .filter((row) => table.isLive(row) && table.record(row).name !== options.name)
       .map((row) => ({ row, rank: Number(table.state(row) === "suspect") + random() }))
@@ -153,7 +154,11 @@ export class Dissemination {
       .map(({ row }) => table.record(row));
     if (targets.length === 0) return;
     for (let count = 0; count < FINAL_ROUND_PACKET_LIMIT && this.#broadcasts.hasFresh; count += 1) {
-      const parts = this.#broadcasts.takePacket({ copies: targets.length, excludesFresh: false });
+      const parts = this.#broadcasts.takePacket({
+        copies: targets.length,
+        excludesFresh: false,
+        prefersDelegate: delegate.hasFreshBroadcasts?.() === true,
+      });
       if (parts.length > 0) this.#sender.sendToAll(targets, parts);
     }
   }

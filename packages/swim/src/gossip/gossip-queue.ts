@@ -2,8 +2,11 @@
  * Queues broadcasts and selects which of them go into each packet. The counterpart in memberlist is
  * `getBroadcasts` in `broadcast.go`.
  *
- * Claims about the local member, such as a refutation or a leave, have top priority. A share of
- * each packet is reserved for the delegate. `@x/gossip-broadcast` enforces the retransmit limit.
+ * Claims about the local member, such as a refutation or a leave, have top priority. Other updates
+ * share the remaining space with the delegate by surplus round robin: the delegate earns
+ * `userBroadcastShare` of each packet as credit, and fills a packet first while its credit is
+ * positive. Small broadcasts thus go in every packet, and large ones in every few packets.
+ * `@x/gossip-broadcast` enforces the retransmit limit.
  *
  * Deviation: memberlist gives the delegate only the space left over by membership updates, so a
  * mass restart starves user events. memberlist also gives a leave no priority, so leaving a busy
@@ -62,6 +65,8 @@ export interface TakeOptions {
   readonly copies: number;
   /** Skips broadcasts that have never been sent, except for claims about the local member. */
   readonly excludesFresh: boolean;
+  /** Lets the delegate fill the packet first, even if it has used up its share. */
+  readonly prefersDelegate?: boolean;
 }
 
 export class GossipQueue {
@@ -69,6 +74,8 @@ export class GossipQueue {
   readonly aboutSelf: TransmitLimitedQueue;
   readonly aboutOthers: TransmitLimitedQueue;
   readonly userBroadcasts: UserBroadcasts;
+  /** The bytes that the delegate has used beyond its share. At most one packet. */
+  #delegateDebtBytes = 0;
 
   constructor(context: CoreContext) {
     const { options, settings, table } = context;
@@ -130,33 +137,31 @@ export class GossipQueue {
   }
 
   /** Selects encoded messages that fit in `freeBytes`, including their framing overhead. */
-  take(freeBytes: number, { copies, excludesFresh }: TakeOptions): Uint8Array[] {
-    const overheadBytes = compoundPartOverheadBytes;
-    const leastTransmits = excludesFresh ? 1 : 0;
-    const parts = this.aboutSelf.take(overheadBytes, freeBytes, 0, copies);
-    let remaining = freeBytes - sizeOf(parts);
-    const reserve = this.userBroadcasts.reservedBytes(freeBytes);
-    if (this.aboutOthers.size > 0) {
-      let updates = this.aboutOthers.take(
-        overheadBytes,
-        remaining - reserve,
-        leastTransmits,
-        copies,
-      );
-      // If no update fits, try again including the space reserved for the delegate. Otherwise a
-      // large update might never be sent.
-      if (updates.length === 0)
-        updates = this.aboutOthers.take(overheadBytes, remaining, leastTransmits, copies);
-      parts.push(...updates);
-      remaining -= sizeOf(updates);
-    }
+  take(freeBytes: number, { copies, excludesFresh, prefersDelegate }: TakeOptions): Uint8Array[] {
+    const { delegate, options } = this.#context;
+    const own = this.aboutSelf.take(compoundPartOverheadBytes, freeBytes, 0, copies);
+    const sharedBytes = freeBytes - sizeOf(own);
+    const takeUpdates = (limitBytes: number): Uint8Array[] =>
+      this.aboutOthers.take(compoundPartOverheadBytes, limitBytes, excludesFresh ? 1 : 0, copies);
     // `excludesFresh` asks us to skip broadcasts that have never been sent, but the delegate's
     // `takeBroadcasts` has no such filter. So if the delegate has any of these, take nothing from
     // it.
-    const skipsUserBroadcasts =
-      excludesFresh && this.#context.delegate.hasFreshBroadcasts?.() === true;
-    if (!skipsUserBroadcasts) this.userBroadcasts.fill(parts, remaining);
-    return parts;
+    if (excludesFresh && delegate.hasFreshBroadcasts?.() === true)
+      return [...own, ...takeUpdates(sharedBytes)];
+
+    const creditBytes = options.userBroadcastShare * sharedBytes - this.#delegateDebtBytes;
+    const isDelegateFirst = creditBytes > 0 || prefersDelegate === true;
+    let updates = isDelegateFirst ? [] : takeUpdates(sharedBytes);
+    const messages = this.userBroadcasts.take(sharedBytes - sizeOf(updates));
+    let usedBytes = sizeOf(messages);
+    if (isDelegateFirst && this.aboutOthers.size > 0) {
+      updates = takeUpdates(sharedBytes - usedBytes);
+      // Charge the whole packet if no update fits beside the delegate's messages. Otherwise, a
+      // delegate that stays within its share could starve a large update.
+      if (usedBytes > 0 && updates.length === 0) usedBytes = sharedBytes;
+    }
+    this.#delegateDebtBytes = Math.max(0, Math.min(usedBytes - creditBytes, freeBytes));
+    return [...own, ...updates, ...messages];
   }
 
   /** Drops all queued membership updates. */

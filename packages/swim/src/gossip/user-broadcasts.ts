@@ -1,5 +1,5 @@
 /**
- * Adds the delegate's broadcasts to packets, and reserves space so that they are not starved.
+ * Takes the delegate's broadcasts for a packet, and rejects those that do not fit.
  *
  * Source: behaviour specification §7, §19.16.
  */
@@ -12,54 +12,33 @@ import { compoundPartOverheadBytes } from "../wire/compound.ts";
  * specification §6.
  */
 const PART_OVERHEAD_BYTES = compoundPartOverheadBytes + 1;
-/**
- * Part of each packet is normally reserved for the delegate's broadcasts. If the delegate has none,
- * the reservation is suspended for this many packets, so that membership updates can use the space.
- */
-const PACKETS_WITHOUT_RESERVE = 3;
+
 export class UserBroadcasts {
   readonly #context: CoreContext;
-  #packetsWithoutReserve = 0;
 
   constructor(context: CoreContext) {
     this.#context = context;
   }
 
-  /**
-   * Returns how many of `freeBytes` to reserve for the delegate's broadcasts in the next packet.
-   */
-  reservedBytes(freeBytes: number): number {
-    if (this.#context.delegate.takeBroadcasts === undefined) return 0;
-    if (this.#packetsWithoutReserve > 0) {
-      this.#packetsWithoutReserve -= 1;
-      return 0;
-    }
-    const share = this.#context.options.userBroadcastShare;
-    return Math.max(0, Math.floor(freeBytes * share));
-  }
-
-  /** Appends up to `limitBytes` of delegate broadcasts to `parts`. */
-  fill(parts: Uint8Array[], limitBytes: number): void {
-    const { delegate } = this.#context;
-    if (delegate.takeBroadcasts === undefined || limitBytes <= PART_OVERHEAD_BYTES) return;
-    const payloads = delegate.takeBroadcasts(PART_OVERHEAD_BYTES, limitBytes);
-    if (payloads.length === 0) this.#packetsWithoutReserve = PACKETS_WITHOUT_RESERVE;
-    this.#add(parts, payloads, limitBytes);
+  /** Takes up to `limitBytes` of delegate broadcasts, as encoded messages. */
+  take(limitBytes: number): Uint8Array[] {
+    if (limitBytes <= PART_OVERHEAD_BYTES) return [];
+    const payloads = this.#context.delegate.takeBroadcasts?.(PART_OVERHEAD_BYTES, limitBytes);
+    return this.#encode(payloads ?? [], limitBytes);
   }
 
   /** Takes the broadcasts that have never been sent, if the delegate has `takeFreshBroadcasts`. */
   takeFresh(limitBytes: number): Uint8Array[] {
-    const parts: Uint8Array[] = [];
     const payloads = this.#context.delegate.takeFreshBroadcasts?.(
       PART_OVERHEAD_BYTES,
       limitBytes,
       1,
     );
-    this.#add(parts, payloads ?? [], limitBytes);
-    return parts;
+    return this.#encode(payloads ?? [], limitBytes);
   }
 
-  #add(parts: Uint8Array[], payloads: readonly Uint8Array[], limitBytes: number): void {
+  #encode(payloads: readonly Uint8Array[], limitBytes: number): Uint8Array[] {
+    const parts: Uint8Array[] = [];
     const { outbox } = this.#context;
     let remaining = limitBytes;
     for (const payload of payloads) {
@@ -72,5 +51,6 @@ export class UserBroadcasts {
       remaining -= cost;
       parts.push(userMessage(payload));
     }
+    return parts;
   }
 }

@@ -201,6 +201,49 @@ describe("delegate broadcasts", () => {
     expect(core.takeMessages()).toContainEqual(large);
   });
 
+  /** Returns the messages of 20 acks, with backlogs of large updates and delegate broadcasts. */
+  function contendedMessages(userBroadcastShare: number, payloadBytes: number) {
+    const takeBroadcasts = (overheadBytes: number, limitBytes: number): Uint8Array[] =>
+      limitBytes >= payloadBytes + overheadBytes ? [new Uint8Array(payloadBytes)] : [];
+    const core = new CoreHarness({ delegate: { takeBroadcasts }, userBroadcastShare });
+    drainBroadcasts(core);
+    for (let number = 2; number < 30; number += 1)
+      core.receive(aliveOf(`${number}`.padEnd(255, "x"), number, { meta: new Uint8Array(512) }));
+    for (let count = 0; count < 24; count += 1) {
+      // The first acks pay off the space that the delegate used before the backlog.
+      if (count === 4) core.takeSent();
+      core.receive({ kind: "ping", sequenceNumber: 1, node: "self" });
+    }
+    return core.takeMessages();
+  }
+
+  it.each([
+    [0, 1_000],
+    [0.25, 1_000],
+    [0.5, 600],
+  ])("get a share of %d if their %i bytes never fit beside an update", (share, payloadBytes) => {
+    const kinds = contendedMessages(share, payloadBytes).map(({ kind }) => kind);
+
+    expect(kinds.filter((kind) => kind === "user")).toHaveLength(20 * share);
+    expect(kinds.filter((kind) => kind === "alive")).toHaveLength(20 * (1 - share));
+  });
+
+  it("go before a backlog of membership updates in the final round", () => {
+    const queued: Uint8Array[] = [];
+    const delegate = {
+      takeBroadcasts: (_overheadBytes: number, limitBytes: number) =>
+        limitBytes > 1_100 ? queued.splice(0, 1) : [],
+      hasFreshBroadcasts: () => queued.length > 0,
+    };
+    const core = new CoreHarness({ delegate });
+    fillTable(core, 200);
+    queued.push(...Array.from({ length: 12 }, () => new Uint8Array(1_000)));
+
+    core.call(() => core.swim.sendFinalRound());
+
+    expect(queued).toHaveLength(0);
+  });
+
   it("leave their unused share to membership updates", () => {
     const core = new CoreHarness({
       delegate: { takeBroadcasts: () => [] },
@@ -215,7 +258,7 @@ describe("delegate broadcasts", () => {
       return core.takeSent()[0]?.bytes.length ?? 0;
     });
 
-    expect(sizes.filter((size) => size > 1_250).length).toBe(3);
+    expect(sizes.filter((size) => size > 1_250).length).toBe(4);
   });
 
   it("are dropped and reported if they exceed the offered space", () => {

@@ -136,6 +136,9 @@ export class EagerGossip implements GossipStrategy {
     // our rate could be high while the collector's rate is still too low for batching.
     const usesCollector = this.#collector.isUsed(nowMs);
     this.#collector.note(count, nowMs);
+    // Forwarding the collector's batches requires verdicts. Without them, every receiver would send
+    // the batch back to the collector as its own events, so leave high rates to periodic rounds.
+    if (usesCollector && this.#context.delegate.judgeUserMessage === undefined) return;
     this.#scheduleEventRound({ count, usesCollector }, nowMs);
   }
 
@@ -225,28 +228,30 @@ export class EagerGossip implements GossipStrategy {
    * Returns the recipients that the rate limits allow. Standard-gossip peers have a lower limit, so
    * they are dropped first.
    *
-   * @returns `undefined` if the packet must not be sent at all.
+   * @returns `undefined` if the packet must not be sent at all. No tokens are spent in that case.
    */
   #applyRateLimit(rows: readonly number[], nowMs: number): MemberRecord[] | undefined {
     const eagerRows = rows.filter((row) => !this.#eagerPeers.usesStandardGossip(row));
-    const admitted =
-      eagerRows.length === rows.length || this.#takeStandardPeerTokens(nowMs) ? rows : eagerRows;
+    const standardPeerCost = eagerRows.length === rows.length ? 0 : this.#standardPeerCost(nowMs);
+    const admitsAll = this.#standardPeerTokens.left(nowMs) >= standardPeerCost;
+    const admitted = admitsAll ? rows : eagerRows;
     if (admitted.length === 0 && rows.length > 0) return undefined;
-    if (!admitted.every(() => this.#tokens.take(nowMs))) return undefined;
+    if (this.#tokens.left(nowMs) < admitted.length) return undefined;
+    this.#tokens.charge(admitted.length, nowMs);
+    if (admitsAll) this.#standardPeerTokens.charge(standardPeerCost, nowMs);
     return admitted.map((row) => this.#context.table.record(row));
   }
 
   /**
-   * Returns whether the rate limit allows a packet to go to standard-gossip peers.
+   * Returns the number of tokens that a packet to standard-gossip peers costs.
    *
    * Every packet costs one token for each of our targets in the broadcast tree, even if it goes to
    * only some of them. Forwarding a packet thus costs as much as originating one. Otherwise, a
    * member that forwards to few peers could send packets at a much higher rate than an originator
    * may.
    */
-  #takeStandardPeerTokens(nowMs: number): boolean {
-    const rows = this.#tree.targets(this.#transmissionLimit, nowMs, Infinity, MAX_EVENT_TARGETS);
-    return rows.every(() => this.#standardPeerTokens.take(nowMs));
+  #standardPeerCost(nowMs: number): number {
+    return this.#tree.targets(this.#transmissionLimit, nowMs, Infinity, MAX_EVENT_TARGETS).length;
   }
 
   /**

@@ -55,6 +55,27 @@ describe("an eager round", () => {
     expect(transmitCounts(core).size).toBe(10);
   });
 
+  it.each([
+    ["eager", 0],
+    ["standard-gossip", 15],
+  ])("keeps sending to %s peers under sustained overload", (_what, standardCount) => {
+    const core = idleCore(15, { ...EAGER, eagerGossipPerSecond: 40 });
+    for (let number = 2; number < 2 + standardCount; number += 1)
+      core.receive({ ...ping, sourceNode: `m${number}` }, endpoint(number));
+
+    for (let step = 0; step < 400; step += 1) {
+      if (step === 200) core.takeSent();
+      core.advance(10);
+      core.call(() =>
+        core.swim.updateMeta(Uint8Array.of(step), { timeoutMs: 0 }, core.nowMs, () => {}),
+      );
+    }
+
+    const sentCount = core.takeSent().length;
+    expect(sentCount).toBeGreaterThan(10);
+    expect(sentCount).toBeLessThanOrEqual(84);
+  });
+
   it("leaves updates above the rate limit to periodic rounds", () => {
     const core = idleCore(20, { ...EAGER, eagerGossipPerSecond: 5, gossipIntervalMs: 200 });
     news(core, 2, 1);
@@ -576,6 +597,21 @@ describe("events", () => {
 
     // The retransmit limit for 16 members is 8.
     expect(transmitCounts(core).get("m2")).toBe(8);
+  });
+
+  it("are not sent to the collector if the delegate does not implement judgeUserMessage", () => {
+    const core = idleCore(15, {
+      ...EAGER,
+      delegate: { takeBroadcasts: () => [Uint8Array.of(NEW)] },
+    });
+    core.call(() => core.swim.requestGossip(core.nowMs, false, 50));
+    core.advance(200);
+    core.takeSent();
+
+    core.call(() => core.swim.requestGossip(core.nowMs));
+    core.advance(200);
+
+    expect(targets(core)).toEqual([]);
   });
 
   it("go to every tree target if the delegate does not implement judgeUserMessage", () => {
