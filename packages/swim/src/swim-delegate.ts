@@ -114,7 +114,8 @@ export interface SwimDelegate {
   /** Called when a member at a different address claims a name that is already in use. */
   handleConflict?(existing: Member, other: Member, nowMs: number): void;
   /**
-   * Called on both sides of a join.
+   * Called on both sides of a join, and of a reconnection to a lost member's address. Other
+   * push/pulls and gossip do not call it, so use `vetoAlive` or a label to keep a member out.
    *
    * @returns a reason to reject it, or `undefined` to accept.
    */

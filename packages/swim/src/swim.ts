@@ -61,7 +61,7 @@ export class Swim implements ProtocolCore<SwimEvent, SwimReport> {
     const context = createContext(options, environment, delegate ?? { isTrusted: true });
     const order = new ProbeOrder(context.random);
     this.#context = context;
-    this.#dissemination = createGossip(context, (nowMs) => this.#pushPull.catchUpSoon(nowMs));
+    this.#dissemination = createGossip(context, (nowMs) => this.#pushPull.catchUp.request(nowMs));
     const { eagerPeers, strategy } = this.#dissemination;
     this.#acks = new AckTable(context, eagerPeers.capabilityBit);
     const pingResponder = new PingResponder(
@@ -73,7 +73,7 @@ export class Swim implements ProtocolCore<SwimEvent, SwimReport> {
     this.#membership = new Membership(context, this.#dissemination, order, {
       sendAccusation: (row, wantsPushPull, nowMs) =>
         this.#prober.sendAccusation(row, wantsPushPull, nowMs),
-      refuted: (nowMs) => this.#pushPull.repairSoon(nowMs),
+      refuted: (nowMs) => this.#pushPull.repair.request(nowMs),
       suspicionReceived: (suspect) => this.#prober.prioritise(suspect),
       memberDeparted: () => this.#selfAnnouncer.handleDeparture(),
       verifyRejoin: (member, channel, nowMs) => rejoinVerifier.schedule(member, channel, nowMs),
@@ -277,7 +277,7 @@ export class Swim implements ProtocolCore<SwimEvent, SwimReport> {
    * `eagerGossip` is off, `pushPullIntervalMs` is 0, or the delegate has no `mergeRemoteState`.
    */
   requestRepair(nowMs: number): void {
-    if (this.#phase === "running") this.#pushPull.repairSoon(nowMs);
+    if (this.#phase === "running") this.#pushPull.repair.request(nowMs);
   }
 
   /**

@@ -338,12 +338,12 @@ describe("a member that has been reaped (behaviour specification §19.3)", () =>
     }
   });
 
-  it("is retried with a non-join push/pull, and forgotten once its address responds", () => {
+  it("is retried with a join push/pull, and forgotten once its address responds", () => {
     const core = lost({ streamTimeoutMs: 10_000 });
     core.advance(15_000);
     const streamId = core.dialled().at(-1)?.streamId ?? -1;
     core.opened(streamId);
-    expect(core.written(streamId, "acceptor")).toMatchObject({ kind: "push-pull", isJoin: false });
+    expect(core.written(streamId, "acceptor")).toMatchObject({ kind: "push-pull", isJoin: true });
 
     core.answer(streamId, {
       kind: "push-pull",

@@ -1,7 +1,7 @@
 /** Tests push/pull peer selection, scheduling, catch-up after joins, and failure reporting. */
 import { describe, expect, it } from "vitest";
 import type { PushPullNode } from "@x/swim/wire";
-import { scaledPushPullMs } from "../src/exchange/push-pull.ts";
+import { scaledPushPullMs } from "../src/exchange/push-pull-interval.ts";
 import { seededRandom } from "./support/cluster.ts";
 import {
   answerJoin,

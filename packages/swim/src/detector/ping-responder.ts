@@ -30,7 +30,7 @@ import { addressText, isMemberAddress } from "../wire/ip.ts";
 
 type WithheldReason = Extract<SwimReport, { kind: "answer-withheld" }>["reason"];
 
-/** Called when an unknown sender pings the local member by name. */
+/** Called when a sender that is unknown or has left pings the local member by name. */
 type UnknownPingerListener = (pinger: Pinger, nowMs: number) => void;
 
 const NO_PAYLOAD = new Uint8Array(0);
@@ -98,8 +98,8 @@ export class PingResponder {
     const { sequenceNumber } = message;
     const ack = encodeMessage({ kind: "ack", sequenceNumber, payload });
     this.#dissemination.sendAck(target, ack, { row, sequenceNumber }, nowMs);
-    if (row !== undefined) {
-      if (table.state(row) !== "left") this.#notifier.notifyAccused(row, nowMs);
+    if (row !== undefined && table.state(row) !== "left") {
+      this.#notifier.notifyAccused(row, nowMs);
     } else if (message.node !== "" && message.sourceNode && target.address === source.address) {
       this.#onUnknownPinger({ name: message.sourceNode, endpoint: target }, nowMs);
     }

@@ -20,6 +20,10 @@
  *
  * Deviation: memberlist waits for the next periodic push/pull.
  */
+import type { CoreContext } from "../core-context.ts";
+import type { Timer } from "../core/timer-table.ts";
+import type { GossipStrategy } from "../gossip/gossip-strategy.ts";
+import { isSmallCluster, pushPullIntervalMs } from "./push-pull-interval.ts";
 import { type PushPullMessage, WireState } from "../wire/index.ts";
 
 /**
@@ -40,7 +44,7 @@ const MAX_DELAY_MS = 30_000;
  * The time within which a catch-up push/pull normally starts, including jitter. If periodic
  * push/pulls are at least this frequent, no catch-up is needed.
  */
-export const CATCH_UP_WITHIN_MS: number = 2 * BASE_DELAY_MS;
+const CATCH_UP_WITHIN_MS = 2 * BASE_DELAY_MS;
 /** Catch-up ends after this many consecutive push/pulls that find no new members. */
 const STABLE_EXCHANGES_REQUIRED = 2;
 
@@ -59,47 +63,68 @@ export function withoutSuspects(response: PushPullMessage, localName: string): P
   return { ...response, nodes };
 }
 
+/** Starts a push/pull with a random peer. A `repair` is a full push/pull. */
+type Exchange = (purpose: "catch-up" | "repair", nowMs: number) => void;
+
 export class CatchUpSchedule {
-  readonly #random: () => number;
-  /** The time at which the pending catch-up was requested, if there is one. */
-  #requestedMs: number | undefined;
+  readonly #context: CoreContext;
+  readonly #strategy: GossipStrategy;
+  readonly #exchange: Exchange;
+  #timer: Timer | undefined;
+  /** The timer for a small cluster's single extra push/pull, which concurrent joins share. */
+  #afterJoinTimer: Timer | undefined;
+  /** The time at which the pending catch-up was first requested. */
+  #requestedMs = 0;
   #exchangesLeft = 0;
-  /**
-   * A random value in [0, 1) that sets the jitter for both `BASE_DELAY_MS` and `QUIET_PERIOD_MS`.
-   */
-  #jitterFraction = 0;
 
-  constructor(random: () => number) {
-    this.#random = random;
+  constructor(context: CoreContext, strategy: GossipStrategy, exchange: Exchange) {
+    this.#context = context;
+    this.#strategy = strategy;
+    this.#exchange = exchange;
   }
 
-  /** Requests a catch-up and returns its earliest start time. */
-  request(nowMs: number): number {
-    this.#requestedMs ??= nowMs;
-    this.#jitterFraction = this.#random();
-    return nowMs + BASE_DELAY_MS * (1 + this.#jitterFraction);
+  /** Schedules a catch-up in about a second, or postpones the pending one. */
+  request(nowMs: number): void {
+    const context = this.#context;
+    const { random, timers } = context;
+    // Small clusters need no catch-up, because gossip rarely misses a member there.
+    if (isSmallCluster(context) || pushPullIntervalMs(context) <= CATCH_UP_WITHIN_MS) return;
+    if (this.#timer?.isWaiting !== true) this.#requestedMs = nowMs;
+    const jitter = random();
+    const startIfQuiet = (dueMs: number): void => {
+      const quietMs = this.#strategy.lastBurstMs + QUIET_PERIOD_MS + JITTER_MS * jitter;
+      const latestMs = this.#requestedMs + Math.min(MAX_DELAY_MS, pushPullIntervalMs(context));
+      if (dueMs >= Math.min(quietMs, latestMs)) this.#exchange("catch-up", dueMs);
+      else this.#timer = timers.set(quietMs, startIfQuiet);
+    };
+    timers.cancel(this.#timer);
+    this.#timer = timers.set(nowMs + BASE_DELAY_MS * (1 + jitter), startIfQuiet);
   }
 
-  /**
-   * Returns the time at which the pending catch-up may start, which may be in the past.
-   *
-   * @param lastBurstMs - the time of the latest burst of joins or accusations.
-   * @param intervalMs - the periodic push/pull interval.
-   */
-  readyMs(nowMs: number, lastBurstMs: number, intervalMs: number): number {
-    const sinceMs = this.#requestedMs ?? nowMs;
-    if (nowMs - sinceMs >= Math.min(MAX_DELAY_MS, intervalMs)) return nowMs;
-    return lastBurstMs + QUIET_PERIOD_MS + JITTER_MS * this.#jitterFraction;
+  /** Records the result of a catch-up, and schedules another unless the member list is stable. */
+  noteMerged(hasAddedMembers: boolean, nowMs: number): void {
+    this.#exchangesLeft = hasAddedMembers ? STABLE_EXCHANGES_REQUIRED : this.#exchangesLeft - 1;
+    if (this.#exchangesLeft > 0) this.request(nowMs);
   }
 
-  /** Marks the pending catch-up as started. */
-  begin(): void {
-    this.#requestedMs = undefined;
+  /** Schedules the extra push/pulls after a join that began at `startedMs`. */
+  noteJoined(startedMs: number, nowMs: number): void {
+    this.noteMerged(true, nowMs);
+    if (!isSmallCluster(this.#context)) return;
+    // A mass join may be just starting, so check the cluster size again shortly.
+    const { timers } = this.#context;
+    timers.set(nowMs + CATCH_UP_WITHIN_MS, (dueMs) => this.#afterJoin(startedMs, dueMs));
   }
 
-  /** Records the result of a join or catch-up, and returns whether to catch up again. */
-  end(hasFoundNewMembers: boolean): boolean {
-    this.#exchangesLeft = hasFoundNewMembers ? STABLE_EXCHANGES_REQUIRED : this.#exchangesLeft - 1;
-    return this.#exchangesLeft > 0;
+  #afterJoin(joinedMs: number, nowMs: number): void {
+    const { random, timers } = this.#context;
+    if (!isSmallCluster(this.#context)) return this.request(nowMs);
+    if (pushPullIntervalMs(this.#context) <= CATCH_UP_WITHIN_MS) return;
+    if (this.#strategy.lastBurstMs < joinedMs || this.#afterJoinTimer?.isWaiting === true) return;
+    // There has been a burst of updates since we joined, and we may have missed some. A small
+    // cluster misses updates only through packet loss, so a single extra push/pull is enough.
+    this.#afterJoinTimer = timers.set(nowMs + (1 + random()) * CATCH_UP_WITHIN_MS, (dueMs) =>
+      this.#exchange("repair", dueMs),
+    );
   }
 }

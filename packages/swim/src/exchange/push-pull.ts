@@ -13,7 +13,7 @@
  * Source: behaviour specification §3.5, §8, §12, §19.8, §19.24. Read next: `catch-up-schedule.ts`.
  */
 import { adoptIpv4Encoding } from "./ipv4-encoding.ts";
-import { CATCH_UP_WITHIN_MS, CatchUpSchedule, withoutSuspects } from "./catch-up-schedule.ts";
+import { CatchUpSchedule, withoutSuspects } from "./catch-up-schedule.ts";
 import { effectivePort, type CoreContext } from "../core-context.ts";
 import type { GossipStrategy } from "../gossip/gossip-strategy.ts";
 import type { Membership } from "../claims/membership.ts";
@@ -26,23 +26,19 @@ import type { StreamTable } from "../streams/stream-table.ts";
 import type { Timer } from "../core/timer-table.ts";
 import { TokenBucket } from "../core/token-bucket.ts";
 import { Repair } from "./repair.ts";
+import { pushPullIntervalMs } from "./push-pull-interval.ts";
 import { recordsForResponse, recordsToSend } from "./push-pull-records.ts";
 import { UnknownPingerSync } from "./unknown-pinger-sync.ts";
 import {
   checkVersionCompatibility,
   type VersionCompatibility,
 } from "../claims/version-compatibility.ts";
-import { WireState, type PushPullMessage, type StreamMessage } from "../wire/index.ts";
-import { addressBytes } from "../wire/ip.ts";
+import type { PushPullMessage, PushPullNode, StreamMessage } from "../wire/index.ts";
 import type { MemberState } from "../member.ts";
 
 const WIRE_STATES: readonly MemberState[] = ["alive", "suspect", "dead", "left"];
 const NO_STATE = new Uint8Array(0);
-/**
- * The push/pull interval grows once the cluster exceeds this size. Source: behaviour specification
- * §8.
- */
-const SCALE_THRESHOLD_MEMBERS = 32;
+const EMPTY_REQUEST = { kind: "push-pull", isJoin: false, nodes: [], userState: NO_STATE } as const;
 /**
  * On its first join, a member receives the seed's whole member list. It gossips only this many
  * records from the end of that list, because the cluster already knows the older records. Gossiping
@@ -57,8 +53,11 @@ const REBROADCAST_RECORD_LIMIT = 256;
  */
 const SUSPECT_RECORDS_BURST = 4_096;
 const SUSPECT_RECORDS_PER_SECOND = 256;
-/** The reason for starting a push/pull. */
-type ExchangePurpose = "join" | "catch-up" | "repair" | "regular";
+/**
+ * The reason for starting a push/pull. A `reconnect` is a join on the wire. A `preview` sends no
+ * state, and validates the response as a join without merging it.
+ */
+type ExchangePurpose = "join" | "reconnect" | "preview" | "catch-up" | "repair" | "regular";
 
 type Settled = (failure: ExchangeFailure | undefined, nowMs: number) => void;
 
@@ -77,36 +76,16 @@ export interface ExchangePartner {
   readonly endpoint: Endpoint;
 }
 
-/**
- * Returns the periodic push/pull interval for a cluster size. The interval is longer in large
- * clusters, to limit the traffic.
- *
- * @example
- * scaledPushPullMs(30_000, 33); // => 60_000
- */
-export function scaledPushPullMs(intervalMs: number, memberCount: number): number {
-  if (memberCount <= SCALE_THRESHOLD_MEMBERS) return intervalMs;
-  return intervalMs * (Math.ceil(Math.log2(memberCount) - Math.log2(SCALE_THRESHOLD_MEMBERS)) + 1);
-}
-
 /** Initiates and serves push/pulls. */
 export class PushPull {
   readonly #context: CoreContext;
   readonly #membership: Membership;
   readonly #streams: StreamTable;
-  readonly #strategy: GossipStrategy;
   readonly #merges: MergeQueue;
   readonly #suspectRecords = new TokenBucket(SUSPECT_RECORDS_PER_SECOND, {
     burst: SUSPECT_RECORDS_BURST,
   });
-  #hasRegularExchanges = false;
-  #catchUpTimer: Timer | undefined;
-  /**
-   * The timer for the extra push/pull that a member of a small cluster runs if it sees a burst of
-   * updates just after joining. Further joins while the timer is pending share that push/pull.
-   */
-  #afterJoinTimer: Timer | undefined;
-  readonly #catchUpSchedule: CatchUpSchedule;
+  readonly catchUp: CatchUpSchedule;
   readonly repair: Repair;
   readonly unknownPingerSync: UnknownPingerSync;
 
@@ -116,18 +95,15 @@ export class PushPull {
     streams: StreamTable,
     strategy: GossipStrategy,
   ) {
-    this.#strategy = strategy;
-    this.#catchUpSchedule = new CatchUpSchedule(context.random);
-    this.repair = new Repair(context, (partner, nowMs) => this.#startExtraExchange(nowMs, partner));
-    this.unknownPingerSync = new UnknownPingerSync(context, (pinger, nowMs) => {
-      // An unknown peer has pinged us, so our member list may be incomplete. Start a push/pull with
-      // that peer only in a small cluster. In a large cluster, push/pulls are expensive, and
-      // catch-up push/pulls complete the member list anyway.
-      if (context.table.size > SCALE_THRESHOLD_MEMBERS) return;
-      if (membership.allowsAddress(addressBytes(pinger.endpoint.address))) {
-        this.#startExtraExchange(nowMs, pinger);
-      }
-    });
+    this.catchUp = new CatchUpSchedule(context, strategy, (purpose, nowMs) =>
+      this.#startExtraExchange(purpose, nowMs),
+    );
+    this.repair = new Repair(context, (partner, nowMs) =>
+      this.#startExtraExchange("repair", nowMs, partner),
+    );
+    this.unknownPingerSync = new UnknownPingerSync(context, membership, (pinger, nowMs, settled) =>
+      this.#exchange(pinger, "repair", nowMs, settled),
+    );
     this.#context = context;
     this.#membership = membership;
     this.#streams = streams;
@@ -138,16 +114,33 @@ export class PushPull {
   start(nowMs: number): void {
     const { options, random, timers } = this.#context;
     if (options.pushPullIntervalMs === 0) return;
-    const timer: Timer = timers.set(nowMs + random() * this.#intervalMs, (tickMs) => {
-      timers.move(timer, tickMs + this.#intervalMs);
-      this.exchangeWithRandomPeer(tickMs, () => {});
-    });
-    this.#hasRegularExchanges = true;
+    const timer: Timer = timers.set(
+      nowMs + random() * pushPullIntervalMs(this.#context),
+      (tickMs) => {
+        timers.move(timer, tickMs + pushPullIntervalMs(this.#context));
+        this.exchangeWithRandomPeer(tickMs, () => {});
+      },
+    );
   }
 
   /** Exchanges state with one member. `settled` is called once, after the merge. */
   exchange(partner: ExchangePartner, isJoin: boolean, nowMs: number, settled: Settled): void {
     this.#exchange(partner, isJoin ? "join" : "regular", nowMs, settled);
+  }
+
+  /**
+   * Exchanges state with the address of a lost member. The address may belong to another cluster by
+   * now, so both sides can veto the exchange, as in a join.
+   */
+  reconnect(partner: ExchangePartner, nowMs: number, settled: Settled): void {
+    if (this.#context.delegate.vetoMerge === undefined)
+      return this.#exchange(partner, "reconnect", nowMs, settled);
+    // The peer merges our request before we see its response. Our veto would then come too late,
+    // because the peer would already gossip with our cluster.
+    this.#exchange(partner, "preview", nowMs, (failure, previewedMs) => {
+      if (failure === undefined) this.#exchange(partner, "reconnect", previewedMs, settled);
+      else settled(failure, previewedMs);
+    });
   }
 
   /** Runs a push/pull that lets a suspect refute. Returns false if the rate limit prevents it. */
@@ -170,10 +163,10 @@ export class PushPull {
     nowMs: number,
     settled: Settled,
   ): void {
-    const { options, outbox, table, timers } = this.#context;
+    const { options, outbox, table } = this.#context;
     const { endpoint, name } = partner;
-    const isJoin = purpose === "join";
-    const isFirstJoin = isJoin && table.size === 1;
+    const isJoin = purpose === "join" || purpose === "reconnect" || purpose === "preview";
+    const isFirstJoin = purpose === "join" && table.size === 1;
     const isExtra = purpose === "catch-up" || purpose === "repair";
     outbox.report({
       kind: "push-pull-started",
@@ -197,6 +190,7 @@ export class PushPull {
     const request = {
       target: endpoint,
       message: () => {
+        if (purpose === "preview") return EMPTY_REQUEST;
         const nodes = recordsToSend(this.#context, purpose === "catch-up" ? "self" : "everybody");
         return this.#localState(isJoin, nodes, name);
       },
@@ -207,20 +201,17 @@ export class PushPull {
         if (reply?.kind !== "push-pull") {
           return failed({ code: "malformed", message: "the reply is not a push/pull" }, repliedMs);
         }
-        const checked = this.#check(reply, endpoint);
+        const checked = this.#check(purpose === "preview" ? { ...reply, isJoin } : reply, endpoint);
         if (checked.kind === "refused") return failed(checked, repliedMs);
+        if (purpose === "preview") return settled(undefined, repliedMs);
         adoptIpv4Encoding(this.#context, this.#membership, reply.nodes, repliedMs);
-        const mustCatchUp =
-          (isJoin || purpose === "catch-up") &&
-          this.#catchUpSchedule.end(isJoin || this.#hasNewMembers(reply));
+        const isKnown = (node: PushPullNode): boolean => table.find(node.name) !== undefined;
+        const unknown = purpose === "catch-up" ? reply.nodes.filter((node) => !isKnown(node)) : [];
         const merged = (mergedMs: number): void => {
           this.#context.measure("push-pull-ms", mergedMs - nowMs);
-          if (mustCatchUp) this.catchUpSoon(mergedMs);
-          if (isJoin && table.size <= SCALE_THRESHOLD_MEMBERS) {
-            // The cluster is too small to need a catch-up push/pull, but a mass join may be just
-            // starting. Check the cluster size again shortly.
-            timers.set(mergedMs + CATCH_UP_WITHIN_MS, (dueMs) => this.#afterJoin(nowMs, dueMs));
-          }
+          if (purpose === "join") this.catchUp.noteJoined(nowMs, mergedMs);
+          // Count only members that the merge added. A rejected member would look new every time.
+          if (purpose === "catch-up") this.catchUp.noteMerged(unknown.some(isKnown), mergedMs);
           settled(undefined, mergedMs);
         };
         const skipGossipCount =
@@ -255,73 +246,14 @@ export class PushPull {
     return reply;
   }
 
-  /**
-   * Schedules a catch-up push/pull, which fetches members that gossip missed, in about a second.
-   * The periodic push/pulls are not affected.
-   */
-  catchUpSoon(nowMs: number): void {
-    const { table } = this.#context;
-    if (!this.#hasRegularExchanges) return;
-    // Small clusters need no catch-up, because gossip rarely misses a member there. They get at
-    // most one extra push/pull after a join, from `#afterJoin`.
-    if (table.size <= SCALE_THRESHOLD_MEMBERS || this.#intervalMs <= CATCH_UP_WITHIN_MS) return;
-    this.#catchUpAt(this.#catchUpSchedule.request(nowMs));
-  }
-
-  /** Schedules an extra push/pull to recover missed events (see `repair.ts`). */
-  repairSoon(nowMs: number): void {
-    this.repair.request(this.#intervalMs, nowMs);
-  }
-
-  #catchUpAt(dueMs: number): void {
-    const { timers } = this.#context;
-    timers.cancel(this.#catchUpTimer);
-    this.#catchUpTimer = timers.set(dueMs, (nowMs) => {
-      const readyMs = this.#catchUpSchedule.readyMs(
-        nowMs,
-        this.#strategy.lastBurstMs,
-        this.#intervalMs,
-      );
-      if (readyMs > nowMs) return this.#catchUpAt(readyMs);
-      this.#catchUpSchedule.begin();
-      const partner = this.#choosePartner();
-      if (partner !== undefined) this.#exchange(partner, "catch-up", nowMs, () => {});
-    });
-  }
-
-  #startExtraExchange(nowMs: number, partner = this.#choosePartner()): void {
+  #startExtraExchange(
+    purpose: ExchangePurpose,
+    nowMs: number,
+    partner = this.#choosePartner(),
+  ): void {
     // Ignore the outcome. `#exchange` reports a failure, and the next periodic push/pull is the
     // retry.
-    if (partner !== undefined) this.#exchange(partner, "repair", nowMs, () => {});
-  }
-
-  #afterJoin(joinedMs: number, nowMs: number): void {
-    const { random, table, timers } = this.#context;
-    if (table.size > SCALE_THRESHOLD_MEMBERS) return this.catchUpSoon(nowMs);
-    if (this.#strategy.lastBurstMs < joinedMs || this.#intervalMs <= CATCH_UP_WITHIN_MS) return;
-    // There has been a burst of updates since we joined, and we may have missed some. A small
-    // cluster misses updates only through packet loss, so a single extra push/pull is enough.
-    if (this.#afterJoinTimer?.isWaiting === true) return;
-    this.#afterJoinTimer = timers.set(nowMs + (1 + random()) * CATCH_UP_WITHIN_MS, (dueMs) =>
-      this.#startExtraExchange(dueMs),
-    );
-  }
-
-  /** The periodic push/pull interval, scaled for the current cluster size. */
-  get #intervalMs(): number {
-    const { options, table } = this.#context;
-    return scaledPushPullMs(options.pushPullIntervalMs, table.size);
-  }
-
-  /**
-   * Whether the message lists an alive member that is not in the local table. Members in other
-   * states are ignored, because a merge never adds them and they would look new every time.
-   */
-  #hasNewMembers({ nodes }: PushPullMessage): boolean {
-    const { table } = this.#context;
-    return nodes.some(
-      ({ name, state }) => state === WireState.alive && table.find(name) === undefined,
-    );
+    if (partner !== undefined) this.#exchange(partner, purpose, nowMs, () => {});
   }
 
   #choosePartner(): ExchangePartner | undefined {

@@ -147,7 +147,7 @@ export class Reaper {
       if (isLeftToOthers) continue;
       const { endpoint } = lost.partner;
       outbox.report({ kind: "lost-member-tried", name, endpoint });
-      this.#pushPull.exchange(lost.partner, false, nowMs, (failure) => {
+      this.#pushPull.reconnect(lost.partner, nowMs, (failure) => {
         // Stop retrying once the address responds. Either the response includes the lost member, or
         // another member has taken over the address and the lost member no longer exists.
         if (failure === undefined) this.#lost.delete(name);

@@ -14,6 +14,7 @@
 import type { CoreContext } from "../core-context.ts";
 import type { Timer } from "../core/timer-table.ts";
 import type { MemberRecord } from "../members/member-record.ts";
+import { pushPullIntervalMs } from "./push-pull-interval.ts";
 
 /** The maximum number of repairs per periodic push/pull interval. */
 const MAX_REPAIRS_PER_INTERVAL = 3;
@@ -42,12 +43,9 @@ export class Repair {
     this.#lastUnreachable = name;
   }
 
-  /**
-   * Schedules a repair.
-   *
-   * @param intervalMs - the periodic push/pull interval, or 0 if disabled.
-   */
-  request(intervalMs: number, nowMs: number): void {
+  /** Schedules a repair. */
+  request(nowMs: number): void {
+    const intervalMs = pushPullIntervalMs(this.#context);
     const { delegate, options, random, timers } = this.#context;
     if (!options.eagerGossip || intervalMs === 0 || delegate.mergeRemoteState === undefined) return;
     if (this.#timer?.isWaiting === true) return;
@@ -60,7 +58,7 @@ export class Repair {
       // probably on the other side, so it may lack those events too. Schedule a second repair with
       // a random peer. By then, that peer will have completed its own repair, whichever side it was
       // on.
-      if (partner !== undefined) this.request(intervalMs, dueMs);
+      if (partner !== undefined) this.request(dueMs);
     });
   }
 

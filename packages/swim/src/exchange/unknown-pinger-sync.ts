@@ -7,12 +7,19 @@
  * together (`cluster-merge.sim.test.ts`), 5 of 5 runs converged within 5 s, compared with 2 of 5
  * without this push/pull.
  *
+ * A peer that we reject, or that has left but is still running, stays unknown and keeps pinging.
+ * Repeating the push/pull would change nothing, so each sender gets only one that it responds to.
+ *
  * Deviation: memberlist waits until a peer happens to pick the restarted member for a periodic
  * push/pull.
  */
+import type { Membership } from "../claims/membership.ts";
 import type { CoreContext } from "../core-context.ts";
 import type { Timer } from "../core/timer-table.ts";
 import type { Endpoint } from "../endpoint.ts";
+import type { ExchangeFailure } from "../streams/stream-exchange.ts";
+import { addressBytes } from "../wire/ip.ts";
+import { isSmallCluster } from "./push-pull-interval.ts";
 
 /**
  * How long to wait after a ping from an unknown sender before starting a push/pull. If the sender
@@ -25,6 +32,17 @@ const GRACE_PERIOD_MS = 500;
  * trigger such a push/pull with a ping.
  */
 const COOLDOWN_MS = 5_000;
+/** The maximum number of push/pulls with a sender that does not respond to them. */
+const ATTEMPT_LIMIT = 3;
+/** The maximum number of senders to remember. The least recently seen sender is evicted first. */
+const SENDER_LIMIT = 256;
+/**
+ * A sender is forgotten after this many probe intervals without a ping. A running peer in a small
+ * cluster pings each member at least twice in that time.
+ */
+const EXPIRY_PROBE_INTERVALS = 128;
+/** The minimum expiry, for senders that probe less often than the local member. */
+const MIN_EXPIRY_MS = 120_000;
 
 /** The name and address of a ping's sender. */
 export interface Pinger {
@@ -32,30 +50,80 @@ export interface Pinger {
   readonly endpoint: Endpoint;
 }
 
+interface SenderRecord {
+  attemptsLeft: number;
+  seenMs: number;
+}
+
+type Exchange = (
+  pinger: Pinger,
+  nowMs: number,
+  settled: (failure: ExchangeFailure | undefined) => void,
+) => void;
+
 /** Starts push/pulls with the unknown senders of pings, one sender at a time. */
 export class UnknownPingerSync {
   readonly #context: CoreContext;
-  readonly #exchange: (pinger: Pinger, nowMs: number) => void;
+  readonly #membership: Membership;
+  readonly #exchange: Exchange;
+  /** Recent senders by name and address, least recently seen first. */
+  readonly #senders = new Map<string, SenderRecord>();
   #timer: Timer | undefined;
   #exchangedMs = -Infinity;
 
-  constructor(context: CoreContext, exchange: (pinger: Pinger, nowMs: number) => void) {
+  constructor(context: CoreContext, membership: Membership, exchange: Exchange) {
     this.#context = context;
+    this.#membership = membership;
     this.#exchange = exchange;
   }
 
   /**
-   * Schedules a push/pull with the unknown sender of a ping. The push/pull is skipped if the sender
-   * is in the member table after `GRACE_PERIOD_MS`.
+   * Handles a ping from a sender that is unknown or has left. Starts a push/pull if the sender is
+   * still not in the member table after `GRACE_PERIOD_MS`.
    */
   note(pinger: Pinger, nowMs: number): void {
     const { options, table, timers } = this.#context;
     if (!options.eagerGossip || options.pushPullIntervalMs === 0) return;
+    if (!this.#membership.allowsAddress(addressBytes(pinger.endpoint.address))) return;
+    const sender = this.#touch(pinger, nowMs);
+    const row = table.find(pinger.name);
+    // A member that pings after its leave becomes unknown when it is reaped, but is not missing.
+    if (row !== undefined && table.state(row) === "left") sender.attemptsLeft = 0;
+    if (row !== undefined || sender.attemptsLeft === 0) return;
     if (this.#timer?.isWaiting === true || nowMs - this.#exchangedMs < COOLDOWN_MS) return;
     this.#timer = timers.set(nowMs + GRACE_PERIOD_MS, (dueMs) => {
-      if (table.find(pinger.name) !== undefined) return;
+      if (sender.attemptsLeft === 0 || table.find(pinger.name) !== undefined) return;
+      // In a large cluster, push/pulls are expensive, and catch-ups complete the member list.
+      if (!isSmallCluster(this.#context)) return;
       this.#exchangedMs = dueMs;
-      this.#exchange(pinger, dueMs);
+      sender.attemptsLeft -= 1;
+      this.#exchange(pinger, dueMs, (failure) => {
+        if (table.find(pinger.name) !== undefined) sender.attemptsLeft = ATTEMPT_LIMIT;
+        else if (hasResponded(failure)) sender.attemptsLeft = 0;
+      });
     });
   }
+
+  /** Finds or creates the sender's record, and restarts its expiry. */
+  #touch({ endpoint, name }: Pinger, nowMs: number): SenderRecord {
+    const { options } = this.#context;
+    const expiryMs = Math.max(MIN_EXPIRY_MS, EXPIRY_PROBE_INTERVALS * options.probeIntervalMs);
+    for (const [key, { seenMs }] of this.#senders) {
+      if (this.#senders.size < SENDER_LIMIT && nowMs - seenMs <= expiryMs) break;
+      this.#senders.delete(key);
+    }
+    const key = `${endpoint.address} ${endpoint.port} ${name}`;
+    const sender = this.#senders.get(key) ?? { attemptsLeft: ATTEMPT_LIMIT, seenMs: nowMs };
+    sender.seenMs = nowMs;
+    this.#senders.delete(key);
+    this.#senders.set(key, sender);
+    return sender;
+  }
+}
+
+/** Whether the peer responded to a push/pull, even if one side then rejected the other's state. */
+function hasResponded(failure: ExchangeFailure | undefined): boolean {
+  return (
+    failure === undefined || failure.code === "remote-error" || failure.code === "version-mismatch"
+  );
 }

@@ -1,7 +1,7 @@
 import { retransmitLimit } from "@x/gossip-broadcast";
 import { describe, expect, it } from "vitest";
 import { LocalHealth } from "../../src/core/local-health.ts";
-import { scaledPushPullMs } from "../../src/exchange/push-pull.ts";
+import { scaledPushPullMs } from "../../src/exchange/push-pull-interval.ts";
 import {
   minSuspicionMs,
   Suspicion,

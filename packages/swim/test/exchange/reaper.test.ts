@@ -1,6 +1,8 @@
 import { describe, expect, it } from "vitest";
-import { CoreHarness } from "../support/core-harness.ts";
+import type { Member } from "@x/swim";
+import { entryOf, CoreHarness } from "../support/core-harness.ts";
 import { fillTable } from "../support/gossip-helpers.ts";
+import { asked, state } from "../support/push-pull-helpers.ts";
 
 /** Creates a core in a cluster of 12 live members and advances until it reaps a dead member. */
 function justReaped(random: number, options = {}): CoreHarness {
@@ -27,6 +29,26 @@ describe("a dead member that has been reaped", () => {
 
     expect(core.reportsOf("lost-member-tried")).toMatchObject([{ name: "m2" }]);
   });
+
+  it.each([
+    ["m2", 2],
+    ["foreign", 1],
+  ])(
+    "is sent our state only if vetoMerge accepts the members at its address (%s)",
+    (name, count) => {
+      const vetoMerge = ([first]: readonly Member[]) =>
+        first?.name === "foreign" ? "no" : undefined;
+      const core = justReaped(0, { delegate: { vetoMerge } });
+      core.advance(5_000);
+      const { message, streamId } = asked(core);
+
+      core.answer(streamId, state([entryOf(name, 2, { incarnation: 9 })]));
+
+      expect(message.nodes).toEqual([]);
+      expect(core.swim.member(name)).toBeUndefined();
+      expect(core.dialled()).toHaveLength(count);
+    },
+  );
 
   it("is not contacted after its timeout", () => {
     const core = justReaped(0, { lostMemberTimeoutMs: 10_000 });

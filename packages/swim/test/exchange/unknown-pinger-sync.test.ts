@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { addressBytes, type PingMessage } from "@x/swim/wire";
+import { addressBytes, type PingMessage, type StreamMessage } from "@x/swim/wire";
 import {
   aliveOf,
   endpoint,
@@ -7,6 +7,7 @@ import {
   type CoreHarnessSettings,
 } from "../support/core-harness.ts";
 import { fillTable } from "../support/gossip-helpers.ts";
+import { asked, state } from "../support/push-pull-helpers.ts";
 
 const PING: PingMessage = { kind: "ping", sequenceNumber: 1, node: "self", sourceNode: "old" };
 
@@ -58,5 +59,67 @@ describe("a ping from an unknown sender", () => {
     fillTable(core, memberCount - 1);
 
     expect(pushPullsAfter(core)).toHaveLength(pushPullCount);
+  });
+});
+
+describe("a sender that stays unknown", () => {
+  /** Creates a core whose push/pull with the sender has ended without adding the sender. */
+  function afterResponse(response: StreamMessage = state([])): CoreHarness {
+    const core = restarted();
+    pushPullsAfter(core);
+    core.answer(asked(core).streamId, response);
+    return core;
+  }
+
+  function keepPinging(core: CoreHarness): readonly unknown[] {
+    for (let second = 0; second < 600; second += 1) pushPullsAfter(core);
+    return pushPullsAfter(core);
+  }
+
+  it.each<StreamMessage>([state([]), { kind: "error", error: "incompatible" }])(
+    "gets no further push/pull after its $kind response",
+    (response) => expect(keepPinging(afterResponse(response))).toHaveLength(1),
+  );
+
+  it("gets three attempts if it does not respond", () => {
+    expect(keepPinging(restarted())).toHaveLength(3);
+  });
+
+  it("gets no push/pull if it has kept pinging since its leave", () => {
+    const core = restarted();
+    core.receive([aliveOf("old", 99), { kind: "dead", incarnation: 1, node: "old", from: "old" }]);
+
+    expect(keepPinging(core)).toEqual([]);
+    expect(core.swim.member("old")).toBeUndefined();
+  });
+
+  it("does not delay the push/pull with another sender", () => {
+    const core = afterResponse();
+    core.advance(5_000);
+
+    core.receive(PING, endpoint(99));
+
+    expect(pushPullsAfter(core, { ...PING, sourceNode: "other" })).toMatchObject([
+      { name: "old" },
+      { name: "other" },
+    ]);
+  });
+
+  it("is forgotten once it has stopped pinging", () => {
+    const core = afterResponse();
+
+    core.advance(300_000);
+
+    expect(pushPullsAfter(core)).toHaveLength(2);
+  });
+
+  it("is evicted by 256 newer senders", () => {
+    const core = afterResponse();
+
+    for (let index = 0; index < 256; index += 1)
+      core.receive({ ...PING, sourceNode: `other-${index}` }, endpoint(99));
+    core.advance(5_000);
+
+    expect(pushPullsAfter(core)).toHaveLength(2);
   });
 });
