@@ -252,7 +252,7 @@ export class SerfContext {
     const { registry } = this;
     this.queues = new BroadcastQueues({
       retransmitMultiplier: options.swim.retransmitMultiplier,
-      memberCount: () => registry.presentCount,
+      memberCount: () => this.peerCount + 1,
       depthLimit: () =>
         options.minQueueDepth > 0
           ? Math.max(options.minQueueDepth, 2 * registry.size)
@@ -268,6 +268,13 @@ export class SerfContext {
 
   get name(): string {
     return this.options.name;
+  }
+
+  /** The number of other members that are alive or leaving. */
+  get peerCount(): number {
+    const { name, registry } = this;
+    const hasLeft = registry.find(name)?.status === "left";
+    return registry.presentCount - (hasLeft ? 0 : 1);
   }
 
   get state(): InstanceState {

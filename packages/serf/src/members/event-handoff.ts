@@ -33,7 +33,9 @@ export function handOffEvents(
   const check = (nowMs: number): void => {
     const { firstSync, queues, registry } = context;
     const laterCount = rateLimiter.sentCount - acceptedCount;
-    const outstandingCount = Math.max(0, localSession.unconfirmedCount - Math.max(0, laterCount));
+    // Peers send no confirmations to a member that has left.
+    const confirmableCount = context.state === "left" ? 0 : localSession.unconfirmedCount;
+    const outstandingCount = Math.max(0, confirmableCount - Math.max(0, laterCount));
     const partner = outstandingCount > 0 ? repair.choosePartner() : undefined;
     const isLast = registry.presentCount - registry.leaving.size <= 1;
     // Only *partners* confirm events. A partner is a peer that has sent this member an anti-entropy

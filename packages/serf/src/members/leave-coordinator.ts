@@ -39,7 +39,8 @@ export class LeaveCoordinator {
   readonly #context: SerfContext;
   readonly #membership: Membership;
   readonly #events: UserEvents;
-  #leaveSettled: (() => void) | undefined;
+  /** The callbacks of the `leave` calls in progress. */
+  readonly #pending = new Set<() => void>();
 
   constructor(context: SerfContext, membership: Membership, events: UserEvents) {
     this.#context = context;
@@ -49,23 +50,27 @@ export class LeaveCoordinator {
 
   /**
    * Leaves the cluster gracefully. Once started, a leave always completes: a broadcast timeout only
-   * produces a report.
+   * produces a report. If the member has already left, the call only sends the user events that
+   * were submitted since.
    *
    * @throws {SerfError} `leave-in-progress`, or `not-alive` after shutdown.
    */
   leave(nowMs: number, settled: () => void, onUnsent?: UnsentListener): void {
     const { state } = this.#context;
-    if (state === "left") return settled();
     if (state === "shutdown") throw new SerfError("not-alive", "Leave called after Shutdown");
-    if (this.#leaveSettled !== undefined) {
+    if (state !== "left" && this.#pending.size > 0) {
       throw new SerfError("leave-in-progress", "Leave already in progress");
     }
-    this.#leaveSettled = settled;
+    const settle = (): void => {
+      if (this.#pending.delete(settle)) settled();
+    };
+    this.#pending.add(settle);
     // Stay `alive` while waiting for a peer to confirm the events that this member sent. If this
     // member's first join is still pending, leaving now would stop the join from completing, and no
     // peer would receive the events.
     handOffEvents(this.#context, this.#events, nowMs, (unsentCount) => {
       if (unsentCount > 0) onUnsent?.(unsentCount);
+      if (state === "left") return settle();
       this.#context.state = "leaving";
       this.#persistLeave(this.#context.nowMs, () => this.#announceLeave(this.#context.nowMs));
     });
@@ -91,11 +96,9 @@ export class LeaveCoordinator {
     this.#announce({ node, prune }, message, nowMs, (timedOut) => settled({ timedOut }));
   }
 
-  /** Completes the pending `leave` call, if any. Called on shutdown and at the end of a leave. */
+  /** Completes the pending `leave` calls. Called on shutdown and at the end of a leave. */
   abandon(): void {
-    const settled = this.#leaveSettled;
-    this.#leaveSettled = undefined;
-    settled?.();
+    for (const settle of Array.from(this.#pending)) settle();
   }
 
   /**

@@ -240,7 +240,8 @@ export interface RunningSerf extends AsyncDisposable {
    * Leaves the cluster gracefully. The member first spends up to `broadcastTimeoutMs` sending its
    * pending user events. It then broadcasts the leave and waits for it to propagate. Afterwards,
    * the member keeps running in the `left` state until you call `close`. The member's own
-   * `member-leave` event is delivered before the call resolves, even if events are coalesced.
+   * `member-leave` event is delivered before the call resolves, even if events are coalesced. To
+   * flush user events that were submitted after the leave, call `leave` again before `close`.
    *
    * @throws {SerfError} `leave-in-progress`.
    */
