@@ -286,6 +286,14 @@ describe.skipIf(!canRun)("the production guide under systemd", { timeout: 480_00
     await web1.eventually(`${SERF} services shop | grep passing`);
   });
 
+  it("gives handlers real pipes inside the unit's sandbox", async () => {
+    const config = JSON.stringify({ event_handlers: ["query:echo=cat /dev/stdin >/dev/stderr"] });
+
+    await web2.run(`echo '${config}' > /etc/serf/echo.json; systemctl reload serf`);
+
+    await web2.eventually(`${SERF} query -node=web-2 -timeout=3s echo hello | grep ': hello$'`);
+  });
+
   it("lets handlers act as root only with the override, which keeps reloads working", async () => {
     const commands = ["sudo -n true", "systemctl start haproxy", "touch /etc/hosts"];
     const handler = commands.map((command) => `${command} 2>/dev/null && printf Y || printf N`);

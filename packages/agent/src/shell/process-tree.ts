@@ -39,6 +39,18 @@ export function findDescendants(pid: number, { hasEnded }: { hasEnded: boolean }
 }
 
 /**
+ * Whether `/proc` is mounted and belongs to our PID namespace. In a container it may belong to
+ * another namespace, whose PIDs refer to different processes.
+ */
+export function hasOwnProc(): boolean {
+  try {
+    return Number(readlinkSync("/proc/self")) === process.pid;
+  } catch {
+    return false;
+  }
+}
+
+/**
  * Lists the PIDs in `/proc`.
  *
  * @param after - a PID. If given, only processes that started after that process are listed. This
@@ -46,10 +58,8 @@ export function findDescendants(pid: number, { hasEnded }: { hasEnded: boolean }
  *   all processes can take many milliseconds.
  */
 function listProcesses(after: number | undefined): number[] {
+  if (!hasOwnProc()) return [];
   try {
-    // In a container, `/proc` may belong to a different PID namespace. Its PIDs would then refer to
-    // the wrong processes, so list none.
-    if (Number(readlinkSync("/proc/self")) !== process.pid) return [];
     const all = readdirSync("/proc").map(Number).filter(Number.isInteger);
     if (after === undefined) return all;
     // A process that started later normally has a PID above `after`. However, PIDs wrap around,
@@ -58,8 +68,8 @@ function listProcesses(after: number | undefined): number[] {
     const newest = Number(readFileSync("/proc/loadavg", "utf8").split(" ")[4]);
     return all.filter((pid) => pid > after || (newest < after && pid <= newest));
   } catch {
-    // `/proc` is missing, or no file descriptor is free. Report no processes, so that the caller
-    // kills only the command's process group.
+    // No file descriptor is free. Report no processes, so that the caller kills only the
+    // command's process group.
     return [];
   }
 }

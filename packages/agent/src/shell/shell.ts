@@ -17,6 +17,7 @@ import type { Socket } from "node:net";
 import type { Readable } from "node:stream";
 import { startLongTimer } from "@x/swim/internal";
 import { findDescendants } from "./process-tree.ts";
+import { acceptPipes, type CommandStreams, CONTROL_FD, offerPipes } from "./real-pipes.ts";
 
 const TASKKILL_LIMIT_MS = 10_000;
 /** After a command exits, its output is considered complete once it has been idle for this long. */
@@ -117,43 +118,37 @@ export interface ShellOutcome {
  * @internal
  */
 export async function runShell(command: string, run: ShellRun): Promise<ShellOutcome> {
-  const { env, input, mergesOutput = false, signal } = run;
   const output = new OutputBuffer(run);
   const errorOutput = new OutputBuffer(run);
-  // Bun can pass a child's additional pipes to another process, but not its standard output.
-  const isBunOnPosix = process.versions["bun"] !== undefined && process.platform !== "win32";
-  const outputIndex = run.handsOverOutput && isBunOnPosix ? 3 : 1;
-  const outputs: IOType[] = outputIndex === 3 ? ["ignore", "pipe", "pipe"] : ["pipe", "pipe"];
+  const sources: Readable[] = [];
   let child: ChildProcess | undefined;
-  let stdout: Readable | undefined;
+  let streams: CommandStreams | undefined;
   let failure: string | undefined;
   let error: string | undefined;
   let inputError: string | undefined;
-  try {
-    signal?.throwIfAborted();
-    child = startShell(command, {
-      env,
-      mergesOutput,
-      outputIndex,
-      // Give the command its own process group if it can time out or be aborted, so that its
-      // children can be killed with it.
-      hasOwnGroup: run.timeoutMs > 0 || signal !== undefined,
-      stdio: [input === undefined ? "ignore" : "pipe", ...outputs],
+  const onError = ({ message }: Error): void => void (error ??= message);
+  const read = (source: CommandStreams["stdout"], buffer: OutputBuffer): void => {
+    if (source) sources.push(source.on("error", onError).on("data", buffer.add));
+  };
+  const attach = (next: CommandStreams): void => {
+    streams = next;
+    read(next.stdout, output);
+    read(next.stderr, run.mergesOutput ? output : errorOutput);
+    next.stdin?.on("error", ({ message }) => {
+      if (streams === next) inputError = message;
     });
-    stdout = child.stdio?.[outputIndex] as Readable | undefined;
-    for (const source of [child, stdout, child.stderr]) {
-      source?.on("error", ({ message }: Error) => (error ??= message));
-    }
-    stdout?.on("data", output.add);
-    child.stderr?.on("data", (mergesOutput ? output : errorOutput).add);
-    child.stdin?.on("error", ({ message }) => (inputError = message)).end(input);
-    failure = (await waitForExit(child, stdout, run, output)) ?? error;
+    next.stdin?.end(run.input);
+  };
+  try {
+    run.signal?.throwIfAborted();
+    child = startCommand(command, run, attach).on("error", onError);
+    failure = (await waitForExit(child, sources, run, output)) ?? error;
     if (child.exitCode !== 0) failure ??= run.exitText(child, errorOutput.bytes().toString());
   } catch (thrown) {
     failure = (thrown as Error).message;
   }
-  const { exitCode = null, stderr } = child ?? {};
-  const heldOutputs = [stdout, stderr].filter((each): each is Socket => each?.readable === true);
+  const { exitCode = null } = child ?? {};
+  const heldOutputs = sources.filter((each): each is Socket => each.readable);
   for (const held of heldOutputs) held.unref();
   return {
     failure,
@@ -167,11 +162,45 @@ export async function runShell(command: string, run: ShellRun): Promise<ShellOut
 }
 
 /**
+ * Starts a command with real pipes where possible.
+ *
+ * @param attach - called with the command's sockets, and again if pipes replace them. Both need the
+ *   input, because the command falls back to the sockets if our process exits in between.
+ */
+function startCommand(
+  command: string,
+  run: ShellRun,
+  attach: (streams: CommandStreams) => void,
+): ChildProcess {
+  const { env, mergesOutput = false } = run;
+  const layout = { hasInput: run.input !== undefined, mergesOutput };
+  const isLinux = process.platform === "linux";
+  // Bun can pass a child's additional sockets to another process, but not its standard output.
+  const isBunOnPosix = process.versions["bun"] !== undefined && process.platform !== "win32";
+  const outputIndex = run.handsOverOutput && isBunOnPosix ? 3 : 1;
+  const used = [...(layout.hasInput ? [0] : []), outputIndex, 2, ...(isLinux ? [CONTROL_FD] : [])];
+  const stdio = Array.from({ length: Math.max(...used) + 1 }, (_, fd): IOType =>
+    used.includes(fd) ? "pipe" : "ignore",
+  );
+  // Give the command its own process group if it can time out or be aborted, so that its children
+  // can be killed with it.
+  const hasOwnGroup = run.timeoutMs > 0 || run.signal !== undefined;
+  const options: ShellOptions = { env, mergesOutput, outputIndex, hasOwnGroup, stdio };
+  const child = isLinux
+    ? startPosixShell(command, options, [offerPipes(layout)])
+    : startShell(command, options);
+  const stdout = child.stdio?.[outputIndex] as Readable | undefined;
+  attach({ stdin: child.stdin, stdout, stderr: child.stderr });
+  if (isLinux) acceptPipes(child, layout, attach);
+  return child;
+}
+
+/**
  * Waits for the command to exit, enforcing its limits. Returns the reason if it had to be stopped.
  */
 function waitForExit(
   child: ChildProcess,
-  stdout: Readable | undefined,
+  sources: readonly Readable[],
   run: ShellRun,
   output: OutputBuffer,
 ): Promise<string | undefined> {
@@ -201,14 +230,13 @@ function waitForExit(
       resolve(stopReason);
     }
     signal?.addEventListener("abort", onAbort);
-    stdout?.on("data", () => {
-      if (run.whenFull !== "stop" || output.totalBytes <= run.limitBytes) return;
-      stop(`printed more than ${run.limitBytes} bytes`);
-    });
+    if (run.whenFull === "stop")
+      output.onFull = () => stop(`printed more than ${run.limitBytes} bytes`);
     // A command that fails to start emits `close` but not `exit`, so `close` must end the wait too.
-    child.once("close", () => {
-      // Bun emits `close` without waiting for additional pipes.
-      if (child.pid !== undefined && stdout?.readable) stdout.once("close", end);
+    child.once("close", function endWhenRead() {
+      // `close` does not wait for real pipes, nor on Bun for additional sockets.
+      const open = sources.find((each) => each.readable);
+      if (child.pid !== undefined && open !== undefined) open.once("close", endWhenRead);
       else end();
     });
     child.once("exit", () => {
@@ -233,6 +261,8 @@ function afterLastOutput(output: OutputBuffer, leftMs: number, done: () => void)
 /** A bounded buffer that keeps either the start or the end of the output. */
 class OutputBuffer {
   totalBytes = 0;
+  /** Called for every chunk that exceeds the limit. */
+  onFull: (() => void) | undefined;
   readonly #limitBytes: number;
   readonly #keepsTail: boolean;
   #chunks: Buffer[] = [];
@@ -248,6 +278,7 @@ class OutputBuffer {
     if (this.#keepsTail) {
       this.#chunks = [Buffer.concat([...this.#chunks, chunk]).subarray(-this.#limitBytes)];
     } else if (freeBytes > 0) this.#chunks.push(chunk.subarray(0, freeBytes));
+    if (chunk.length > freeBytes) this.onFull?.();
   };
 
   bytes(): Buffer {
@@ -275,8 +306,19 @@ export function startShell(
       windowsHide: true,
     });
   }
-  const redirection = outputIndex === 3 ? ">&3 2>&1 3>&-" : "2>&1";
-  const args = mergesOutput ? [`exec /bin/sh -c "$0" ${redirection}`, command] : [command];
+  return startPosixShell(command, { hasOwnGroup, mergesOutput, outputIndex, ...options });
+}
+
+/** @param setup - lines that a wrapper shell runs before the command's shell replaces it. */
+function startPosixShell(
+  command: string,
+  { hasOwnGroup, mergesOutput, outputIndex, ...options }: ShellOptions,
+  setup: readonly string[] = [],
+): ChildProcess {
+  const merge = outputIndex === 3 ? "exec >&3 2>&1 3>&-" : "exec 2>&1";
+  const lines = mergesOutput ? [merge, ...setup] : setup;
+  const args =
+    lines.length > 0 ? [[...lines, 'exec /bin/sh -c "$0"'].join("\n"), command] : [command];
   return spawn("/bin/sh", ["-c", ...args], { ...options, detached: hasOwnGroup });
 }
 

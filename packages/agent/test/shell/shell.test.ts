@@ -1,11 +1,18 @@
-import type { ChildProcess } from "node:child_process";
+import { type ChildProcess, spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { describe, expect, it, onTestFinished } from "vitest";
-import { killShell, shellWord, type ShellSystem, startShell } from "../../src/shell/shell.ts";
+import { CONTROL_FD, offerPipes } from "../../src/shell/real-pipes.ts";
+import {
+  killShell,
+  runShell,
+  shellWord,
+  type ShellSystem,
+  startShell,
+} from "../../src/shell/shell.ts";
 
 function outputOf({ stdout }: ChildProcess): Promise<string> {
   return stdout === null ? Promise.reject(new Error("no output")) : text(stdout);
@@ -78,5 +85,47 @@ describe("killShell", () => {
     const [[warning]] = await Promise.all([once(process, "warning"), once(child, "close")]);
 
     expect(String(warning)).toMatch(/may still be running: .* Access is denied\.$/);
+  });
+});
+
+const hasPipedHereDocuments =
+  spawnSync("/bin/sh", ["-c", "[ -p /proc/self/fd/0 ] <<E\n\nE"]).status === 0;
+
+describe("a command's standard streams", () => {
+  it.runIf(hasPipedHereDocuments).each([true, false])(
+    "can be opened by path (merged: %s)",
+    async (mergesOutput) => {
+      const input = "x".repeat(500_000);
+
+      const outcome = await runShell("cat /dev/stdin >/dev/stdout; printf E >/dev/stderr; false", {
+        input: Buffer.from(input),
+        mergesOutput,
+        limitBytes: 1e6,
+        whenFull: "stop",
+        leftovers: "wait",
+        timeoutMs: 0,
+        timeoutText: "",
+        exitText: (_, stderr) => stderr,
+      });
+
+      expect(outcome.output.toString()).toBe(mergesOutput ? `${input}E` : input);
+      expect(outcome).toMatchObject({
+        failure: mergesOutput ? "" : "E",
+        inputError: undefined,
+        heldOutputs: [],
+      });
+    },
+  );
+
+  it.runIf(process.platform === "linux")("stay sockets if nobody accepts the pipes", async () => {
+    const script = `${offerPipes({ hasInput: true, mergesOutput: true })}\ncat`;
+    const child = spawn("/bin/sh", ["-c", script], {
+      stdio: ["pipe", "pipe", "ignore", "ignore", "pipe"],
+    });
+
+    child.stdio[CONTROL_FD]?.destroy();
+    child.stdin?.end("payload");
+
+    expect(await outputOf(child)).toBe("payload");
   });
 });
