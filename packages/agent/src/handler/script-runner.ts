@@ -4,6 +4,7 @@
  * Source: agent specification §6.
  */
 import { runShell, type ShellOutcome, type ShellRun } from "../shell/shell.ts";
+import { maskSpan, maskToken, TOKEN_VARIABLE } from "./mask-token.ts";
 import type { Environment } from "./rpc-environment.ts";
 
 /** The number of bytes that are kept from the end of a script's output. */
@@ -21,10 +22,9 @@ const SIGNAL_DESCRIPTIONS: Partial<Record<NodeJS.Signals, string>> = {
 };
 
 /** Options for one script execution. */
-export interface ScriptRun extends Pick<ShellRun, "leftovers" | "signal" | "timeoutMs"> {
+export interface ScriptRun extends Pick<ShellRun, "input" | "leftovers" | "signal" | "timeoutMs"> {
   /** Variables in addition to the agent's own environment. */
   readonly environment: Environment;
-  readonly input: Uint8Array;
 }
 
 /**
@@ -35,12 +35,14 @@ export interface ScriptRun extends Pick<ShellRun, "leftovers" | "signal" | "time
  * it, so a script that starts a service blocks the agent. Here, such a process may keep writing,
  * but its output is discarded.
  */
-export function runScript(script: string, run: ScriptRun): Promise<ShellOutcome> {
-  return runShell(script, {
+export async function runScript(script: string, run: ScriptRun): Promise<ShellOutcome> {
+  const token = run.environment[TOKEN_VARIABLE] ?? "";
+  const outcome = await runShell(script, {
     ...run,
     env: { ...process.env, ...run.environment },
     mergesOutput: true,
-    limitBytes: SCRIPT_OUTPUT_LIMIT,
+    // Truncate only after masking, so that the cut cannot separate the token from its name.
+    limitBytes: SCRIPT_OUTPUT_LIMIT + maskSpan(token),
     whenFull: "keep-last",
     timeoutText: `killed after ${run.timeoutMs} ms (handler_timeout)`,
     exitText: ({ exitCode, signalCode }) =>
@@ -48,4 +50,5 @@ export function runScript(script: string, run: ScriptRun): Promise<ShellOutcome>
         ? `exit status ${exitCode}`
         : `signal: ${SIGNAL_DESCRIPTIONS[signalCode] ?? signalCode}`,
   });
+  return { ...outcome, output: maskToken(outcome.output, token).subarray(-SCRIPT_OUTPUT_LIMIT) };
 }

@@ -6,7 +6,7 @@ import { until } from "@x/test-support";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { HANDLER_QUEUE_LIMIT, HandlerRunner } from "../../src/handler/handler-runner.ts";
 import { parseHandlerSpec } from "../../src/handler/handler-spec.ts";
-import { SCRIPT_OUTPUT_LIMIT } from "../../src/handler/script-runner.ts";
+import { runScript, SCRIPT_OUTPUT_LIMIT } from "../../src/handler/script-runner.ts";
 import { joinOf, member, query, userEvent } from "../support/members.ts";
 
 let directory = "";
@@ -305,4 +305,13 @@ describe("HandlerRunner (agent specification §6)", () => {
     await until("it ended", () => lines.some((line) => line.includes("script output")));
     expect(lines.some((line) => line.startsWith("[ERR]"))).toBe(false);
   });
+});
+
+it("masks the RPC token even if truncation removes the variable's name", async () => {
+  const script = `env | grep ^SERF_SELF_RPC_AUTH; printf %${SCRIPT_OUTPUT_LIMIT - 7}s ''`;
+  const environment = { SERF_SELF_RPC_AUTH: "secret" };
+
+  const { output } = await runScript(script, { environment, leftovers: "leave", timeoutMs: 0 });
+
+  expect(output.toString().trim()).toBe("******");
 });
