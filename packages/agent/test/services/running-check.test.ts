@@ -1,11 +1,13 @@
+import { once } from "node:events";
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
-import { createServer, type RequestListener, type Server } from "node:http";
+import { createServer, type RequestListener, type Server, type ServerResponse } from "node:http";
 import { createServer as createHttp2Server, type ServerHttp2Stream } from "node:http2";
 import { type AddressInfo, createServer as createTcpServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { text as readText } from "node:stream/consumers";
-import { afterAll, afterEach, describe, expect, it, onTestFinished } from "vitest";
+import { promisify } from "node:util";
+import { afterAll, afterEach, describe, expect, it, onTestFinished, vi } from "vitest";
 import { addressesInHosts } from "../../src/services/checks/resolve-and-connect.ts";
 import { RunningCheck } from "../../src/services/checks/running-check.ts";
 import { readDefinitions } from "@x/services/internal";
@@ -134,6 +136,50 @@ describe("an HTTP check", () => {
 
     expect(output).toMatch(/Unavailable: é+$/);
     expect(Buffer.byteLength(output)).toBeOneOf([511, 512]);
+  });
+
+  /** Starts a check, and returns the server's unfinished response once the check has passed. */
+  async function passedEarly(firstBytes: number, entry: object = {}) {
+    const jitter = vi.spyOn(Math, "random").mockReturnValue(0.5);
+    onTestFinished(() => jitter.mockRestore());
+    const responses: ServerResponse[] = [];
+    const address = await serve((_, response) => {
+      responses.push(response);
+      response.write("x".repeat(firstBytes));
+    });
+    const check = start({ http: `http://${address}/`, interval: "1h", ...entry });
+    await check.firstResult;
+    return { check, response: responses[0] as ServerResponse };
+  }
+
+  it.each([1, 100_000])("drains the rest of a body after reporting at %i bytes", async (bytes) => {
+    const { check, response } = await passedEarly(bytes);
+    expect(check.lastResult?.state).toBe("passing");
+
+    const write = promisify<Buffer>(response.write.bind(response));
+    for (let count = 0; count < 6; count += 1) await write(Buffer.alloc(1e6));
+
+    await once(response.end(), "finish");
+  });
+
+  it.each(["byte limit", "close", "next run"])("stops draining at the %s", async (limit) => {
+    const { check, response } = await passedEarly(1, { timeout: "1h" });
+
+    if (limit === "byte limit") response.write(Buffer.alloc(9e6));
+    else if (limit === "close") check.close();
+    else await check.startOver();
+
+    await until("the connection is closed", () => response.destroyed);
+  });
+
+  it("stops draining at the timeout", async () => {
+    vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout"] });
+    onTestFinished(() => void vi.useRealTimers());
+    const { response } = await passedEarly(100_000, { timeout: "30s" });
+
+    vi.advanceTimersByTime(30_000);
+
+    await once(response, "close");
   });
 
   it("sends its method, headers, body and password", async () => {
@@ -293,6 +339,10 @@ describe.runIf(process.platform === "linux")("a script check", () => {
     ["kill -9 $$", "critical: signal: killed"],
   ])("reports `%s` as %s", async (script, result) => {
     expect(await firstResult({ script })).toBe(result);
+  });
+
+  it("leaves no shell between the agent and the program of `args`", async () => {
+    expect(await firstResult({ args: ["sh", "-c", "echo $PPID"] })).toBe(`passing: ${process.pid}`);
   });
 
   it("runs `args` without shell interpretation", async () => {

@@ -3,10 +3,11 @@
  * is critical.
  */
 import { unescape } from "node:querystring";
+import type { Duplex } from "node:stream";
 import type { CheckState } from "@x/serf/services";
 import { withoutBrackets } from "@x/swim/address/internal";
 import type { HttpProbe } from "@x/services/internal";
-import { type HttpResponse, readResponse } from "./http-response-parser.ts";
+import { readResponse } from "./http-response-parser.ts";
 import { connectCheck } from "./tls-connection.ts";
 
 const TOO_MANY_REQUESTS = 429;
@@ -39,11 +40,14 @@ export async function probeHttp(
 ): Promise<{ readonly state: CheckState; readonly output: string }> {
   let request = probe;
   for (let count = 0; count <= REDIRECT_LIMIT; count += 1) {
-    const { status, reason, location, body } = await send(request, signal);
+    const socket = await send(request, signal);
+    const { status, reason, location, body } = await readResponse(socket, request.method);
     const isRedirect = location !== undefined && REDIRECTS.includes(status);
     const target = isRedirect && URL.canParse(location, request.url) ? location : undefined;
     const url = target === undefined ? undefined : new URL(target, request.url);
     if (url !== undefined && probe.followsRedirects && /^https?:$/.test(url.protocol)) {
+      // Do not drain this body, because the server may handle only one connection at a time.
+      socket.destroy();
       request = redirected(request, status, url);
       continue;
     }
@@ -83,14 +87,14 @@ function redirected(request: HttpProbe, status: number, url: URL): HttpProbe {
  * Sends one request on a new connection. Connections are never reused, because an existing
  * connection can still work after the server has stopped listening.
  */
-async function send(request: HttpProbe, signal: AbortSignal): Promise<HttpResponse> {
+async function send(request: HttpProbe, signal: AbortSignal): Promise<Duplex> {
   const url = new URL(request.url);
   const isSecure = url.protocol === "https:";
   const host = withoutBrackets(url.hostname);
   const port = Number(url.port || (isSecure ? 443 : 80));
   const socket = await connectCheck({ host, port }, isSecure ? request : undefined, signal);
   socket.write(requestText(request, url));
-  return readResponse(socket);
+  return socket;
 }
 
 function requestText({ method, headers, body }: HttpProbe, url: URL): string {

@@ -19,40 +19,71 @@ export interface HttpResponse {
 
 /** The size limit for the headers: 256 KiB, plus room for the status line. */
 const HEAD_BYTES = 257 * 1_024;
-/** Reading stops once the body exceeds this size. */
+/** Once the body exceeds this size, the response is reported and the rest is discarded. */
 const BODY_BYTES = 65_536;
-/**
- * How long to wait for the body after the headers. The status alone decides the check's result, but
- * the body is read anyway, because servers log errors if a client disconnects early.
- */
+/** The connection is closed once the body exceeds this size. */
+const DRAIN_BYTES = 8 * 1_048_576;
+/** How long to wait for the body before reporting the response. The status decides the result. */
 const BODY_WAIT_MS = 100;
 /**
  * Matches the status line, and captures the status code and the reason phrase. Source: RFC 9112 §4.
  */
 const STATUS_LINE = /^\s*HTTP\/\d(?:\.\d)? +(\d{3})\b([^\n]*)\n/i;
 const SWITCHING_PROTOCOLS = 101;
+/** Responses with these statuses have no body. Source: RFC 9112 §6.3. */
+const BODILESS_STATUSES = [SWITCHING_PROTOCOLS, 204, 304];
+const LAST_CHUNK = "\n0\r\n\r\n";
 
 /**
- * Reads a response, waiting only briefly for the body, and then closes the connection.
+ * Reads a response, waiting only briefly for the body. The rest of the body is drained in the
+ * background, because servers log errors if a client disconnects early. The caller must limit that
+ * time by destroying the socket.
  *
  * @throws if there is no status, the connection breaks within the headers, or they are too long.
  */
-export async function readResponse(socket: Duplex): Promise<HttpResponse> {
+export function readResponse(socket: Duplex, method: string): Promise<HttpResponse> {
+  return new Promise(
+    (resolve, reject) => void readToEnd(socket, method, resolve).then(resolve, reject),
+  );
+}
+
+/**
+ * Reads a whole response and closes the connection.
+ *
+ * @param onPartial - receives the response early if its body is long or slow.
+ */
+async function readToEnd(
+  socket: Duplex,
+  method: string,
+  onPartial: (response: HttpResponse) => void,
+): Promise<HttpResponse> {
   // Accumulate as Latin-1 and decode later, because a chunk may end inside a UTF-8 sequence.
   let text = "";
+  let parts = finalResponse(text);
+  let discardedBytes = 0;
+  let tail = "";
   let failure: unknown;
   let timer: NodeJS.Timeout | undefined;
   try {
     for await (const chunk of socket as AsyncIterable<Buffer>) {
-      text += chunk.toString("latin1");
-      const { status, head, body } = finalResponse(text);
+      tail = (tail + chunk.subarray(-LAST_CHUNK.length).toString("latin1")).slice(
+        -LAST_CHUNK.length,
+      );
+      if ((parts.body?.length ?? 0) > BODY_BYTES) discardedBytes += chunk.length;
+      else parts = finalResponse((text += chunk.toString("latin1")));
+      const { status, head, body } = parts;
       if (text.length - (body?.length ?? 0) > HEAD_BYTES) {
         throw new RangeError("the response headers exceed 256 KiB");
       }
       if (status === undefined && head.trimStart().includes("\n")) break;
-      if (body === undefined) continue;
-      if (body.length > BODY_BYTES || body.length >= Number(header(head, "content-length"))) break;
-      timer ??= setTimeout(() => socket.destroy(), BODY_WAIT_MS);
+      if (status === undefined || body === undefined) continue;
+      const bodyBytes = body.length + discardedBytes;
+      if (bodyBytes > DRAIN_BYTES || bodyBytes >= Number(header(head, "content-length"))) break;
+      if (tail === LAST_CHUNK && isChunked(head)) break;
+      const report = (): void => onPartial(responseOf(status, parts));
+      if (bodyBytes > BODY_BYTES && discardedBytes === 0) report();
+      const hasBody = method !== "HEAD" && !BODILESS_STATUSES.includes(status);
+      timer ??= setTimeout(hasBody ? report : () => socket.destroy(), BODY_WAIT_MS);
     }
   } catch (error) {
     if (error instanceof RangeError) throw error;
@@ -60,20 +91,23 @@ export async function readResponse(socket: Duplex): Promise<HttpResponse> {
   } finally {
     clearTimeout(timer);
   }
-  const { status, reason, head, body } = finalResponse(text);
+  const { status, body } = parts;
   if (body === undefined && failure !== undefined) throw failure;
   if (status === undefined) {
     throw new Error(
       text === "" ? "connection closed without a response" : "the response is not HTTP",
     );
   }
-  const isChunked = /chunked/i.test(header(head, "transfer-encoding") ?? "");
+  return responseOf(status, parts);
+}
+
+function responseOf(status: number, { reason, head, body = "" }: ResponseParts): HttpResponse {
   const location = header(head, "location");
   return {
     status,
     reason: decoded(reason),
     location: location && decoded(location),
-    body: decoded(isChunked ? joinChunks(body ?? "") : (body ?? "")),
+    body: decoded(isChunked(head) ? joinChunks(body) : body),
   };
 }
 
@@ -106,6 +140,10 @@ function finalResponse(text: string): ResponseParts {
 
 function header(head: string, name: string): string | undefined {
   return new RegExp(`\\n${name}:([^\\n]*)`, "i").exec(head)?.[1]?.trim();
+}
+
+function isChunked(head: string): boolean {
+  return /chunked/i.test(header(head, "transfer-encoding") ?? "");
 }
 
 /** Decodes chunked transfer encoding. Source: RFC 9112 §7.1. */

@@ -30,7 +30,8 @@ export function failedResult(probe: Probe, why: string): CheckResult {
 }
 
 /**
- * Runs a check whose default address has already been filled in. Never rejects.
+ * Runs a check whose default address has already been filled in. Never rejects. An HTTP check may
+ * keep draining the response body after its result, until the signal aborts.
  *
  * @returns `undefined` if the check was aborted before it had a result.
  */
@@ -67,14 +68,16 @@ async function resultOf(probe: Probe, run: ProbeRun): Promise<CheckResult> {
     case "tcp":
       (await connectHost(probe, run.signal)).destroy();
       return { state: "passing", output: truncateOutput(`${probeText(probe)}: connected`) };
-    case "script":
-      return probeScript(commandOf(probe), run);
+    case "script": {
+      // The program replaces the shell, which `pgrep -f` would otherwise find by its arguments.
+      const isDirect = typeof probe.script !== "string" && process.platform !== "win32";
+      return probeScript(`${isDirect ? "exec " : ""}${commandOf(probe)}`, run);
+    }
   }
 }
 
 async function probeScript(script: string, run: ProbeRun): Promise<CheckResult> {
   const { exitCode, failure, output } = await runScript(script, {
-    input: new Uint8Array(),
     timeoutMs: 0,
     // Kill background processes, which would otherwise accumulate with every run.
     leftovers: "kill",

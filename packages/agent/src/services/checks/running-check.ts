@@ -17,6 +17,11 @@ const KILL_WAIT_MS = 1_000;
  * slower run could end after the 10 s for which an instance without a result is withheld.
  */
 const DISCARD_LIMIT_MS = 4_000;
+/**
+ * Draining an HTTP response ends this long before the next run, so that a server that handles one
+ * connection at a time is ready again.
+ */
+const DRAIN_GAP_MS = 100;
 
 /** The callbacks that a running check uses. */
 export interface CheckPorts {
@@ -40,6 +45,9 @@ export class RunningCheck {
   /** Aborts the run in progress, if any. */
   #run: AbortController | undefined;
   #timer: NodeJS.Timeout | undefined;
+  /** Aborts the last run of an HTTP check, which may still be draining the response body. */
+  #draining: AbortController | undefined;
+  #drainTimer: NodeJS.Timeout | undefined;
   /** Whether `startOver` was called during the run in progress. */
   #isRunStale = false;
   #isClosed = false;
@@ -70,6 +78,12 @@ export class RunningCheck {
     this.#isClosed = true;
     clearTimeout(this.#timer);
     this.#run?.abort();
+    this.#stopDraining();
+  }
+
+  #stopDraining(): void {
+    clearTimeout(this.#drainTimer);
+    this.#draining?.abort();
   }
 
   /**
@@ -81,6 +95,7 @@ export class RunningCheck {
     periodMs = this.#definition.intervalMs,
     isFirst = false,
   } = {}): Promise<void> {
+    this.#stopDraining();
     const startMs = performance.now();
     const result = await this.#probe();
     if (this.#isClosed) return;
@@ -95,6 +110,12 @@ export class RunningCheck {
     this.#timer = setTimeout(
       () => void this.#runAndReschedule(),
       Math.max(0, nextMs - performance.now()),
+    );
+    if (this.#draining === undefined) return;
+    const drainEndMs = Math.min(startMs + this.#definition.timeoutMs, nextMs - DRAIN_GAP_MS);
+    this.#drainTimer = setTimeout(
+      () => this.#stopDraining(),
+      Math.max(0, drainEndMs - performance.now()),
     );
   }
 
@@ -120,8 +141,9 @@ export class RunningCheck {
         clearTimeout(timer);
         this.#run = undefined;
         resolve(result ?? late);
-        // Closes any connection that the run has left open.
-        run.abort();
+        // Aborting closes any connection that the run has left open.
+        if (this.#definition.kind === "http") this.#draining = run;
+        else run.abort();
       });
     });
   }
