@@ -175,6 +175,22 @@ describe("serf event (CLI specification §5.5)", () => {
 describe("payloads of serf event and serf query", () => {
   const bytes = Uint8Array.of(0x00, 0xff, 0x0a);
 
+  it.each([
+    ["query", "-node=web-1", true, /^Warning: -node is sent as the payload.* query name/],
+    ["event", "--coalesce", true, /^Warning: -coalesce is sent as the payload/],
+    ["event", "-node=web-1", true, /^$/],
+    ["query", "-node=web-1", false, /^$/],
+  ])(
+    "cause a warning on a terminal if they look like a flag (%s %s, %s)",
+    async (command, payload, isErrInteractive, warning) => {
+      const { exitCode, stderr } = await agent.serf([command, "restart", payload], {
+        isErrInteractive,
+      });
+
+      expect([exitCode, stderr]).toEqual([0, expect.stringMatching(warning)]);
+    },
+  );
+
   it("are read unmodified from standard input or a file with -payload-file", async () => {
     const directory = mkdtempSync(join(tmpdir(), "payload-"));
     const path = join(directory, "payload");
