@@ -114,7 +114,7 @@ async function triggerAllEvents(program: Program): Promise<Run[]> {
         `-event-handler=${recordingScript(file)}`,
       ],
     });
-    const strangerFlags = ["-profile=local", `-join=${self.bind}`];
+    const strangerFlags = [`-retry-join=${self.bind}`, "-retry-interval=1s"];
     const config = join(directory, "tags.json");
     writeFileSync(config, JSON.stringify({ tags: strangeTags }));
     expect(tags).toHaveLength(5);
@@ -248,6 +248,7 @@ describe("handler output and failures", () => {
       const agent = await group.start(program, {
         node: "foo",
         flags: [
+          "-log-level=debug",
           "-event-handler=query:both=echo out; echo err >&2",
           "-event-handler=query:fail=echo text; exit 3",
           "-event-handler=query:silent=true",
@@ -258,21 +259,33 @@ describe("handler output and failures", () => {
         ],
       });
       await using recorder = await EventRecorder.listen(agent);
-      const responsesTo = async (name: string): Promise<string[]> => {
-        const texts: string[] = [];
-        const query = { name, payload: Buffer.alloc(700, "x"), timeoutMs: 1_500 };
-        for await (const reply of recorder.client.query(query)) {
-          if (reply.kind === "response") texts.push(Buffer.from(reply.payload).toString());
-        }
-        return texts;
+      const responses: string[] = [];
+      const send = (name: string) => {
+        const payload = Buffer.alloc(700, "x");
+        const replies = recorder.client.query({ name, payload, timeoutMs: 10 * waitTimeoutMs });
+        const collect = async (): Promise<void> => {
+          for await (const reply of replies) {
+            if (reply.kind === "response")
+              responses.push(`${name}: ${Buffer.from(reply.payload).toString()}`);
+          }
+        };
+        return { replies, collected: collect() };
       };
-      const names = ["both", "fail", "silent", "tail", "deaf"];
 
-      const responses = await Promise.all(names.map(responsesTo));
+      const queries = ["both", "fail", "silent", "tail"].map(send);
+      await until(
+        "every handler has run",
+        () => agent.output.match(/script output:/g)?.length === queries.length,
+      );
+      // Any response to the earlier queries arrives before the response to this one.
+      queries.push(send("deaf"));
+      await until("two responses have arrived", () => responses.length >= 2);
+      for (const { replies } of queries) replies.close();
+      await Promise.all(queries.map(({ collected }) => collected));
 
       // The agent keeps the last 8 KiB of the `tail` handler's output. That still exceeds the
       // response size limit, so no response is sent.
-      expect(responses).toEqual([["out\nerr\n"], [], [], [], ["heard nothing\n"]]);
+      expect(responses.toSorted()).toEqual(["both: out\nerr\n", "deaf: heard nothing\n"]);
       await agent.sees("response exceeds limit of 1024 bytes");
       await agent.sees("exit status 3");
       expect(agent.exitCode).toBeUndefined();
