@@ -266,8 +266,12 @@ class AgentProgram {
       () => (exitCode = 0),
       (error: unknown) => this.#output.printStatus(`Error: ${(error as Error).message}`, "ERR"),
     );
-    await settlesWithin(Promise.race([left, this.#signals.forced]), limitMs);
-    return exitCode;
+    const ended = Promise.race([left, this.#signals.forced]);
+    await settlesWithin(ended, limitMs);
+    // Once the member has left, only the wait for event handlers remains, which has its own timeout.
+    if (agent.serf.state !== "left") return exitCode;
+    await ended;
+    return 0;
   }
 
   /**

@@ -36,7 +36,7 @@ import { reportedEvent, type EventOrLoss } from "./events/agent-event.ts";
 import { EventFanout } from "./events/event-fanout.ts";
 import { HandlerRunner } from "./handler/handler-runner.ts";
 import { parseHandlerSpec } from "./handler/handler-spec.ts";
-import { FLUSH_TIMEOUT_MS, stopAndFlushEvents } from "./handler/flush-on-shutdown.ts";
+import { FLUSH_TIMEOUT_MS, ShutdownSequence } from "./handler/shutdown-sequence.ts";
 import { rpcEnvironment } from "./handler/rpc-environment.ts";
 import { agentLines, limitLines } from "./log/line-limit.ts";
 import { ServiceChangeLog } from "./log/service-change-log.ts";
@@ -96,6 +96,7 @@ export class Agent {
   readonly #parts: CompleteAgentParts;
   readonly #serf: LocalSerf;
   readonly #handlers: HandlerRunner;
+  readonly #shutdown: ShutdownSequence;
   readonly #events: EventFanout;
   readonly #localServices: AgentServices;
   readonly #readiness: ReadinessTracker;
@@ -134,6 +135,7 @@ export class Agent {
       onDrop: () => metrics.count(LOST_EVENTS),
       nowMs: () => performance.now(),
     });
+    this.#shutdown = new ShutdownSequence(serf, this.#handlers);
     events.subscribe((event) => this.#handlers.handle(event));
     events.subscribeLosses((event) => this.#handlers.handle(event));
     // After a restart, the agent waits to hear about each member that it knew before. If the agent
@@ -157,7 +159,11 @@ export class Agent {
       metrics,
       events,
       handlers: () => this.#handlers.handlers,
-      changeTags: (next) => localServices.changeTags(next),
+      changeTags: async (next) => {
+        if (this.#closing === undefined && serf.state !== "shutdown")
+          return localServices.changeTags(next);
+        throw new AgentError("refused", "the agent is shutting down");
+      },
       agentStats: () => ({ ...localServices.stats, ...stateFileErrorStats(files) }),
       services: this.services,
       onJoined: () => this.#retries?.noteJoined(),
@@ -404,11 +410,14 @@ export class Agent {
     );
   }
 
-  /** Leaves the cluster gracefully. Repeated calls return the same promise. */
+  /**
+   * Leaves the cluster gracefully, and then waits up to 10 s for event handlers, or 2 s for a handler
+   * that was already running. Repeated calls return the same promise.
+   */
   leave(): Promise<void> {
     this.#parts.log.log("INFO", "agent", "requesting graceful leave from Serf");
     this.#retries?.stop();
-    this.#leaving ??= this.#serf.leave().catch((error: unknown) => {
+    this.#leaving ??= this.#shutdown.leave().catch((error: unknown) => {
       // Forget the failed attempt, so that the next call to `leave` tries again.
       this.#leaving = undefined;
       throw error;
@@ -467,7 +476,8 @@ export class Agent {
 
   /**
    * Closes RPC connections and stops the member. Queued event handlers get up to 10 s to finish,
-   * and so do running handlers after a `leave`. Repeated calls return the same promise.
+   * and so do running handlers after a `leave`, whose wait counts towards that time. Repeated calls
+   * return the same promise.
    *
    * @throws the system's error if the snapshot cannot be saved. Everything is closed regardless.
    * @throws {AgentError} `shutdown-timeout` after 15 s.
@@ -506,7 +516,7 @@ export class Agent {
     const saving = Promise.all([this.#localServices.close(), this.#persistentCatalogue.close()]);
     this.#events.beginStop();
     try {
-      await stopAndFlushEvents(this.#serf, this.#handlers, async () => {
+      await this.#shutdown.stop(saving, async () => {
         await this.#rpc?.close();
         log.log("INFO", "agent", "requesting serf shutdown");
       });

@@ -1,11 +1,12 @@
-/** Tests how an agent drains its event handler queue during shutdown. */
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+/** Tests how an agent treats its event handlers during a leave and a shutdown. */
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { freePort, until } from "@x/test-support";
 import { describe, it, type TestContext } from "vitest";
 import { AgentGroup, type AgentProcess } from "../src/agent-process.ts";
 import { EventRecorder } from "../src/event-recorder.ts";
-import { ourProgram } from "../src/programs.ts";
+import { ourProgram, type Program, referenceProgram } from "../src/programs.ts";
 
 const ours = ourProgram();
 const NAMES = ["a", "b", "c", "d", "e"];
@@ -86,4 +87,53 @@ describe.concurrent("queued handler events", { timeout: 60_000 }, () => {
     await exited;
     test.expect(handled()).toMatch(/^a?$/);
   });
+});
+
+const programs = [ours, referenceProgram() ?? []].flat();
+
+/** Returns a shell command that calls the handler's own agent. */
+function ownAgentCommand({ executable, words }: Program, name: string): string {
+  return [executable, ...words, name, "-rpc-addr=$SERF_SELF_RPC_ADDR"].join(" ");
+}
+
+describe.concurrent("a leave", { timeout: 60_000 }, () => {
+  it.for(programs)(
+    "lets the member-leave handler send an event to the only peer ($name)",
+    async (program, test) => {
+      const group = new AgentGroup();
+      test.onTestFinished(() => group.close());
+      const peer = await group.start(program, { node: "peer" });
+      await using recorder = await EventRecorder.listen(peer);
+      const handler = `-event-handler=member-leave=${ownAgentCommand(program, "event")} bye`;
+      const agent = await group.start(ours, {
+        node: "web-1",
+        flags: [`-join=${peer.bind}`, handler],
+      });
+
+      test.expect(await agent.kill("SIGINT")).toBe(0);
+
+      await recorder.hears("bye");
+    },
+  );
+
+  it.for(programs)(
+    "frees the ports while the handler that requested it still runs (CLI: $name)",
+    async (program, test) => {
+      const directory = mkdtempSync(join(tmpdir(), "handlers-at-stop-"));
+      const left = join(directory, "left");
+      const group = new AgentGroup();
+      test.onTestFinished(async () => {
+        rmSync(directory, { recursive: true, force: true });
+        await group.close();
+      });
+      const script = `${ownAgentCommand(program, "leave")} && touch ${left}; while [ -e ${left} ]; do sleep 0.1; done`;
+      const options = { node: "web-1", bindPort: await freePort(), rpcPort: await freePort() };
+      const old = await group.start(ours, { ...options, flags: [`-event-handler=user=${script}`] });
+
+      await old.command(program, ["event", "-coalesce=false", "upgrade"]);
+      await until("serf leave has returned", () => existsSync(left));
+
+      await (await group.start(ours, options)).lists({ "web-1": "alive" });
+    },
+  );
 });

@@ -8,7 +8,9 @@ const WAIT =
   "echo begin >>steps; while [ -e token -a ! -e go ]; do sleep 0.05; done; echo out; echo end >>steps";
 
 async function withRunningHandler() {
-  const machine = new Machine({ event_handlers: [`user=${WAIT}`, "member-leave=cut -f1 >left"] });
+  const machine = new Machine({
+    event_handlers: [`user,member-leave=${WAIT}`, "member-leave=cut -f1 >left"],
+  });
   const agent = await machine.start();
   await agent.client.userEvent("deploy", "", { coalesce: false });
   await until("the handler runs", () => machine.read("steps") !== "");
@@ -16,10 +18,11 @@ async function withRunningHandler() {
 }
 
 describe("stopping the agent", () => {
-  it("after a leave waits for running handlers with RPC open, despite a first signal", async () => {
-    const { machine, agent } = await withRunningHandler();
+  it("after a leave waits for its member-leave handler with RPC open, despite a first signal", async () => {
+    const machine = new Machine({ event_handlers: [`member-leave=cut -f1 >left; ${WAIT}`] });
+    const agent = await machine.start();
 
-    await agent.client.leave();
+    const left = agent.client.leave();
     await agent.prints("Waiting up to");
     agent.child.kill("SIGTERM");
     agent.child.kill("SIGUSR1");
@@ -27,8 +30,36 @@ describe("stopping the agent", () => {
     expect(await (await agent.connect()).members()).toMatchObject([{ status: "left" }]);
     machine.write("go", "");
 
+    await left;
     expect(await agent.ended).toBe(0);
     expect([machine.read("steps"), machine.read("left")]).toEqual(["begin\nend\n", "foo\n"]);
+  });
+
+  it("after a leave closes RPC before a busy script ends, and skips its member-leave run", async () => {
+    const { machine, agent } = await withRunningHandler();
+    await agent.client.userEvent("queued", "", { coalesce: false });
+
+    await agent.client.leave();
+    await agent.client.closed;
+    machine.write("go", "");
+
+    expect(await agent.ended).toBe(0);
+    expect([machine.read("steps"), machine.read("left")]).toEqual([
+      "begin\nend\n".repeat(2),
+      "foo\n",
+    ]);
+    expect(agent.output()).toContain("will miss a member-leave event");
+  });
+
+  it("exits with 0 if a member-leave handler outlasts the leave's own timeout", async () => {
+    const machine = new Machine({
+      broadcast_timeout: "1s",
+      event_handlers: [`member-leave=${WAIT}`],
+    });
+    const agent = await machine.start();
+
+    expect(await agent.stop("SIGINT")).toBe(0);
+    expect(agent.output()).toContain("is still running");
   });
 
   it("without a leave logs a running handler, and does not wait for it", async () => {

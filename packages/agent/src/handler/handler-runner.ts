@@ -43,6 +43,8 @@ export interface HandlerRunnerOptions {
   readonly nowMs: () => number;
 }
 
+/** After a leave, how long the agent keeps its ports for a run that may have requested the leave. */
+const CALLER_GRACE_MS = 2_000;
 /** A warning is logged when a script runs longer than this. */
 const SLOW_SCRIPT_MS = 1_000;
 /**
@@ -67,13 +69,21 @@ interface RunningScript {
   readonly idle: Promise<void>;
 }
 
+/** One execution of a script. */
+interface Run {
+  readonly ended: Promise<void>;
+  readonly precedesLeave: boolean;
+}
+
 /** Runs the matching scripts for each event. */
 export class HandlerRunner {
   readonly #options: HandlerRunnerOptions;
   /** The scripts that are running. */
   readonly #running = new Map<string, RunningScript>();
+  readonly #runs = new Set<Run>();
   readonly #closed = new AbortController();
   #handlers: readonly HandlerSpec[];
+  #isLeaveFinished = false;
 
   constructor(handlers: readonly HandlerSpec[], options: HandlerRunnerOptions) {
     this.#handlers = handlers;
@@ -111,17 +121,38 @@ export class HandlerRunner {
    * @param which - whether to wait for all running scripts, or only for those with queued events.
    */
   async finish(deadlineMs: number, which: "running" | "queued"): Promise<void> {
-    const countOf = ({ queue }: RunningScript): number =>
-      queue.length + (which === "running" ? 1 : 0);
-    const busy = [...this.#running.values()].filter((each) => countOf(each) > 0);
-    const leftMs = deadlineMs - this.#options.nowMs();
-    if (busy.length === 0 || leftMs <= 0) return;
-    const count = busy.reduce((sum, each) => sum + countOf(each), 0);
-    this.#options.log(
-      "INFO",
-      `Waiting up to ${Math.ceil(leftMs / 1_000)}s for scripts to handle ${count} events`,
+    const busy = [...this.#running.values()].filter(
+      ({ queue }) => which === "running" || queue.length > 0,
     );
-    await settlesWithin(Promise.all(busy.map(({ idle }) => idle)), leftMs, this.#closed.signal);
+    if (busy.length === 0 || this.#options.nowMs() >= deadlineMs) return;
+    this.#logWait(deadlineMs, which);
+    await this.#waitUntil(
+      deadlineMs,
+      busy.map(({ idle }) => idle),
+    );
+  }
+
+  /**
+   * Waits until the agent, which has left, may release its ports. No `member-leave` handler starts
+   * afterwards, because its clean-up could undo the work of a new agent.
+   *
+   * A run that began before the leave may be waiting for that leave, so it gets only a short grace
+   * period here. All other runs are awaited until the deadline.
+   */
+  async finishLeave(deadlineMs: number): Promise<void> {
+    const { nowMs } = this.#options;
+    const graceEndMs = Math.min(nowMs() + CALLER_GRACE_MS, deadlineMs);
+    if (this.#running.size > 0) this.#logWait(deadlineMs, "running");
+    while (!this.#closed.signal.aborted && nowMs() < deadlineMs) {
+      const isInGrace = nowMs() < graceEndMs;
+      const awaited = [...this.#runs].filter((run) => isInGrace || !run.precedesLeave);
+      if (awaited.length === 0) break;
+      await this.#waitUntil(
+        isInGrace ? graceEndMs : deadlineMs,
+        awaited.map(({ ended }) => ended),
+      );
+    }
+    this.#isLeaveFinished = true;
   }
 
   /** Discards the queued events. Scripts that are already running are logged, but not killed. */
@@ -137,6 +168,18 @@ export class HandlerRunner {
       );
     }
     this.#running.clear();
+  }
+
+  #logWait(deadlineMs: number, which: "running" | "queued"): void {
+    const { log, nowMs } = this.#options;
+    let count = which === "running" ? this.#running.size : 0;
+    for (const { queue } of this.#running.values()) count += queue.length;
+    const seconds = Math.ceil((deadlineMs - nowMs()) / 1_000);
+    log("INFO", `Waiting up to ${seconds}s for scripts to handle ${count} events`);
+  }
+
+  async #waitUntil(deadlineMs: number, work: readonly Promise<void>[]): Promise<void> {
+    await settlesWithin(Promise.all(work), deadlineMs - this.#options.nowMs(), this.#closed.signal);
   }
 
   #enqueue(script: string, waiting: QueuedEvent): void {
@@ -158,8 +201,13 @@ export class HandlerRunner {
   /** Runs the script for `first`, and then for each queued event until the queue is empty. */
   async #drain(script: string, first: QueuedEvent, queue: RunningScript["queue"]): Promise<void> {
     let next: QueuedEvent | undefined = first;
-    for (; next !== undefined && !this.#closed.signal.aborted; next = queue.take())
-      await this.#run(script, next);
+    for (; next !== undefined && !this.#closed.signal.aborted; next = queue.take()) {
+      const precedesLeave = this.#options.self().status === "alive";
+      const run = { precedesLeave, ended: this.#run(script, next) };
+      this.#runs.add(run);
+      await run.ended;
+      this.#runs.delete(run);
+    }
     if (queue.droppedCount > 0) {
       this.#options.log("WARN", `Script '${script}' missed ${queue.droppedCount} events`);
     }
@@ -168,6 +216,13 @@ export class HandlerRunner {
 
   async #run(script: string, { event, turn }: QueuedEvent): Promise<void> {
     const { log, nowMs } = this.#options;
+    if (this.#isLeaveFinished && event.kind === "member-leave") {
+      log(
+        "WARN",
+        `Script '${script}' will miss a member-leave event: the agent left before it could run`,
+      );
+      return;
+    }
     const startedMs = nowMs();
     const onSlow = (): void => log("WARN", `Script '${script}' slow, execution exceeding 1s`);
     const slow = setTimeout(onSlow, SLOW_SCRIPT_MS);

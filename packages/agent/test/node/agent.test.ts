@@ -304,3 +304,12 @@ describe("Agent", () => {
     await expect(start(change)).rejects.toMatchObject({ field });
   });
 });
+
+it.each(["agent", "member"])("rejects a tag change after the %s has closed", async (closed) => {
+  const { agent } = await start({ tagsFile: join(directory, "tags") });
+  await (closed === "agent" ? agent : agent.serf).close();
+
+  await expect(agent.backend.setTags({ late: "1" })).rejects.toThrow("the agent is shutting down");
+
+  expect(output("tags")).not.toContain("late");
+});

@@ -7,7 +7,7 @@ import { connectionFlags, fail, withAgent } from "../agent-connection.ts";
 import type { Command } from "../command.ts";
 import { findUnreachableQuickly, unreachableWarnings, warn } from "../warnings.ts";
 
-/** Slightly more than the 10 s that an agent gives its handlers. */
+/** An older agent keeps its ports for up to 10 s after its response, while handlers finish. */
 const SHUTDOWN_WAIT_MS = 12_000;
 
 export const leaveCommand: Command = {
@@ -29,10 +29,8 @@ export const leaveCommand: Command = {
     return withAgent(invocation, "Error leaving", async (client) => {
       const unreachable = await findUnreachableQuickly(client);
       await client.leave();
-      // The agent keeps its RPC port while its handlers finish. Wait, so that a script can start the
-      // next agent, unless this command is run by one of those handlers.
-      if (terminal.environment["SERF_EVENT"] === undefined)
-        await settlesWithin(client.closed, SHUTDOWN_WAIT_MS);
+      // The agent releases its RPC port last. Wait for that, so that a script can start a new agent.
+      await settlesWithin(client.closed, SHUTDOWN_WAIT_MS);
       terminal.writeOut("Graceful leave complete\n");
       warn(terminal, unreachableWarnings(unreachable, "this leave"));
       return 0;

@@ -1,0 +1,76 @@
+/** Orders the agent's leave and shutdown so that events still reach their handler scripts. */
+import { setImmediate } from "node:timers/promises";
+import type { RunningSerf } from "@x/serf/node";
+import { settlesWithin } from "../tasks/task-scope.ts";
+import type { HandlerRunner } from "./handler-runner.ts";
+
+/** How long a leave and the shutdown together wait for scripts. */
+export const FLUSH_TIMEOUT_MS = 10_000;
+/** How long a member that has left stays open to send its scripts' last user events. */
+const HANDOFF_TIMEOUT_MS = 1_000;
+
+/** The steps of a leave and a shutdown that involve handler scripts. */
+export class ShutdownSequence {
+  readonly #serf: RunningSerf;
+  readonly #handlers: HandlerRunner;
+  #deadlineMs: number | undefined;
+  #lingering: Promise<void> | undefined;
+
+  constructor(serf: RunningSerf, handlers: HandlerRunner) {
+    this.#serf = serf;
+    this.#handlers = handlers;
+  }
+
+  /**
+   * Leaves the cluster, and waits for the scripts that may still need RPC and gossip. The wait is
+   * part of the leave, because a client may start a new agent as soon as it has the response.
+   */
+  async leave(): Promise<void> {
+    await this.#serf.leave();
+    if (this.#serf.state === "left") await (this.#lingering ??= this.#linger());
+  }
+
+  /**
+   * Stops the member, closes the RPC server, and lets scripts process their queued events. After a
+   * leave, it also waits for scripts that are merely running. Any other stop may be a restart that
+   * such a script is itself waiting for, and waiting would make the peers declare the member failed.
+   *
+   * @param saving - settles when the agent's files have been saved. The caller handles its errors.
+   * @throws any error from closing the member.
+   */
+  async stop(saving: Promise<unknown>, closeRpc: () => Promise<void>): Promise<void> {
+    const [serf, handlers] = [this.#serf, this.#handlers];
+    const deadlineMs = this.#startDeadline();
+    const hasLeft = serf.state === "left";
+    // `onUnsent` receives the user events that the member could not send before closing. They are
+    // already logged elsewhere, so the callback does nothing.
+    const stop = (): Promise<void> => serf.close({ onUnsent: () => undefined });
+    // Stopping the member prevents new events, and flushes the events that were being coalesced.
+    const stopAndFinish = async (): Promise<void> => {
+      await Promise.allSettled([stop()]);
+      await handlers.finish(deadlineMs, hasLeft ? "running" : "queued");
+    };
+    if (hasLeft) {
+      // An application may have called `leave` on the member itself.
+      await (this.#lingering ??= this.#linger());
+      // RPC closes last, which tells `serf leave` that the other ports and the files are free.
+      await Promise.allSettled([stop(), saving]);
+    } else if (handlers.hasWaitingEvents) await stopAndFinish();
+    await closeRpc();
+    await stopAndFinish();
+    handlers.close();
+    await stop();
+  }
+
+  async #linger(): Promise<void> {
+    // Let the member's own `member-leave` event reach the handlers.
+    await setImmediate();
+    await this.#handlers.finishLeave(this.#startDeadline());
+    // Leaving again hands off the user events that the scripts have sent since the first leave.
+    if (this.#serf.state === "left") await settlesWithin(this.#serf.leave(), HANDOFF_TIMEOUT_MS);
+  }
+
+  #startDeadline(): number {
+    return (this.#deadlineMs ??= performance.now() + FLUSH_TIMEOUT_MS);
+  }
+}
