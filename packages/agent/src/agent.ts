@@ -352,7 +352,8 @@ export class Agent {
     // `Backend` requires some properties that are optional in `AgentBackend`. The cast is safe,
     // because the `Agent` constructor supplies all of them.
     const backend = this.backend as Backend;
-    const settings = { ...options, authKey, backend, onDrop };
+    const closesOnShutdown = this.#fullNode !== undefined;
+    const settings = { ...options, authKey, backend, onDrop, closesOnShutdown };
     await this.#scope.run(async (signal) => {
       this.#rpc = await openRpc(this.#parts, settings, this.#serf);
       if (signal.aborted) await this.#rpc.close();

@@ -16,7 +16,7 @@ const REPORTER = String.raw`
 report=$(
   for fd in 0 1 2; do echo "fd $fd: $(readlink /proc/$$/fd/$fd | cut -d: -f1)"; done
   [ /proc/$$/fd/1 -ef /proc/$$/fd/2 ] && echo "merged output"
-  echo "inherited: $(ls /proc/self/fd | xargs)"
+  echo "inherited: $(ls /proc/self/fd | grep -x '[0-9]' | xargs)"
   echo "parent: $(tr '\0' '\n' </proc/$PPID/cmdline | grep -x agent)"
   grep SigIgn /proc/self/status
   env | grep -vE '^SERF_SELF_(IP|PORT|RPC_ADDR)=' | cut -d= -f1 | sort

@@ -51,6 +51,15 @@ describe("stopping the agent", () => {
     expect(agent.output()).toContain("will miss a member-leave event");
   });
 
+  it("has closed its ports when it responds to a leave", async () => {
+    const agent = await new Machine({ snapshot_path: "snapshot" }).start();
+
+    await agent.client.leave();
+
+    await expect(agent.connect()).rejects.toThrow("connection refused");
+    expect(await agent.ended).toBe(0);
+  });
+
   it("exits with 0 if a member-leave handler outlasts the leave's own timeout", async () => {
     const machine = new Machine({
       broadcast_timeout: "1s",

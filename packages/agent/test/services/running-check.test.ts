@@ -156,7 +156,9 @@ describe("an HTTP check", () => {
     const { check, response } = await passedEarly(bytes);
     expect(check.lastResult?.state).toBe("passing");
 
-    const write = promisify<Buffer>(response.write.bind(response));
+    const write = promisify((chunk: Buffer, done: (error: unknown) => void) =>
+      response.write(chunk, done),
+    );
     for (let count = 0; count < 6; count += 1) await write(Buffer.alloc(1e6));
 
     await once(response.end(), "finish");

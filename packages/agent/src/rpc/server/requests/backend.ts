@@ -101,7 +101,8 @@ export interface Backend extends CallHost {
   /** Adds one to a counter of the agent's metrics. */
   count(metric: "agent.ipc.accept" | "agent.ipc.command"): void;
   /**
-   * Stops the agent. Called after the response to `leave` has been sent.
+   * Stops the agent. Called after the response to `leave` has been sent, unless the server has the
+   * option `closesOnShutdown`.
    */
   shutdown(): void;
 }

@@ -18,6 +18,7 @@ import { defaultConnectionLimits } from "../streams/connection-limits.ts";
 import type { ConnectionLimits } from "../streams/connection-limits.ts";
 import { PublishedEvent } from "../streams/event-stream.ts";
 import type { RequestPorts } from "../requests/request-runner.ts";
+import { settlesWithin } from "../../../tasks/task-scope.ts";
 import type { UnixAddress } from "../../unix-address.ts";
 import { listenOnFile, listenOnPort } from "./rpc-listener.ts";
 import type { Backend, Unsubscribe } from "../requests/backend.ts";
@@ -37,6 +38,11 @@ export interface RpcServerOptions {
   readonly writeTimeoutMs?: number | undefined;
   readonly limits?: Partial<ConnectionLimits> | undefined;
   readonly onDrop?: (streamCount: number) => void;
+  /**
+   * Whether `backend.shutdown` is known to close this server after all other ports. The response to
+   * `leave` is then held back until that point, so that the client can start a new agent at once.
+   */
+  readonly closesOnShutdown?: boolean;
 }
 
 /**
@@ -56,6 +62,8 @@ const DEFAULT_CONNECTION_LIMIT = 1024;
  */
 const SERVICES_SHARE = 7 / 8;
 const DEFAULT_WRITE_TIMEOUT_MS = 30_000;
+/** The longest time that the `leave` response waits for the shutdown, in case the disk hangs. */
+const LEAVE_HOLD_TIMEOUT_MS = 5_000;
 /** The timeout for sending the `leave` response, after which the agent stops anyway. */
 const LEAVE_FLUSH_TIMEOUT_MS = 1_000;
 /**
@@ -71,7 +79,8 @@ const KEEP_ALIVE_MS = 30_000;
  * @throws the system error, such as `EADDRINUSE`.
  */
 export async function startRpcServer(options: RpcServerOptions): Promise<RpcServer> {
-  checkServerOptions(options);
+  const { closesOnShutdown: _, ...publicOptions } = options;
+  checkServerOptions(publicOptions);
   const listener = createServer({ allowHalfOpen: true, noDelay: true });
   if (options.unix === undefined) await listenOnPort(listener, options.host, options.port);
   else await listenOnFile(listener, options.unix);
@@ -114,6 +123,9 @@ export class RpcServer implements AsyncDisposable {
   /** The clients that sent `leave`. Their responses are flushed before the agent stops. */
   readonly #leaveRequesters = new Set<ConnectionDriver>();
   readonly #unsubscribes: readonly Unsubscribe[];
+  readonly #closesOnShutdown: boolean;
+  /** Sends the `leave` response that is being held back. */
+  #releaseResponse: (() => void) | undefined;
   #leaving: Promise<void> | undefined;
   #closing: Promise<void> | undefined;
   #acceptedCount = 0;
@@ -132,6 +144,7 @@ export class RpcServer implements AsyncDisposable {
     this.#limits = { ...defaultConnectionLimits, ...options.limits };
     this.#connectionLimit = options.connectionLimit ?? DEFAULT_CONNECTION_LIMIT;
     this.#writeTimeoutMs = options.writeTimeoutMs ?? DEFAULT_WRITE_TIMEOUT_MS;
+    this.#closesOnShutdown = options.closesOnShutdown ?? false;
     listener.on("connection", (socket) => this.#accept(socket));
     listener.on("error", (error) => {
       this.#backend.log("ERR", `agent.ipc: Failed to accept client: ${error.message}`);
@@ -249,15 +262,26 @@ export class RpcServer implements AsyncDisposable {
 
   /**
    * Handles a `leave` command. If several clients send it, the agent leaves only once, responds to
-   * all of them, and then stops.
+   * all of them, and stops.
    */
   #leave(driver: ConnectionDriver): Promise<void> {
     this.#leaveRequesters.add(driver);
     if (this.#leaving === undefined) {
       this.#leaving = this.#backend.leave();
-      void this.#shutdownAfter(this.#leaving);
+      if (this.#closesOnShutdown) this.#leaving = this.#shutdownBeforeResponse(this.#leaving);
+      else void this.#shutdownAfter(this.#leaving);
     }
     return this.#leaving;
+  }
+
+  /** Stops the agent after a leave, and returns its outcome once this server no longer listens. */
+  async #shutdownBeforeResponse(leaving: Promise<void>): Promise<void> {
+    await Promise.allSettled([leaving]);
+    if (this.#closing !== undefined) return leaving;
+    const released = new Promise<void>((resolve) => (this.#releaseResponse = resolve));
+    this.#backend.shutdown();
+    await settlesWithin(released, LEAVE_HOLD_TIMEOUT_MS);
+    return leaving;
   }
 
   async #shutdownAfter(leaving: Promise<void>): Promise<void> {
@@ -267,18 +291,26 @@ export class RpcServer implements AsyncDisposable {
       // Stop the agent even if the leave failed. Each client receives the error in its own
       // response. Source: RPC specification §5.1, leave.
     }
+    await this.#flushLeaveResponses();
+    this.#backend.shutdown();
+  }
+
+  async #flushLeaveResponses(): Promise<void> {
     // The connections that sent `leave` await the same promise. Yield, so that they can queue their
     // responses before the flush below.
     await new Promise((resolve) => setImmediate(resolve));
     await Promise.all(
       [...this.#leaveRequesters].map((driver) => driver.flush(LEAVE_FLUSH_TIMEOUT_MS)),
     );
-    this.#backend.shutdown();
   }
 
   async #closeAll(): Promise<void> {
     for (const unsubscribe of this.#unsubscribes) unsubscribe();
     const closed = new Promise<void>((resolve) => this.#listener.close(() => resolve()));
+    if (this.#releaseResponse !== undefined) {
+      this.#releaseResponse();
+      await this.#flushLeaveResponses();
+    }
     for (const driver of this.#drivers) driver.close();
     const timer = setTimeout(() => {
       for (const driver of this.#drivers) driver.destroy();
