@@ -9,6 +9,7 @@
 import type { Member, SerfReport } from "@x/serf";
 import type { LocalSerf } from "@x/serf/node";
 import type { SwimReport } from "@x/swim";
+import { otherSeeds } from "@x/swim/internal";
 import { type AddressOutcome, endpointText } from "@x/swim/node";
 import type { CompleteAgentConfig } from "../config/agent-config.ts";
 import type { LogLevel } from "../log/log-level.ts";
@@ -268,7 +269,7 @@ export class ReadinessTracker {
     // An empty map means that the first join attempt for that setting has not finished, and may
     // still find a peer.
     return [...this.#outcomes.values()].some(
-      (known) => known.size === 0 || [...known.values()].some(({ kind }) => kind !== "only-itself"),
+      (known) => known.size === 0 || otherSeeds([...known.values()]).length > 0,
     );
   }
 

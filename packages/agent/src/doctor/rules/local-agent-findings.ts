@@ -2,6 +2,7 @@
  * Detects local problems that isolate the agent: a wrong address, a wrong key or failing joins.
  * These rules run first, because each of these problems also breaks the path to every member.
  */
+import { otherSeeds } from "@x/swim/internal";
 import { hasReachedNoPeer } from "../../readiness.ts";
 import { type Examination, isLiving, type JoinAttempt } from "../facts/examination.ts";
 import { isUnencryptedResponse } from "../facts/log-parser.ts";
@@ -167,7 +168,7 @@ export function joinFindings(examination: Examination, serf: AgentCommand): read
   const { answeringAddresses, joinAttempts, members, paths, readiness, self } = examination;
   const present = paths.filter(({ member }) => member.status !== "left");
   const known = new Set(present.map(({ member }) => at(member)));
-  const attempts = joinAttempts.filter(({ address }) => !known.has(address));
+  const attempts = otherSeeds(joinAttempts).filter(({ address }) => !known.has(address));
   // An `exec:` command and its output may contain credentials, so they appear only in a finding's
   // `evidence` field. Setting `quotesLog` hides that field from clients that may not read the log.
   const secret = attempts.some(isCommand) && ({ quotesLog: true } as const);

@@ -10,6 +10,7 @@ import { podLookupAdvice } from "../lookup/pod-lookup-advice.ts";
 import type { Clock } from "../runtime/clock.ts";
 import type { LongTimer } from "../runtime/long-timer.ts";
 import type { AddressOutcome } from "./address-outcome.ts";
+import { otherSeeds } from "./other-seeds.ts";
 
 /**
  * How long a member waits for a peer before it becomes ready anyway. The agent's `ready_timeout`
@@ -87,9 +88,9 @@ export class ReadinessGate {
    */
   noteSeeds(outcomes: readonly AddressOutcome[]): void {
     if (this.#isReady) return;
-    this.#seeds = outcomes;
+    this.#seeds = otherSeeds(outcomes);
     const hasTried = outcomes.length > 0 || !this.#hasSeeds;
-    const isOnlySeed = hasTried && outcomes.every(({ kind }) => kind === "only-itself");
+    const isOnlySeed = hasTried && this.#seeds.length === 0;
     if (isOnlySeed && this.#missing().length === 0) this.end();
   }
 
@@ -108,9 +109,7 @@ export class ReadinessGate {
 
   #warn(timeoutMs: number): void {
     const problems = [
-      ...this.#seeds
-        .filter(({ kind }) => kind !== "only-itself")
-        .map(({ kind, text }) => `${text}: ${kind}`),
+      ...this.#seeds.map(({ kind, text }) => `${text}: ${kind}`),
       ...this.#missing().map(({ address }) => `${address} from the snapshot: unanswered`),
     ];
     const moreCount = problems.length - WARNING_ADDRESS_LIMIT;

@@ -96,7 +96,8 @@ function batchedSeeds(texts: readonly string[], origins: SeedListInfo["origins"]
   });
 }
 
-function hasHostName(text: string): boolean {
+/** Whether a seed needs a lookup. */
+export function hasHostName(text: string): boolean {
   try {
     return isIP(parseJoinAddress(text, 0).host) === 0;
   } catch {
