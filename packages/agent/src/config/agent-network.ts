@@ -5,11 +5,11 @@
  */
 import { existsSync } from "node:fs";
 import { isIP } from "node:net";
-import { networkInterfaces } from "node:os";
 import { argumentKinds, checkArgument } from "@x/swim/core/internal";
-import { configuredAddresses, lookupHost } from "@x/swim/internal";
+import { lookupHost } from "@x/swim/internal";
 import { isLinkLocal, withoutZone } from "@x/swim/address/internal";
 import type { AgentConfig } from "./agent-config.ts";
+import { interfaceAddresses } from "./interface-addresses.ts";
 import { interfaceAdvice } from "./interface-advice.ts";
 import { parsePort, splitHostOptionalPort } from "../formats/host-port.ts";
 
@@ -56,8 +56,8 @@ export async function resolveNetwork(config: AgentConfig): Promise<AgentNetwork>
   for (const field of ["bind", "advertise", "interfaceName", "mdnsInterface"] as const) {
     checkArgument(`config.${field}`, config[field], argumentKinds.text);
   }
-  const own = config.interfaceName === "" ? [] : interfaceAddresses(config.interfaceName);
-  if (config.mdnsInterface !== "" && networkInterfaces()[config.mdnsInterface] === undefined) {
+  const own = config.interfaceName === "" ? [] : existingAddresses(config.interfaceName);
+  if (config.mdnsInterface !== "" && interfaceAddresses(config.mdnsInterface).length === 0) {
     throw new NetworkError(`Invalid mDNS network interface: ${NO_INTERFACE}`, {
       field: "mdnsInterface",
     });
@@ -106,15 +106,13 @@ function interfaceError(message: string): NetworkError {
   return new NetworkError(message, { field: "interfaceName" });
 }
 
-/** Lists an interface's addresses, even if its link is down. */
-function interfaceAddresses(name: string): readonly string[] {
-  const found =
-    networkInterfaces()[name] ??
-    configuredAddresses().filter(({ interfaceName }) => interfaceName === name);
+/** Lists an interface's addresses, and throws if there is no such interface. */
+function existingAddresses(name: string): readonly string[] {
+  const found = interfaceAddresses(name);
   if (found.length === 0 && !existsSync(`/sys/class/net/${name}/ifindex`)) {
     throw interfaceError(`Invalid network interface: ${NO_INTERFACE}`);
   }
-  return found.map(({ address }) => address);
+  return found;
 }
 
 function isWildcard(address: string): boolean {

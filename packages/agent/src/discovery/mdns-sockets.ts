@@ -2,8 +2,10 @@
  * Opens the mDNS sockets. Each IP family has one socket that listens on the well-known port, and
  * one that sends queries from an ephemeral port.
  */
+import { isIPv4, isIPv6 } from "node:net";
 import { networkInterfaces } from "node:os";
 import multicastDns, { type MulticastDNS } from "multicast-dns";
+import { interfaceAddresses } from "../config/interface-addresses.ts";
 import { createFilteredSocket } from "./mdns-packet-filter.ts";
 
 /** An IP version. Each version has its own mDNS sockets, because either may be unavailable. */
@@ -69,8 +71,7 @@ function familyOptions(family: IpFamily, interfaceName: string | undefined): mul
   }
   const plain = { type: "udp4", ip: multicastGroups.ipv4, bind: "0.0.0.0" } as const;
   if (interfaceName === undefined) return plain;
-  const addresses = networkInterfaces()[interfaceName] ?? [];
-  const address = addresses.find((candidate) => candidate.family === "IPv4")?.address;
+  const address = interfaceAddresses(interfaceName).find(isIPv4);
   if (address === undefined) throw new Error(`no IPv4 address on ${interfaceName}`);
   return { ...plain, interface: address };
 }
@@ -80,11 +81,8 @@ function familyOptions(family: IpFamily, interfaceName: string | undefined): mul
  * the first external interface with an IPv6 address.
  */
 function ipv6Interface(wanted: string | undefined): string | undefined {
-  return Object.entries(networkInterfaces()).find(
-    ([name, addresses]) =>
-      (wanted === undefined || name === wanted) &&
-      addresses?.some(
-        ({ family, internal }) => family === "IPv6" && (wanted !== undefined || !internal),
-      ),
+  if (wanted !== undefined) return interfaceAddresses(wanted).some(isIPv6) ? wanted : undefined;
+  return Object.entries(networkInterfaces()).find(([, addresses]) =>
+    addresses?.some(({ family, internal }) => family === "IPv6" && !internal),
   )?.[0];
 }
