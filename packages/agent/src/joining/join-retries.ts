@@ -5,7 +5,6 @@
 import { isDeepStrictEqual } from "node:util";
 import {
   type InitialJoinAttempts,
-  type SeedList,
   SeedPoller,
   type SeedListInfo,
   longDelay,
@@ -107,13 +106,9 @@ export class JoinRetries {
     const { join, log, member, onExhausted, ready } = this.#options;
     const { replayOnJoin, retryIntervalMs, retryJoin, retryJoinOnce } = this.#config;
     const attempts: InitialJoinAttempts = {
-      readList: (signal) =>
-        readJoinList(first, {
-          signal,
-          onSlow: (slow, found) => {
-            if (!signal.aborted) this.#joinMeanwhile(slow, found);
-          },
-        }),
+      readList: (signal, lookUp) => readJoinList(first, { signal, lookUp }),
+      onSlow: (slow) =>
+        log("INFO", `Still looking up members to join: ${redactUrls(slow.join(", "))}`),
       async join({ addresses, unresolved }, { listed, onOutcomes }) {
         const failures = unresolved.map(({ text, message }) => `${text}: ${message}`);
         if (addresses.length === 0) throw new Error(failures.join("; "));
@@ -136,7 +131,9 @@ export class JoinRetries {
       member,
       ready,
       attempts: first.length > 0 ? attempts : undefined,
-      readList: keepsPolling ? (signal) => readJoinList(retryJoin, { signal }) : undefined,
+      readList: keepsPolling
+        ? (signal, lookUp) => readJoinList(retryJoin, { signal, lookUp })
+        : undefined,
       outcomes: this.#outcomes,
       onOutcomes: (outcomes) => this.#recordOutcomes(outcomes),
       onRound: (outcomes) => this.#logRound(outcomes),
@@ -144,22 +141,6 @@ export class JoinRetries {
       wait: longDelay,
       random: Math.random,
     });
-  }
-
-  /**
-   * Called when some `retry_join` entries are slow to resolve. Joins the addresses that have
-   * already been resolved, without waiting for the rest. If this join succeeds, `noteJoined` is
-   * called and the retries end.
-   */
-  #joinMeanwhile(slow: readonly string[], { addresses, origins }: SeedList): void {
-    const { join, log } = this.#options;
-    log("INFO", `Still looking up members to join: ${redactUrls(slow.join(", "))}`);
-    if (addresses.length === 0) return;
-    const { replayOnJoin, retryJoinOnce } = this.#config;
-    const listed = { origins, isPolled: !retryJoinOnce };
-    const onOutcomes = (outcomes: Outcomes): void => this.#recordOutcomes(outcomes);
-    // Ignore errors: `join` logs them, and the current attempt will try these addresses again.
-    join(addresses, { ignoreOldEvents: !replayOnJoin, listed, onOutcomes }).catch(() => undefined);
   }
 
   /**

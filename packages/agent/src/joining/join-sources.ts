@@ -11,7 +11,13 @@
  */
 import { resolve } from "node:path";
 import { errnoText, refuseSpecialFile } from "@x/serf/node/internal";
-import { decodeText, type SeedList, lookupSrv, unresolvedOutcome } from "@x/swim/internal";
+import {
+  decodeText,
+  type LookUp,
+  type SeedList,
+  lookupSrv,
+  unresolvedOutcome,
+} from "@x/swim/internal";
 import { joinHostPort } from "@x/swim/address/internal";
 import { readInputFile } from "../formats/input-file.ts";
 import { commandOutput } from "./exec-source.ts";
@@ -24,10 +30,6 @@ export const ADDRESS_LIMIT = 100;
  * After this timeout, an `exec:` command is killed and the attempt continues without its addresses.
  */
 const COMMAND_TIMEOUT_MS = 30_000;
-/**
- * If some lookups are still running after this delay, `onSlow` receives the addresses found so far.
- */
-const SLOW_MS = 1_000;
 /** The maximum size of a seed file or of a command's output. */
 export const SOURCE_LIMIT_BYTES = 1_048_576;
 
@@ -47,8 +49,8 @@ export interface JoinSourceOptions {
   readonly signal?: AbortSignal;
   /** Returns numbers in [0, 1). Defaults to `Math.random`. */
   readonly random?: () => number;
-  /** Called once if lookups are slow, with the pending entries and the addresses found so far. */
-  readonly onSlow?: (entries: readonly string[], found: SeedList) => void;
+  /** Runs the lookup of each entry. By default, it is run directly. */
+  readonly lookUp?: LookUp;
 }
 
 /**
@@ -62,15 +64,7 @@ export async function readJoinList(
   entries: readonly string[],
   options: JoinSourceOptions = {},
 ): Promise<SeedList> {
-  const lists: (SeedList | undefined)[] = [];
-  const found = (): SeedList => mergeLists(lists.filter((list) => list !== undefined));
-  const slow = (): string[] => entries.filter((_, index) => lists[index] === undefined);
-  const timer = setTimeout(() => options.onSlow?.(slow(), found()), SLOW_MS);
-  await Promise.all(
-    entries.map(async (entry, index) => (lists[index] = await readEntry(entry, options))),
-  );
-  clearTimeout(timer);
-  return found();
+  return mergeLists(await Promise.all(entries.map((entry) => readEntry(entry, options))));
 }
 
 function mergeLists(lists: readonly SeedList[]): SeedList {
@@ -84,7 +78,8 @@ function mergeLists(lists: readonly SeedList[]): SeedList {
 
 async function readEntry(entry: string, options: JoinSourceOptions): Promise<SeedList> {
   try {
-    const words = await addressesOf(entry, options);
+    const start = (): Promise<readonly string[]> => addressesOf(entry, options);
+    const words = await (options.lookUp?.(entry, start) ?? start());
     if (words.length === 0) throw new Error("no addresses");
     // Drop overlong addresses, which would flood the log by appearing in the errors of every
     // attempt.

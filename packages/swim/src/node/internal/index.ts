@@ -27,6 +27,7 @@ export {
 export { joinSeeds } from "../joining/join-seeds.ts";
 export type { SeedListInfo } from "../joining/seed-groups.ts";
 export { addressOutcomes, unresolvedOutcome } from "../joining/address-outcome.ts";
+export type { LookUp } from "../joining/attempt-lookups.ts";
 export { otherSeeds } from "../joining/other-seeds.ts";
 export { ReadinessGate } from "../joining/readiness-gate.ts";
 export { configuredAddresses } from "../addresses/configured-addresses.ts";

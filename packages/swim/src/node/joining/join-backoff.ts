@@ -59,19 +59,26 @@ const MAX_BACKOFF_FACTOR = 8;
 export class JoinBackoff {
   readonly #timing: RetryTiming;
   #failureCount = 0;
+  #factor = 1;
   #endLongWait: (() => void) | undefined;
 
   constructor(timing: RetryTiming) {
     this.#timing = timing;
   }
 
+  /** The current delay between attempts. */
+  get delayMs(): number {
+    return this.#timing.intervalMs * this.#factor;
+  }
+
   /** Counts a failure, and returns the delay before the next attempt. */
   nextDelayMs(): number {
-    const { intervalMs, random } = this.#timing;
+    const { random } = this.#timing;
     this.#failureCount += 1;
     const exponent = this.#failureCount - ATTEMPTS_BEFORE_BACKOFF;
-    if (exponent <= 0) return intervalMs;
-    return intervalMs * Math.min(MAX_BACKOFF_FACTOR, 2 ** exponent) * (0.75 + random() * 0.5);
+    if (exponent > 0)
+      this.#factor = Math.min(MAX_BACKOFF_FACTOR, 2 ** exponent) * (0.75 + random() * 0.5);
+    return this.delayMs;
   }
 
   /** Sleeps for `ms`, or until the signal aborts. */
@@ -89,6 +96,7 @@ export class JoinBackoff {
   /** Returns to the fixed interval, and ends the current wait if it is longer than that. */
   reset(): void {
     this.#failureCount = 0;
+    this.#factor = 1;
     this.#endLongWait?.();
   }
 }

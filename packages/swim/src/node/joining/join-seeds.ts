@@ -2,6 +2,7 @@
 import type { JoinOutcome, JoinTarget } from "../../exchange/join.ts";
 import type { PendingCalls } from "../driver/pending-calls.ts";
 import type { JoinResolver } from "../lookup/join-resolver.ts";
+import type { LookUp } from "./attempt-lookups.ts";
 import { lookupController, type ResolvedSeeds, resolveSeeds } from "./resolve-seeds.ts";
 import { groupedTargets, type SeedListInfo } from "./seed-groups.ts";
 
@@ -30,6 +31,7 @@ export async function joinSeeds(
   { canJoin, contact, listed, pending, resolve, signal }: SeedJoin,
 ): Promise<ResolvedSeeds & { readonly outcome: JoinOutcome }> {
   const lookups = lookupController();
+  const lookUp: LookUp = listed?.lookUp ?? ((_, start) => start());
   let resolving!: Promise<ResolvedSeeds>;
   /** Lets the core finish an incomplete join with the targets that it already has. */
   let endEarly: (() => void) | undefined;
@@ -37,7 +39,9 @@ export async function joinSeeds(
     const outcome = await pending.add<JoinOutcome>(signal, (settled, fail) => {
       resolving = resolveSeeds(texts, {
         origins: listed?.origins,
-        resolve: async (text) => groupedTargets(await resolve(text, lookups.signal), listed),
+        grace: listed?.grace,
+        resolve: async (text) =>
+          groupedTargets(await lookUp(text, () => resolve(text, lookups.signal)), listed),
         onBatch(targets, hasMore) {
           if (signal?.aborted === true || lookups.signal.aborted) return;
           contact(targets, hasMore, settled);

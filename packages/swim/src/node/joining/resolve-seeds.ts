@@ -21,16 +21,20 @@ export interface SeedResolution {
   readonly resolve: (text: string) => Promise<readonly JoinTarget[]>;
   /** Maps a seed to the SRV name that it was resolved from. */
   readonly origins?: SeedListInfo["origins"];
+  readonly grace?: SeedListInfo["grace"];
   /**
    * Receives the targets as they become known: one batch for all IP addresses, and one for each
    * name. The hosts of an SRV name share a batch, so that a sample of them is random instead of
-   * favouring those that resolve first. Only the last batch can be empty.
+   * favouring those that resolve first. Hosts that take longer than `grace` follow in further
+   * batches. Only the last batch can be empty.
    */
   readonly onBatch?: (targets: readonly JoinTarget[], hasMore: boolean) => void;
 }
 
 interface Batch {
-  readonly seeds: Seed[];
+  /** The seeds whose targets have not been passed to `onBatch`. */
+  seeds: Seed[];
+  isGraceRunning?: boolean;
   pendingCount: number;
 }
 
@@ -45,10 +49,24 @@ interface Seed {
 /** Resolves every seed, collecting failed lookups instead of stopping at the first. */
 export async function resolveSeeds(
   texts: readonly string[],
-  { onBatch, origins, resolve }: SeedResolution,
+  { grace, onBatch, origins, resolve }: SeedResolution,
 ): Promise<ResolvedSeeds> {
   const seeds = batchedSeeds(texts, origins);
   let pendingCount = seeds.length;
+  const flush = (batch: Batch): void => {
+    const found = batch.seeds.flatMap(({ targets }) => targets);
+    batch.seeds = batch.seeds.filter(({ targets }) => targets.length === 0);
+    if (found.length > 0 || pendingCount === 0) onBatch?.(found, pendingCount > 0);
+  };
+  let fail: (error: unknown) => void;
+  const failed = new Promise<never>((_, reject) => (fail = reject));
+  const flushAfterGrace = async (batch: Batch): Promise<void> => {
+    if (grace === undefined || batch.isGraceRunning === true) return;
+    batch.isGraceRunning = true;
+    await grace();
+    batch.isGraceRunning = false;
+    if (batch.pendingCount > 0) flush(batch);
+  };
   const resolveSeed = async (seed: Seed): Promise<void> => {
     try {
       seed.targets = await resolve(seed.text);
@@ -58,17 +76,17 @@ export async function resolveSeeds(
     }
     pendingCount -= 1;
     seed.batch.pendingCount -= 1;
-    if (seed.batch.pendingCount > 0) return;
-    const found = seed.batch.seeds.flatMap(({ targets }) => targets);
-    if (found.length > 0 || pendingCount === 0) onBatch?.(found, pendingCount > 0);
+    if (seed.batch.pendingCount === 0) flush(seed.batch);
+    else if (seed.isName) flushAfterGrace(seed.batch).catch(fail);
   };
   const names = seeds.filter(({ isName }) => isName).values();
-  await Promise.all([
+  const resolved = Promise.all([
     ...seeds.filter(({ isName }) => !isName).map(resolveSeed),
     ...Array.from({ length: LOOKUP_LIMIT }, async () => {
       for (const seed of names) await resolveSeed(seed);
     }),
   ]);
+  await Promise.race([resolved, failed]);
   return {
     targets: seeds.flatMap(({ targets }) => targets),
     unresolved: seeds.flatMap(({ failure }) => failure ?? []),

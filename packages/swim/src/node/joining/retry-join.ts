@@ -9,6 +9,7 @@ import { argumentKinds, checkArgument, type ArgumentKind } from "../../core/argu
 import { systemClock } from "../runtime/clock.ts";
 import { joinResolver } from "../lookup/join-resolver.ts";
 import { type AddressOutcome, unresolvedOutcome } from "./address-outcome.ts";
+import type { LookUp } from "./attempt-lookups.ts";
 import type { ReadinessGate } from "./readiness-gate.ts";
 import {
   type InitialJoinAttempts,
@@ -129,8 +130,8 @@ export function startRetryJoin(
   const { clock, random } = transport.simulation ?? { clock: systemClock, random: Math.random };
   const { retryJoin: given } = options;
   const retryJoin = typeof given === "function" ? timedDiscovery(given, clock) : given;
-  const readList = (signal: AbortSignal): Promise<SeedList> =>
-    currentList({ ...options, retryJoin }, signal);
+  const readList = (signal: AbortSignal, lookUp: LookUp): Promise<SeedList> =>
+    currentList({ ...options, retryJoin }, signal, lookUp);
   return new SeedPoller({
     member: { ...member, resolve: joinResolver(transport, options.dnsConfigPath) },
     ready: options.wait.ready,
@@ -149,7 +150,11 @@ export function startRetryJoin(
   });
 }
 
-async function currentList(options: RetryJoinSetup, signal: AbortSignal): Promise<SeedList> {
+async function currentList(
+  options: RetryJoinSetup,
+  signal: AbortSignal,
+  lookUp: LookUp,
+): Promise<SeedList> {
   const { retryJoin = [] } = options;
   const unresolved: AddressOutcome[] = [];
   const failed =
@@ -160,12 +165,12 @@ async function currentList(options: RetryJoinSetup, signal: AbortSignal): Promis
     };
   const entries =
     typeof retryJoin === "function"
-      ? await callFinder(retryJoin, signal).catch(failed("retryJoin"))
+      ? await lookUp("retryJoin()", () => callFinder(retryJoin, signal)).catch(failed("retryJoin"))
       : [retryJoin].flat();
   const origins = new Map<string, string>();
   const found = entries.map(async (entry) => {
     if (!entry.startsWith("_")) return [entry];
-    const addresses = await lookupSrv(entry, options, signal).then(
+    const addresses = await lookUp(entry, () => lookupSrv(entry, options, signal)).then(
       (targets) => targets.map(({ name, port }) => endpointText({ address: name, port })),
       failed(entry),
     );

@@ -1,5 +1,6 @@
 /** Groups seeds by DNS name, so that a background join contacts only a sample of each group. */
 import type { JoinTarget } from "../../exchange/join.ts";
+import type { LookUp } from "./attempt-lookups.ts";
 
 /** Describes the seed list that a join's addresses came from. */
 export interface SeedListInfo {
@@ -10,6 +11,10 @@ export interface SeedListInfo {
    * seeds, so a Serf member does not schedule its own retries for them.
    */
   readonly isPolled: boolean;
+  /** Shares the join's lookups with the poller. Absent if the poller has resolved the addresses. */
+  readonly lookUp?: LookUp;
+  /** Resolves when an SRV name's resolved hosts should stop waiting for its other hosts. */
+  readonly grace?: () => Promise<unknown>;
 }
 
 /**

@@ -10,6 +10,9 @@
  * randomly chosen rounds, and contacts at most one address (`seed-tracker.ts`). Across the cluster,
  * about two members poll per round, so the load on the seeds does not grow with cluster size.
  *
+ * An attempt or round ends only when all its lookups have ended. While it waits for a slow lookup,
+ * the seeds that have resolved are retried on schedule (`attempt-lookups.ts`).
+ *
  * Deviation: HashiCorp Serf never uses the seed list again after it has joined.
  */
 import type { Endpoint } from "../../endpoint.ts";
@@ -19,13 +22,14 @@ import { SwimError } from "../../errors.ts";
 import { messageOf } from "../runtime/error-inspection.ts";
 import { addressKey } from "../../exchange/address-key.ts";
 import type { AddressOutcome } from "./address-outcome.ts";
+import { AttemptLookups, LOOKUP_GRACE_MS, type LookUp } from "./attempt-lookups.ts";
 import {
   type AttemptStep,
   type RetryTiming,
   JoinBackoff,
   joinWithBackoff,
 } from "./join-backoff.ts";
-import { lookupController, resolveSeeds } from "./resolve-seeds.ts";
+import { lookupController, type ResolvedSeeds, resolveSeeds } from "./resolve-seeds.ts";
 import type { SeedListInfo } from "./seed-groups.ts";
 import { SeedTracker } from "./seed-tracker.ts";
 
@@ -71,8 +75,8 @@ export interface SeedList {
   readonly origins?: ReadonlyMap<string, string>;
 }
 
-/** Fetches the current seed list. It must not reject. */
-type ReadSeedList = (signal: AbortSignal) => Promise<SeedList>;
+/** Fetches the current seed list, running anything that can be slow through `lookUp`. Never rejects. */
+type ReadSeedList = (signal: AbortSignal, lookUp: LookUp) => Promise<SeedList>;
 
 /**
  * Configures the initial join, which is retried until it succeeds. Periodic polling starts
@@ -90,6 +94,8 @@ export interface InitialJoinAttempts {
    */
   readonly maxAttempts: number;
   readonly onStep?: (step: AttemptStep) => void;
+  /** Called once per attempt with the seeds whose lookups are slow, if there are any. */
+  readonly onSlow?: (texts: readonly string[]) => void;
 }
 
 export interface SeedPollerOptions extends RetryTiming {
@@ -123,6 +129,25 @@ export interface SeedPollerOptions extends RetryTiming {
   readonly onRound?: (outcomes: Outcomes) => void;
 }
 
+/** One initial attempt or polling round. */
+interface Round {
+  /** `undefined` in a polling round. */
+  readonly attempts: InitialJoinAttempts | undefined;
+  readonly readList: ReadSeedList;
+  readonly seeds: SeedTracker;
+  /** The lookups that produce the seed list, such as those of SRV names. */
+  readonly sources: AttemptLookups;
+  /** The lookups of the seeds in that list. */
+  readonly hosts: AttemptLookups;
+  readonly signal: AbortSignal;
+  /** Stops the retries that run beside the round's slow lookups. */
+  readonly retrying: AbortController;
+  isSlow: boolean;
+}
+
+/** After this delay, the seeds that have resolved no longer wait for a round's other lookups. */
+const SLOW_LOOKUP_MS = 1_000;
+
 /** The average number of members in a cluster that poll the seeds in each round. */
 const POLLERS_PER_ROUND = 2;
 
@@ -134,6 +159,7 @@ export class SeedPoller {
   /** Cancels the initial join attempts. It is `undefined` once they have finished. */
   #attempting: AbortController | undefined;
   #outcomes: Outcomes;
+  #round: Round | undefined;
 
   constructor(options: SeedPollerOptions) {
     this.#options = options;
@@ -163,10 +189,11 @@ export class SeedPoller {
   stop(): void {
     this.#attempting?.abort();
     this.#running.abort();
+    this.#round?.retrying.abort();
   }
 
   async #run(): Promise<void> {
-    const { attempts, member, random, readList } = this.#options;
+    const { attempts, member, readList } = this.#options;
     const { signal } = this.#running;
     if (attempts !== undefined && !(await this.#makeAttempts(attempts))) return;
     if (readList === undefined) return;
@@ -175,15 +202,20 @@ export class SeedPoller {
       if (this.#hasPeers()) this.#backoff.reset();
       await this.#backoff.wait(this.#backoff.nextDelayMs(), signal);
       if (signal.aborted) return;
-      if (random() * member.liveCount() < POLLERS_PER_ROUND) await this.#poll(readList, seeds);
+      if (!this.#isChosenToPoll()) continue;
+      await this.#runRound({ attempts: undefined, readList, seeds, signal }, (round) =>
+        this.#poll(round),
+      );
     }
   }
 
   /** Runs the initial join attempts, and returns false if they ran out without finding a peer. */
   async #makeAttempts(attempts: InitialJoinAttempts): Promise<boolean> {
     const { signal } = (this.#attempting = lookupController());
-    const join = async (): Promise<number> => {
-      const list = await attempts.readList(signal);
+    const { member, wait } = this.#options;
+    const { readList } = attempts;
+    const attempt = async ({ hosts, retrying, sources }: Round): Promise<number> => {
+      const list = await readList(signal, sources.complete);
       // While the seed list was being fetched, another join may have succeeded or the poller may
       // have been stopped. Both abort the signal.
       signal.throwIfAborted();
@@ -192,41 +224,127 @@ export class SeedPoller {
       // `join` does not call `onOutcomes` for an empty list. Call it here, so that the lookup
       // failures in `list.unresolved` are still published.
       if (list.addresses.length === 0) onOutcomes([]);
-      const listed = { origins: list.origins, isPolled: this.#options.readList !== undefined };
+      const listed = {
+        origins: list.origins,
+        isPolled: this.#isPolled,
+        lookUp: hosts.complete,
+        grace: () => wait(LOOKUP_GRACE_MS, retrying.signal),
+      };
       return attempts.join(list, { signal, listed, onOutcomes });
     };
+    const join = (): Promise<number> =>
+      this.#runRound(
+        { attempts, readList, seeds: new SeedTracker(member.endpoint, []), signal },
+        attempt,
+      );
     const hasCompany = (): boolean => this.#hasPeers();
     const hasJoined = await joinWithBackoff(
       { ...this.#options, ...attempts, join, hasCompany, signal },
       this.#backoff,
     );
     this.#attempting = undefined;
+    this.#round?.retrying.abort();
     return hasJoined || signal.aborted;
   }
 
-  async #poll(readList: ReadSeedList, seeds: SeedTracker): Promise<void> {
-    const { member, onRound, random } = this.#options;
-    const { signal } = this.#running;
-    const list = await readList(signal);
-    const resolved = await resolveSeeds(list.addresses, {
-      // No caller could receive an error from a polling round, so any error is a failed lookup.
-      resolve: (text) =>
-        member.resolve(text, signal).catch((cause: unknown) => {
-          throw new SwimError("unresolved-address", messageOf(cause), { cause });
-        }),
-    });
+  async #runRound<Result>(
+    setup: Pick<Round, "attempts" | "readList" | "seeds" | "signal">,
+    run: (round: Round) => Promise<Result>,
+  ): Promise<Result> {
+    const { wait } = this.#options;
+    const [sources, hosts] = [new AttemptLookups(wait), new AttemptLookups(wait)];
+    const round = { ...setup, sources, hosts, retrying: lookupController(), isSlow: false };
+    this.#round?.retrying.abort();
+    this.#round = round;
+    void this.#retryIfSlow(round);
+    try {
+      return await run(round);
+    } finally {
+      // A slow round also postpones the next, so a member without peers keeps retrying until then.
+      if (!round.isSlow || this.#hasPeers()) round.retrying.abort();
+    }
+  }
+
+  /** Retries the resolved seeds of a slow round. The retries do not count towards `maxAttempts`. */
+  async #retryIfSlow(round: Round): Promise<void> {
+    const { attempts, hosts, retrying, seeds, sources } = round;
+    const sleep = async (ms: number): Promise<boolean> => {
+      await this.#options.wait(ms, retrying.signal);
+      return !isOver(round);
+    };
+    if (!(await sleep(SLOW_LOOKUP_MS))) return;
+    const slowSources = sources.markSlow();
+    const slow = [...slowSources, ...hosts.markSlow()];
+    if (slow.length === 0) return;
+    round.isSlow = true;
+    attempts?.onSlow?.(slow);
+    // An attempt that has its seed list is already contacting each seed as it resolves.
+    if (attempts === undefined || slowSources.length > 0) await this.#retry(round, attempts);
+    while (await sleep(this.#backoff.delayMs)) {
+      const hasPeers = this.#hasPeers();
+      seeds.nextRound();
+      if (hasPeers && !(this.#isPolled && this.#isChosenToPoll())) continue;
+      sources.expireFast();
+      hosts.expireFast();
+      await this.#retry(round, hasPeers ? undefined : attempts);
+    }
+  }
+
+  /** Contacts the resolved seeds, as an initial attempt does if `attempts` is given. */
+  async #retry(round: Round, attempts: InitialJoinAttempts | undefined): Promise<void> {
+    const { member, onRound } = this.#options;
+    const { seeds } = round;
+    const { list, targets, unresolved } = await this.#resolve(round, "unlessSlow");
+    if (isOver(round)) return;
+    const candidates = seeds.refreshCandidates(targets, member.endpoints(), true);
+    const chosen = attempts === undefined ? this.#choose(candidates, seeds) : candidates;
+    if (chosen.length === 0) return;
+    const contacted = await this.#contact(chosen, list, attempts);
+    for (const outcome of contacted) seeds.note(outcome);
+    if (attempts === undefined && !isOver(round)) onRound?.(contacted);
+    if (round === this.#round) this.#publishOutcomes([...unresolved, ...seeds.outcomes]);
+  }
+
+  async #poll(round: Round): Promise<void> {
+    const { member, onRound } = this.#options;
+    const { seeds, signal } = round;
+    const { list, targets, unresolved } = await this.#resolve(round, "complete");
+    round.retrying.abort();
     if (signal.aborted) return;
-    const unresolved = [...list.unresolved, ...resolved.unresolved];
-    const candidates = seeds.refreshCandidates(resolved.targets, member.endpoints());
-    const chosen = this.#hasPeers() ? seeds.choose(candidates, random) : candidates;
-    const contacted = await this.#contact(chosen, list);
+    const candidates = seeds.refreshCandidates(targets, member.endpoints());
+    const contacted = await this.#contact(this.#choose(candidates, seeds), list);
     if (signal.aborted) return;
     for (const outcome of contacted) seeds.note(outcome);
     onRound?.([...contacted, ...unresolved]);
     this.#publishOutcomes([...unresolved, ...seeds.outcomes]);
   }
 
-  async #contact(targets: readonly JoinTarget[], list: SeedList): Promise<Outcomes> {
+  async #resolve(
+    { hosts, readList, signal, sources }: Round,
+    mode: "complete" | "unlessSlow",
+  ): Promise<ResolvedSeeds & { readonly list: SeedList }> {
+    const { member } = this.#options;
+    const list = await readList(signal, sources[mode]);
+    // No caller could receive an error from here, so any error is a failed lookup.
+    const fail = (cause: unknown): never => {
+      throw new SwimError("unresolved-address", messageOf(cause), { cause });
+    };
+    const { targets, unresolved } = await resolveSeeds(list.addresses, {
+      resolve: (text) =>
+        hosts[mode](text, () => member.resolve(text, this.#running.signal)).catch(fail),
+    });
+    return { list, targets, unresolved: [...list.unresolved, ...unresolved] };
+  }
+
+  #choose(candidates: readonly JoinTarget[], seeds: SeedTracker): readonly JoinTarget[] {
+    return this.#hasPeers() ? seeds.choose(candidates, this.#options.random) : candidates;
+  }
+
+  async #contact(
+    targets: readonly JoinTarget[],
+    list: SeedList,
+    attempts?: InitialJoinAttempts,
+  ): Promise<Outcomes> {
     const textOf = new Map(targets.map(({ endpoint, text }) => [addressKey(endpoint), text]));
     const origins = new Map(
       targets.map(({ endpoint, name, text }) => [
@@ -243,12 +361,16 @@ export class SeedPoller {
     };
     const options = {
       signal: this.#running.signal,
-      listed: { origins, isPolled: true },
+      listed: { origins, isPolled: this.#isPolled },
       onOutcomes,
     };
+    const addresses = [...origins.keys()];
+    const joining =
+      attempts?.join({ addresses, unresolved: [] }, options) ??
+      this.#options.member.join(addresses, options);
     // Ignore a rejection, because `onOutcomes` has already received the failure of each address.
     // The join rejects without calling `onOutcomes` only when the member is leaving.
-    await this.#options.member.join([...origins.keys()], options).catch(() => undefined);
+    await joining.catch(() => undefined);
     return contacted;
   }
 
@@ -257,7 +379,19 @@ export class SeedPoller {
     if (!this.#running.signal.aborted) this.#options.onOutcomes(outcomes);
   }
 
+  get #isPolled(): boolean {
+    return this.#options.readList !== undefined;
+  }
+
+  #isChosenToPoll(): boolean {
+    return this.#options.random() * this.#options.member.liveCount() < POLLERS_PER_ROUND;
+  }
+
   #hasPeers(): boolean {
     return this.#options.member.liveCount() > 1;
   }
+}
+
+function isOver({ retrying, signal }: Round): boolean {
+  return retrying.signal.aborted || signal.aborted;
 }

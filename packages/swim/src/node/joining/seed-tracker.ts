@@ -28,6 +28,7 @@ export class SeedTracker {
   constructor(localEndpoint: Endpoint, outcomes: readonly AddressOutcome[]) {
     this.#localAddress = addressKey(localEndpoint);
     for (const outcome of outcomes) {
+      if (outcome.kind === "unresolved") continue;
       this.#seeds.set(outcome.address, { outcome, dueRound: 0, backoffRounds: 1 });
     }
   }
@@ -52,13 +53,17 @@ export class SeedTracker {
    *
    * If no seed is a live member, a restarted seed cannot find the cluster through the seed list.
    * The cluster must then contact the seeds that left.
+   *
+   * @param isPartial - whether slow lookups may add seeds, any of which may be a live member.
    */
   refreshCandidates(
     targets: readonly JoinTarget[],
     { live, left }: Readonly<Record<"live" | "left", readonly Endpoint[]>>,
+    isPartial: boolean = false,
   ): readonly JoinTarget[] {
     const liveKeys = new Set(live.map(addressKey));
-    const hasLiveSeed = targets.some(({ endpoint }) => liveKeys.has(addressKey(endpoint)));
+    const hasLiveSeed =
+      isPartial || targets.some(({ endpoint }) => liveKeys.has(addressKey(endpoint)));
     const retiredKeys = new Set(hasLiveSeed ? left.map(addressKey) : []);
     const seeds = new Map<string, SeedState>();
     const candidates: JoinTarget[] = [];
@@ -75,7 +80,7 @@ export class SeedTracker {
         candidates.push(target);
       }
     }
-    this.#seeds = seeds;
+    this.#seeds = isPartial ? new Map([...this.#seeds, ...seeds]) : seeds;
     return candidates;
   }
 
