@@ -6,7 +6,8 @@
  *
  * Healing does not require every failed member to return, because some may really be dead. It is
  * enough that the fraction still missing drops below `partitionShare`. Failed machines may also be
- * replaced under new names. Each new member therefore takes one reaped member off the missing list.
+ * replaced under new names. A member that first joined after a failure therefore takes the failed
+ * member off the missing list once that member is reaped, whichever happens first.
  */
 import type { Timer } from "@x/swim/core/internal";
 import type { Member } from "../member.ts";
@@ -27,9 +28,11 @@ export class PartitionDetector {
   readonly #context: SerfContext;
   readonly #onPartitioned: (name: string) => void;
   /** The members that failed at about the same time and have not recovered, by name. */
-  readonly #missing = new Map<string, Member>();
+  readonly #missing = new Map<string, { member: Member; failedMs: number }>();
   /** The missing members that have been reaped, oldest first. */
   readonly #reaped = new Set<string>();
+  /** The members that joined while others were missing and have replaced none, oldest first. */
+  readonly #newcomers = new Set<string>();
   #lastFailureMs = -Infinity;
   /** The members listed in the `partition-detected` report. Cleared when the partition heals. */
   #reported: readonly Member[] = [];
@@ -49,28 +52,54 @@ export class PartitionDetector {
    */
   noteMemberChange(kind: MemberEventKind, member: Member, nowMs: number): void {
     if (this.#context.options.partitionShare === 0 || kind === "member-update") return;
-    if (kind === "member-reap") {
-      // A reaped member has not recovered, so it still counts as missing.
-      if (this.#missing.has(member.name)) this.#reaped.add(member.name);
-      return;
-    }
     if (kind === "member-failed") {
       const isNew =
         nowMs - this.#lastFailureMs > CORRELATION_WINDOW_MS && this.#reported.length === 0;
       if (isNew) this.#clear();
-      this.#missing.set(member.name, member);
+      this.#missing.set(member.name, { member, failedMs: nowMs });
       this.#lastFailureMs = nowMs;
       if (this.#isPartition(this.#missing.size - 1)) this.#onPartitioned(member.name);
       else if (this.#isPartition())
         for (const name of this.#missing.keys()) this.#onPartitioned(name);
     } else {
-      const isNewcomer = kind === "member-join" && !this.#missing.has(member.name);
-      const [name = member.name] = isNewcomer ? this.#reaped : [];
-      this.#reaped.delete(name);
-      if (!this.#missing.delete(name)) return;
+      const { size } = this.#missing;
+      if (kind === "member-reap") this.#noteReaped(member.name);
+      else if (kind === "member-join") this.#noteJoined(member.name, nowMs);
+      else this.#missing.delete(member.name);
+      // Only a failure can begin a partition.
+      const isIdle = this.#reported.length === 0 && this.#timer === undefined;
+      if (isIdle || this.#missing.size === size) return;
     }
     if (this.#isPartition() !== this.#reported.length > 0) this.#waitForQuiet(nowMs);
     else this.#stopWaiting();
+  }
+
+  /** A reaped member has not recovered, so it counts as missing until it is replaced. */
+  #noteReaped(name: string): void {
+    this.#newcomers.delete(name);
+    if (!this.#missing.has(name)) return;
+    this.#reaped.add(name);
+    for (const newcomer of this.#newcomers) if (this.#replace(name, newcomer)) return;
+  }
+
+  #noteJoined(name: string, nowMs: number): void {
+    this.#reaped.delete(name);
+    const hasReturned = this.#missing.delete(name);
+    const isNew = !hasReturned && this.#context.registry.find(name)?.firstSeenMs === nowMs;
+    if (isNew && this.#missing.size > 0) this.#newcomers.add(name);
+    if (!this.#newcomers.has(name)) return;
+    for (const reaped of this.#reaped) if (this.#replace(reaped, name)) return;
+  }
+
+  /** Returns false, and changes nothing, unless the newcomer is alive and joined after the failure. */
+  #replace(reaped: string, newcomer: string): boolean {
+    const entry = this.#context.registry.find(newcomer);
+    const failedMs = this.#missing.get(reaped)?.failedMs ?? Infinity;
+    if (entry?.status !== "alive" || entry.firstSeenMs < failedMs) return false;
+    this.#newcomers.delete(newcomer);
+    this.#reaped.delete(reaped);
+    this.#missing.delete(reaped);
+    return true;
   }
 
   /** Whether this many failed members are enough to indicate a partition. */
@@ -86,6 +115,7 @@ export class PartitionDetector {
   #clear(): void {
     this.#missing.clear();
     this.#reaped.clear();
+    this.#newcomers.clear();
   }
 
   #waitForQuiet(nowMs: number): void {
@@ -105,7 +135,7 @@ export class PartitionDetector {
     this.#timer = undefined;
     const { registry } = this.#context;
     if (this.#reported.length === 0) {
-      this.#reported = [...this.#missing.values()];
+      this.#reported = Array.from(this.#missing.values(), ({ member }) => member);
       this.#reportedMs = nowMs;
       this.#context.report({
         kind: "partition-detected",

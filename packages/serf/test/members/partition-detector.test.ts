@@ -133,6 +133,31 @@ describe("PartitionDetector", () => {
     ]);
   });
 
+  it.each([
+    ["new members", ["n0", "n1", "n2", "n3"], [], ["healed  (0 missing)"]],
+    ["too few new members", ["n0"], [], []],
+    ["new members that left again", ["n0", "n1", "n2"], ["n0", "n1", "n2"], []],
+    ["restarted members", ["m5", "m6", "m7"], [], []],
+  ])("counts only real replacements if %s join before the reap", (_, joins, leaves, healed) => {
+    const member = parts();
+    fail(member, "m0", "m1", "m2", "m3");
+    member.advance(10_000);
+    for (const name of joins) {
+      if (name.startsWith("m")) member.departed(name, "left");
+      member.joined(name);
+    }
+    for (const name of leaves) member.departed(name, "left");
+    member.advance(60_000);
+    expect(partitionReports(member)).toHaveLength(1);
+
+    for (const entry of Array.from(member.context.registry.failed)) {
+      member.membership.erase(entry, member.nowMs, false);
+    }
+    member.advance(60_000);
+
+    expect(partitionReports(member).slice(1)).toEqual(healed);
+  });
+
   it("reports nothing if it is disabled", () => {
     const member = parts({ options: { partitionShare: 0 } });
 
