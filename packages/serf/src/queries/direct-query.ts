@@ -109,12 +109,13 @@ export class DirectQueries {
   }
 
   /**
-   * Returns whether to send a query directly. If any target is unknown, failed or left, the query
-   * is gossiped instead.
+   * Returns whether to send a query directly. The query is gossiped instead if a target is unknown,
+   * and so has no address, or if all targets have failed or left.
    */
   shouldSendDirectly(parameters: QueryParameters): boolean {
-    const isReachable = (name: string): boolean => isPresent(this.#context.registry.find(name));
-    return targetsFewMembers(parameters) && (parameters.filterNodes ?? []).every(isReachable);
+    if (!targetsFewMembers(parameters)) return false;
+    const targets = (parameters.filterNodes ?? []).map((name) => this.#context.registry.find(name));
+    return !targets.includes(undefined) && targets.some(isPresent);
   }
 
   /**
@@ -131,7 +132,12 @@ export class DirectQueries {
   ): void {
     const context = this.#context;
     const { options, registry, timers } = context;
-    for (const name of names) this.#transmit(name, encoded, { path: "any", nowMs });
+    for (const name of names) {
+      this.#transmit(name, encoded, { path: "any", nowMs });
+      // A failed target gets no retransmissions, but other members may still be able to reach it.
+      if (registry.find(name)?.status === "failed" && fitsDatagram(context, encoded))
+        this.#relay(name, query.message, nowMs);
+    }
     const stepMs = Math.min(
       options.swim.gossipIntervalMs || Infinity,
       (query.deadlineMs - nowMs) / 5,

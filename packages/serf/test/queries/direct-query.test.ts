@@ -24,6 +24,19 @@ describe("a query filtered to a few member names", () => {
     expect(parts.packet()).toMatchObject([{ kind: "query" }]);
   });
 
+  it("stays direct beside a failed target, which is also tried through a relay", () => {
+    const parts = new SerfParts().joined("bar").joined("gone").departed("gone");
+
+    parts.queries.ask("load", undefined, { filterNodes: ["bar", "gone"] }, {}, 0);
+
+    expect(parts.takeSent().map(({ to, message }) => `${message.kind} ${to}`)).toEqual([
+      "query bar",
+      "query gone",
+      "relay bar",
+    ]);
+    expect(parts.packet()).toEqual([]);
+  });
+
   it("ends early when its target fails", () => {
     const parts = new SerfParts().joined("bar");
     let isEnded = false;
