@@ -3,6 +3,7 @@
  * retransmit it to members whose response is missing.
  */
 import { TokenBucket } from "@x/swim/core/internal";
+import type { RegistryEntry } from "../members/member-registry.ts";
 import type { SerfContext } from "../serf-context.ts";
 import { encodeFilters } from "../wire/filter-codec.ts";
 import { isPresent } from "./direct-query.ts";
@@ -21,6 +22,13 @@ const CONFLICT_QUERY = "_serf_conflict";
  * This many steps take at most half a second.
  */
 const EXPECTED_WORK_LIMIT = 6_000_000;
+
+/** Whether a member is alive in SWIM, but flap damping lists it as absent. */
+export function isHeld({ swim }: SerfContext, { name, status }: RegistryEntry): boolean {
+  if (status !== "failed" && status !== "left") return false;
+  const state = swim.member(name)?.state;
+  return state === "alive" || state === "suspect";
+}
 
 /** Evaluates the filters of outgoing queries against the member registry. */
 export class ExpectedResponders {
@@ -63,7 +71,9 @@ export class ExpectedResponders {
         : filterNodes.map((name) => registry.find(name));
     const expected = new Set<string>();
     for (const entry of candidates) {
-      if (!isPresent(entry)) continue;
+      if (entry === undefined) continue;
+      const isAwaited = parameters.expectsHeld === true && isHeld(this.#context, entry);
+      if (!isAwaited && !isPresent(entry)) continue;
       if (queryName === CONFLICT_QUERY && entry.name === self) continue;
       const { name, member } = entry;
       if (this.#matcher.matches(filters, name, member.tags, undefined, charge)) expected.add(name);

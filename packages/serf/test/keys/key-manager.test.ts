@@ -68,6 +68,29 @@ class KeyHarness {
 }
 
 describe("KeyManager (Serf specification §12)", () => {
+  it.each([true, false])("awaits and retries a held member (it responds: %s)", (responds) => {
+    const harness = new KeyHarness();
+    const parts = harness.parts.joined("slow");
+    for (let time = 0; time < 2; time += 1) parts.departed("slow").advance(10_000).joined("slow");
+    expect(parts.status("slow")).toBe("failed");
+
+    harness.keys.list({}, parts.nowMs, harness.settled);
+    for (const name of ["self", "bar", "baz"]) harness.answer(name, keyResponse());
+    expect(
+      parts
+        .advance(2_000)
+        .takeSent()
+        .map(({ to }) => to),
+    ).toContain("slow");
+    if (responds) harness.answer("slow", keyResponse());
+    parts.advance(10_000);
+
+    const { error, messages } = harness.outcome();
+    expect([error, ...messages.keys()]).toEqual(
+      responds ? [undefined] : ["3/4 nodes reported success", "slow"],
+    );
+  });
+
   it("refuses to install a key in a full keyring", () => {
     const harness = new KeyHarness();
     for (let index = 1; index < 1_024; index += 1) {
