@@ -16,6 +16,7 @@ import type { SerfContext } from "../serf-context.ts";
 import { JITTER_THRESHOLD_MEMBERS } from "@x/swim/core/internal";
 import { QueryFlag } from "../wire/message.ts";
 import { encodeSerfMessage } from "../wire/message-codec.ts";
+import { isHeld } from "./expected-responders.ts";
 import { INTERNAL_QUERY_PREFIX } from "./query-parameters.ts";
 import { hasFullyResponded, type OutstandingQuery } from "./outstanding-query.ts";
 import { retransmissionTo } from "./retransmission.ts";
@@ -42,6 +43,7 @@ export function scheduleRetries(
   const { options, timers } = context;
   if (options.reaskMemberLimit === 0) return;
   const sampled: string[] = [];
+  const retryCounts = new Map<string, number>();
   const limit = options.reaskMemberLimit * Math.ceil(query.expected.size / MEMBERS_PER_LIMIT);
   for (const fraction of options.reaskAt) {
     const isLast = options.reaskAt.every((other) => other <= fraction);
@@ -52,7 +54,12 @@ export function scheduleRetries(
       const unresponsive = unresponsiveMembers(context, query);
       const targets = isPacketLoss ? unresponsive : sample(context, unresponsive);
       if (!isPacketLoss) sampled.push(...targets.map(({ name }) => name));
-      reask(context, query, { members: targets.slice(0, limit), isLast }, atMs);
+      const members =
+        targets.length > limit
+          ? prioritise(context, query, targets, retryCounts).slice(0, limit)
+          : targets;
+      for (const { name } of members) retryCounts.set(name, (retryCounts.get(name) ?? 0) + 1);
+      reask(context, query, { members, isLast }, atMs);
     });
     query.timers.push(timer);
   }
@@ -72,20 +79,35 @@ function mayBeUnhandled(query: OutstandingQuery): boolean {
   return expected.size > 2 * SAMPLE_COUNT && answered.size * 2 < expected.size;
 }
 
-/**
- * Returns the live members that have yet to respond, in the order in which to retry them. Members
- * that have acked come last: they received the query, and may simply have no handler for it.
- */
+/** Returns the live members that have yet to respond. */
 function unresponsiveMembers(
-  { name, registry }: SerfContext,
+  context: SerfContext,
   query: OutstandingQuery,
 ): readonly RegistryEntry[] {
-  const { acked, expected } = query;
-  return [...expected]
-    .filter((candidate) => candidate !== name && !hasFullyResponded(query, candidate))
-    .flatMap((candidate) => registry.find(candidate) ?? [])
-    .filter(({ status }) => status === "alive")
-    .toSorted((a, b) => Number(acked.has(a.name)) - Number(acked.has(b.name)));
+  return [...query.expected]
+    .filter((candidate) => candidate !== context.name && !hasFullyResponded(query, candidate))
+    .flatMap((candidate) => context.registry.find(candidate) ?? [])
+    .filter((entry) => entry.status === "alive" || isHeld(context, entry));
+}
+
+/**
+ * Orders members for a retry that cannot include them all. Members that have acked come last: they
+ * received the query, and may simply have no handler for it. Otherwise, those with the fewest
+ * retries come first, and ties are broken at random.
+ */
+function prioritise(
+  context: SerfContext,
+  { acked }: OutstandingQuery,
+  members: readonly RegistryEntry[],
+  retryCounts: ReadonlyMap<string, number>,
+): readonly RegistryEntry[] {
+  return members
+    .map((entry) => ({ entry, rank: (retryCounts.get(entry.name) ?? 0) + context.random() }))
+    .toSorted(
+      (a, b) =>
+        Number(acked.has(a.entry.name)) - Number(acked.has(b.entry.name)) || a.rank - b.rank,
+    )
+    .map(({ entry }) => entry);
 }
 
 function sample(

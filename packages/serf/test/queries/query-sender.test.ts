@@ -607,6 +607,17 @@ describe("Queries, expected responders", () => {
     expect(parts.advance(400).takeSent()).toHaveLength(20);
   });
 
+  it("retransmits to every member once before it repeats any", () => {
+    const options = { reaskMemberLimit: 2, reaskAt: [0.3, 0.6] };
+    const parts = withTwoPeers({ options }).joined("x").joined("y");
+    new SentQuery(parts, { timeoutMs: 1_000 });
+    parts.takeSent();
+
+    const sent = parts.advance(1_000).takeSent();
+
+    expect(sent.map(({ to }) => to).toSorted()).toEqual(["bar", "baz", "x", "y"]);
+  });
+
   it("retransmits to at most reaskMemberLimit members, and to none if it is 0", () => {
     const retransmissionCount = (reaskMemberLimit: number): number => {
       const parts = withTwoPeers({ options: { reaskMemberLimit } }).joined("x").joined("y");
