@@ -631,6 +631,20 @@ describe("LeaveCoordinator (Serf specification §5.4, §6.3)", () => {
     expect(parts.story().at(-1)).toBe("member-leave bar");
   });
 
+  it.each([false, true])(
+    "broadcasts only the refutation of its own force-leave (prune: %s)",
+    (prune) => {
+      const parts = new SerfParts().joined("bar");
+      const departure = new LeaveCoordinator(parts.context, parts.membership, parts.userEvents);
+      const outcomes: boolean[] = [];
+
+      departure.forceLeave("self", { prune }, 0, ({ timedOut }) => outcomes.push(timedOut));
+
+      expect(parts.packet()).toMatchObject([{ kind: "join", node: "self" }]);
+      expect(outcomes).toEqual([false]);
+    },
+  );
+
   it("makes a prune newer than the leave time that HashiCorp Serf derives from a push/pull", () => {
     const parts = new SerfParts().joined("bar").joined("baz").departed("bar");
     const departure = new LeaveCoordinator(parts.context, parts.membership, parts.userEvents);

@@ -92,6 +92,9 @@ export class LeaveCoordinator {
     }
     checkArgument("member name", node, argumentKinds.text);
     const message = this.#membership.issueLeave(node, options.prune, nowMs);
+    // A live member has just refuted this intent, and broadcasting it would replace the refutation.
+    if (node === this.#context.name && this.#context.state === "alive")
+      return settled({ timedOut: false });
     const { prune } = options;
     this.#announce({ node, prune }, message, nowMs, (timedOut) => settled({ timedOut }));
   }
