@@ -191,7 +191,7 @@ export class FlapDamping {
   #countSuspicion(history: FlapHistory, nowMs: number): void {
     if (history.suspicionCount === 0) this.#suspectedCount += 1;
     history.suspicionCount += 1;
-    if (this.#isWithinShareLimit(this.#suspectedCount)) return;
+    if (this.#isWithinShareLimit(this.#suspectedCount, (each) => each.suspicionCount > 0)) return;
     for (const each of this.#histories.values()) each.suspicionCount = 0;
     this.#suspectedCount = 0;
     this.#ignoresSuspicionsUntilMs = nowMs + this.#context.options.flapWindowMs;
@@ -289,8 +289,20 @@ export class FlapDamping {
     this.#flappingCount += 1;
   }
 
-  #isWithinShareLimit(count: number = this.#flappingCount): boolean {
-    const otherCount = this.#context.registry.size - 1;
+  /**
+   * Whether `count` members, those that match `isCounted`, are a small enough share of the peers.
+   * Any other member that has failed or left is only a tombstone, and is not a peer.
+   */
+  #isWithinShareLimit(
+    count: number = this.#flappingCount,
+    isCounted: (history: FlapHistory) => boolean = (each) => each.isFlapping,
+  ): boolean {
+    const { peerCount, registry } = this.#context;
+    if (count <= peerCount * MAX_HELD_SHARE) return true;
+    let otherCount = peerCount;
+    for (const [name, history] of this.#histories) {
+      if (isCounted(history) && registry.find(name)?.status === "failed") otherCount += 1;
+    }
     return count <= Math.floor(otherCount * MAX_HELD_SHARE);
   }
 

@@ -49,6 +49,13 @@ describe("a flapping member", () => {
     expect(parts.status("bar")).toBe("alive");
   });
 
+  it.each(["left", "dead"] as const)("is not held if all other peers are %s", (state) => {
+    const parts = crowd({ partitionShare: 0 });
+    for (const name of CROWD) parts.departed(name, state);
+
+    expect(flap(parts, "bar", 3).status("bar")).toBe("alive");
+  });
+
   it("stays failed after its second return, until it has been stable for 30 s", () => {
     const parts = flap(crowd(), "bar", 2);
     const eventsBefore = parts.story();
