@@ -372,7 +372,7 @@ export function resolveSerfOptions(input: SerfOptionsInput): ResolvedSerfOptions
   const given = Object.fromEntries(
     Object.entries(input).filter(([, value]) => value !== undefined),
   ) as unknown as SerfOptionsInput;
-  const { tags: givenTags = {}, swim, ...rest } = given;
+  const { tags: givenTags = {}, swim, memberCoalesce, userCoalesce, ...rest } = given;
   const tags = normaliseTags("tags", givenTags);
   const settings = { ...DEFAULTS, ...rest };
   checkBounds(settings);
@@ -401,11 +401,17 @@ export function resolveSerfOptions(input: SerfOptionsInput): ResolvedSerfOptions
     : settings.leavePropagateDelayMs;
   const resolved: ResolvedSerfOptions = {
     ...settings,
+    ...(isCoalescing(memberCoalesce) && { memberCoalesce }),
+    ...(isCoalescing(userCoalesce) && { userCoalesce }),
     leavePropagateDelayMs: rest.leavePropagateDelayMs ?? lingerMs,
     tags: Object.freeze(tags),
     swim: swimOptions,
   };
   return Object.freeze(resolved);
+}
+
+function isCoalescing(periods: CoalescePeriods | undefined): periods is CoalescePeriods {
+  return periods !== undefined && periods.coalescePeriodMs !== 0 && periods.quiescentPeriodMs !== 0;
 }
 
 /**
