@@ -7,7 +7,7 @@ import { existsSync } from "node:fs";
 import { isIP } from "node:net";
 import { argumentKinds, checkArgument } from "@x/swim/core/internal";
 import { lookupHost } from "@x/swim/internal";
-import { isLinkLocal, withoutZone } from "@x/swim/address/internal";
+import { isLinkLocal, withoutZone, withZone } from "@x/swim/address/internal";
 import type { AgentConfig } from "./agent-config.ts";
 import { interfaceAddresses } from "./interface-addresses.ts";
 import { interfaceAdvice } from "./interface-advice.ts";
@@ -65,7 +65,7 @@ export async function resolveNetwork(config: AgentConfig): Promise<AgentNetwork>
   const bind = await resolve("bind", config.bind);
   const advertise =
     config.advertise === "" ? {} : { advertise: await resolveAdvertised(config.advertise) };
-  if (config.interfaceName === "") return { bind, ...advertise };
+  if (config.interfaceName === "") return { bind: requireZone(bind), ...advertise };
   return { ...bindToInterface(config.interfaceName, own, bind), ...advertise };
 }
 
@@ -85,6 +85,20 @@ async function resolve(field: "bind" | "advertise", text: string): Promise<Resol
       },
     );
   }
+}
+
+/** Adds the zone that a link-local IPv6 address needs for binding. Windows needs none. */
+function zoned(address: string, interfaceName: string): string {
+  return process.platform === "win32" ? address : withZone(address, interfaceName);
+}
+
+function requireZone(bind: ResolvedAddress): ResolvedAddress {
+  const example = zoned(bind.address, "eth0");
+  if (example === bind.address) return bind;
+  throw new NetworkError(
+    `Invalid bind address: the link-local address ${bind.address} needs a zone: add its network interface, as in [${example}]:${bind.port}, or specify -iface=NAME`,
+    { field: "bind" },
+  );
 }
 
 async function resolveAdvertised(text: string): Promise<ResolvedAddress> {
@@ -134,7 +148,10 @@ function bindToInterface(
     if (!addresses.includes(withoutZone(bind.address))) {
       throw interfaceError(`Interface '${name}' has no '${bind.address}' address`);
     }
-    return { bind, notice: `Using interface '${name}' address '${bind.address}'` };
+    return {
+      bind: { ...bind, address: zoned(bind.address, name) },
+      notice: `Using interface '${name}' address '${bind.address}'`,
+    };
   }
   const address = addresses.find((candidate) => !isLinkLocal(candidate));
   if (address === undefined) {

@@ -26,6 +26,14 @@ describe("resolveNetwork (agent specification §1, §2)", () => {
     expect(await resolve({ bind })).toEqual({ bind: { address, port } });
   });
 
+  it.runIf(process.platform !== "win32")(
+    "asks for the zone of a link-local bind address",
+    async () => {
+      await expect(resolve({ bind: "[fe80::1]:1" })).rejects.toThrow("as in [fe80::1%eth0]:1");
+      await expect(resolve({ bind: "169.254.0.1", advertise: "[fe80::1]" })).resolves.toBeDefined();
+    },
+  );
+
   it("resolves a host name, and accepts an advertise address", async () => {
     const network = await resolve({ bind: "localhost:1", advertise: "[fd00::1]:2" });
 
