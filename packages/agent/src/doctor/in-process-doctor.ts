@@ -67,11 +67,13 @@ function doctorTargetOf(agent: ExaminedAgent, metrics: Metrics): DoctorTarget {
   const earlier = readMarkedLog(backend);
   const acceptedCount = (): number =>
     metrics.snapshot().counters.find(({ name }) => name === ACCEPTED_METRIC)?.sum ?? 0;
+  const probe = createProber(serf);
   const isLinux = process.platform === "linux";
   return {
     isHere: true,
     process: { isLinux, pid: process.pid, userId: process.geteuid?.() ?? 0, config },
     ask,
+    probe,
     members: () => Promise.resolve(serf.members.map((each) => ({ ...each, ...each.endpoint }))),
     stats: () => Promise.resolve(backend.stats()),
     async followServices({ waitMs }) {
@@ -93,7 +95,7 @@ function doctorTargetOf(agent: ExaminedAgent, metrics: Metrics): DoctorTarget {
     testPaths: (input) =>
       probePaths(
         {
-          probe: createProber(serf),
+          probe,
           ask,
           packetSizeBytes: config.packetSizeBytes,
           probeTimeoutMs: detectionTiming(config).probeTimeoutMs,

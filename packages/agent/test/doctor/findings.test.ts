@@ -638,3 +638,27 @@ describe("log diagnosis", () => {
     ]);
   });
 });
+
+describe("a seed that advertises another address than the one that was joined", () => {
+  const address = "10.9.0.2:7946";
+  const joinAttempts: JoinAttempt[] = [{ text: "seed", address, kind: "joined", message: "" }];
+  const joined = { joinAttempts, answeringAddresses: new Set([address]) };
+  const silent = { tcp: "unanswered", udp: "lost" } as const;
+
+  it.each([
+    ["has responded there", onlyB({ ...silent, seedAddress: address })],
+    ["works with others", onlyB({ ...silent, seedAddress: address, worksWithOthers: true })],
+    ["is the only peer", [path(b, silent)]],
+  ])("is told to advertise it if it is unreachable and %s", (_, paths) => {
+    expect(find({ ...joined, paths })).toMatchObject([
+      { member: "b", fix: expect.stringContaining(`-advertise=${address}`) as string },
+    ]);
+  });
+
+  it("is not confused with another member that is down", () => {
+    const paths = onlyB(silent);
+
+    expect(find({ ...joined, paths })).toEqual(find({ paths }));
+    expect(find({ ...joined, paths: [path(b)] })).toEqual([]);
+  });
+});

@@ -8,7 +8,7 @@
  *
  * Source: Serf specification §3.5 (no broadcast), §10.4 (relays).
  */
-import type { Recipient } from "@x/swim";
+import type { Endpoint, Recipient } from "@x/swim";
 import { encodeName } from "@x/swim/wire/internal";
 import type { SerfContext } from "../serf-context.ts";
 import {
@@ -37,6 +37,8 @@ export interface PathProbe {
    * names are skipped.
    */
   readonly names: readonly string[];
+  /** @internal Probes this address instead of the members' own, to find out which of them has it. */
+  readonly endpoint?: Endpoint;
   /**
    * The datagram size to test in bytes, including label and encryption overhead. If omitted, the
    * probe is not padded.
@@ -60,7 +62,7 @@ const COMPOUND_BYTES = 4;
  */
 export function sendProbe(
   context: SerfContext,
-  { path, names, packetBytes }: PathProbe,
+  { path, names, packetBytes, endpoint: override }: PathProbe,
   query: QueryMessage,
   onResponse: (response: QueryResponseMessage) => void,
   nowMs: number,
@@ -78,7 +80,8 @@ export function sendProbe(
   const { addressBytes: address, endpoint } = swim.localMember;
   const returnAddress = { address, port: endpoint.port, zone: "", node: context.name };
   for (const name of names) {
-    const targetEndpoint = registry.find(name)?.swimMember?.endpoint ?? missing.endpointOf(name);
+    const targetEndpoint =
+      override ?? registry.find(name)?.swimMember?.endpoint ?? missing.endpointOf(name);
     if (targetEndpoint === undefined) continue;
     const recipient: Recipient = { name, endpoint: targetEndpoint };
     if (path === "outward") swim.sendBestEffort(recipient, padded(query), nowMs);

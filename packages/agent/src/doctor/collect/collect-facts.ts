@@ -12,6 +12,8 @@ import { fetchInstanceDetails } from "../../services/instance-details-query.ts";
 import {
   type Examination,
   isLiving,
+  isUnreachable,
+  unadvertisedSeeds,
   type LocalNetwork,
   type Path,
   type PathTests,
@@ -89,12 +91,13 @@ async function examineOnce(
   const hasBrokenPath =
     tests.acceptsTcp === false ||
     paths.some(({ udp, tcp }) => udp !== "works" || tcp !== "answers");
-  const [contacted, restarted, services, own, chains] = await Promise.all([
+  const [contacted, restarted, services, own, chains, seedAddresses] = await Promise.all([
     testConnections(nonMembers),
     findRestarted(paths),
     examineServices(doctorTarget),
     doctorTarget.isHere ? testConnection(self) : undefined,
     doctorTarget.isHere && hasBrokenPath ? readFirewallChains() : [],
+    identifySeeds(doctorTarget, unadvertisedSeeds(joinAttempts, afterTests), paths),
   ]);
   // List the members again, because a member may have refuted its failure during the steps above.
   const members = await doctorTarget.members();
@@ -108,7 +111,9 @@ async function examineOnce(
     nowMs: Date.now(),
     self,
     members,
-    paths: paths.filter((path) => !changed.includes(path)),
+    paths: paths
+      .filter((path) => !changed.includes(path))
+      .map((path) => ({ ...path, seedAddress: seedAddresses.get(path.member.name) })),
     isEncrypted,
     unsavedKeyHolders,
     lamportTime: Math.max(...CLOCKS.map((clock) => Number(counts?.[clock] ?? 0))),
@@ -211,6 +216,24 @@ async function findRestarted(paths: readonly Path[]): Promise<ReadonlySet<string
   return new Set(again.filter(hasChanged).map(({ name }) => name));
 }
 
+/** Probes seed addresses, and returns those at which an unreachable member responds, by name. */
+async function identifySeeds(
+  { probe }: DoctorTarget,
+  seeds: readonly string[],
+  paths: readonly Path[],
+): Promise<ReadonlyMap<string, string>> {
+  const names = paths.filter(isUnreachable).map(({ member }) => member.name);
+  if (probe === undefined || names.length === 0) return new Map();
+  const found = seeds
+    .slice(0, NON_MEMBER_LIMIT)
+    .flatMap(endpointOf)
+    .map(async (endpoint) => {
+      const acks = await probe(names, { path: "outward", endpoint, timeoutsMs: [500, 700] });
+      return Array.from(acks.keys(), (name) => [name, at(endpoint)] as const);
+    });
+  return new Map((await Promise.all(found)).flat());
+}
+
 async function findUnsavedKeys(
   doctorTarget: DoctorTarget,
   members: readonly ObservedMember[],
@@ -250,7 +273,7 @@ function endpointOf(text: string): readonly ConnectionTestTarget[] {
  * - The address of the other agent in a name conflict.
  * - IP addresses that keep connecting to this agent, combined with the ports of unresponsive
  *   members. One of those members may be advertising a wrong address.
- * - Seeds that could not be joined.
+ * - Seeds that could not be joined and, if a member is unresponsive, those that could.
  */
 function nonMemberAddresses(
   members: readonly ObservedMember[],
@@ -266,6 +289,7 @@ function nonMemberAddresses(
     ...joinAttempts.flatMap(({ kind, address }) =>
       kind === "refused" || kind === "unanswered" ? endpointOf(address) : [],
     ),
+    ...(silent.length > 0 ? unadvertisedSeeds(joinAttempts, members).flatMap(endpointOf) : []),
   ]
     .filter((target) => !known.has(at(target)))
     .slice(0, NON_MEMBER_LIMIT);

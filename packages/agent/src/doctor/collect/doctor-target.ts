@@ -3,6 +3,7 @@ import type { FollowedServices } from "@x/serf/services/node";
 import type { Readiness } from "../../readiness.ts";
 import type { TcpOutcome, PathTests, ObservedMember } from "../facts/examination.ts";
 import type { Acks, Ask } from "./reachability-query.ts";
+import type { Prober } from "./prober.ts";
 import type { AgentProcess } from "./host-resources.ts";
 
 /** The input to the connectivity tests. */
@@ -30,6 +31,8 @@ export interface DoctorTarget {
   /** The agent's operating system process. Undefined if it was not found on this machine. */
   readonly process: AgentProcess | undefined;
   readonly ask: Ask;
+  /** Absent if the doctor runs outside the agent's process. */
+  readonly probe?: Prober;
   members(): Promise<readonly ObservedMember[]>;
   stats(): Promise<Readonly<Record<string, Readonly<Record<string, string>>>>>;
   /** Returns the catalogue, after waiting up to `waitMs` for service documents. */

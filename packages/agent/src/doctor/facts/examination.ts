@@ -7,6 +7,7 @@ import type { Readiness } from "../../readiness.ts";
 import type { RpcMember } from "../../rpc/client/client-records.ts";
 import type { StateFileErrors } from "../../services/state-file-errors.ts";
 import type { LogLine } from "./log-parser.ts";
+import { at } from "./quoting.ts";
 
 /**
  * A member as the doctor sees it. Members known only from the snapshot have the status `missing`.
@@ -50,7 +51,12 @@ export interface UdpPath {
 }
 
 /** The results of testing the network path between the agent and one member, over UDP and TCP. */
-export type Path = UdpPath & { readonly member: ObservedMember; readonly tcp: TcpOutcome };
+export type Path = UdpPath & {
+  readonly member: ObservedMember;
+  readonly tcp: TcpOutcome;
+  /** The seed address, as `ip:port`, at which an otherwise unreachable member has responded. */
+  readonly seedAddress?: string | undefined;
+};
 
 /** The members whose round-trip time exceeds the agent's probe timeout. */
 export interface LateAcks {
@@ -188,5 +194,22 @@ export function isStillAlive({ members }: Pick<Examination, "members">, { member
   return (
     member.status === "alive" &&
     members.some(({ name, status }) => name === member.name && status === "alive")
+  );
+}
+
+/** Whether a member that is alive or has failed accepts nothing at its advertised address. */
+export function isUnreachable({ member, tcp, udp }: Path): boolean {
+  const isListed = member.status === "alive" || member.status === "failed";
+  return isListed && udp !== "works" && (tcp === "unanswered" || tcp === "refused");
+}
+
+/** Returns the seed addresses that the agent has joined, but that no member advertises. */
+export function unadvertisedSeeds(
+  joinAttempts: readonly JoinAttempt[],
+  members: readonly ObservedMember[],
+): readonly string[] {
+  const advertised = new Set(members.map(at));
+  return joinAttempts.flatMap(({ address, kind }) =>
+    kind === "joined" && !advertised.has(address) ? address : [],
   );
 }

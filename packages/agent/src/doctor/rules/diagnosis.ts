@@ -25,6 +25,7 @@ import {
 } from "./local-agent-findings.ts";
 import { probeTimeoutFindings } from "./probe-timeout-finding.ts";
 import { type AgentCommand, agentCommand } from "./remedies.ts";
+import { seedAddressFinding } from "./seed-address-finding.ts";
 import { documentNotes, serviceFindings } from "./service-findings.ts";
 import { stateFileFindings } from "./state-file-findings.ts";
 import { symptomsOf } from "./path-symptoms.ts";
@@ -97,14 +98,17 @@ function connectivityFindings(examination: Examination, serf: AgentCommand): rea
   return [...joinFindings(examination, serf), ...pathFindings(examination, serf)];
 }
 
-function pathFindings(examination: Examination, serf: AgentCommand): readonly Finding[] {
+function pathFindings(all: Examination, serf: AgentCommand): readonly Finding[] {
+  const seeds = all.paths.map((path) => seedAddressFinding(all, path));
+  const examination = { ...all, paths: all.paths.filter((_, index) => seeds[index] === undefined) };
   return [
+    ...seeds.filter((finding) => finding !== undefined),
     ...localNetworkFindings(examination),
     ...symptomsOf(examination).flatMap(([symptom, paths]) => [
       ...memberFindings(examination, symptom, paths, serf),
       ...networkFindings(examination, symptom, paths),
     ]),
     ...probeTimeoutFindings(examination, serf),
-    ...logFindings(examination),
+    ...logFindings(all),
   ];
 }
