@@ -5,11 +5,11 @@
  */
 import { existsSync } from "node:fs";
 import { isIP } from "node:net";
-import { networkInterfaces } from "node:os";
 import { argumentKinds, checkArgument } from "@x/swim/core/internal";
-import { configuredAddresses, lookupHost } from "@x/swim/internal";
-import { isLinkLocal, withoutZone } from "@x/swim/address/internal";
+import { lookupHost } from "@x/swim/internal";
+import { isLinkLocal, withoutZone, withZone } from "@x/swim/address/internal";
 import type { AgentConfig } from "./agent-config.ts";
+import { interfaceAddresses } from "./interface-addresses.ts";
 import { interfaceAdvice } from "./interface-advice.ts";
 import { parsePort, splitHostOptionalPort } from "../formats/host-port.ts";
 
@@ -56,8 +56,8 @@ export async function resolveNetwork(config: AgentConfig): Promise<AgentNetwork>
   for (const field of ["bind", "advertise", "interfaceName", "mdnsInterface"] as const) {
     checkArgument(`config.${field}`, config[field], argumentKinds.text);
   }
-  const own = config.interfaceName === "" ? [] : interfaceAddresses(config.interfaceName);
-  if (config.mdnsInterface !== "" && networkInterfaces()[config.mdnsInterface] === undefined) {
+  const own = config.interfaceName === "" ? [] : existingAddresses(config.interfaceName);
+  if (config.mdnsInterface !== "" && interfaceAddresses(config.mdnsInterface).length === 0) {
     throw new NetworkError(`Invalid mDNS network interface: ${NO_INTERFACE}`, {
       field: "mdnsInterface",
     });
@@ -65,7 +65,7 @@ export async function resolveNetwork(config: AgentConfig): Promise<AgentNetwork>
   const bind = await resolve("bind", config.bind);
   const advertise =
     config.advertise === "" ? {} : { advertise: await resolveAdvertised(config.advertise) };
-  if (config.interfaceName === "") return { bind, ...advertise };
+  if (config.interfaceName === "") return { bind: requireZone(bind), ...advertise };
   return { ...bindToInterface(config.interfaceName, own, bind), ...advertise };
 }
 
@@ -87,6 +87,20 @@ async function resolve(field: "bind" | "advertise", text: string): Promise<Resol
   }
 }
 
+/** Adds the zone that a link-local IPv6 address needs for binding. Windows needs none. */
+function zoned(address: string, interfaceName: string): string {
+  return process.platform === "win32" ? address : withZone(address, interfaceName);
+}
+
+function requireZone(bind: ResolvedAddress): ResolvedAddress {
+  const example = zoned(bind.address, "eth0");
+  if (example === bind.address) return bind;
+  throw new NetworkError(
+    `Invalid bind address: the link-local address ${bind.address} needs a zone: add its network interface, as in [${example}]:${bind.port}, or specify -iface=NAME`,
+    { field: "bind" },
+  );
+}
+
 async function resolveAdvertised(text: string): Promise<ResolvedAddress> {
   const found = await resolve("advertise", text);
   if (!isWildcard(found.address) && found.port !== 0) return found;
@@ -106,15 +120,13 @@ function interfaceError(message: string): NetworkError {
   return new NetworkError(message, { field: "interfaceName" });
 }
 
-/** Lists an interface's addresses, even if its link is down. */
-function interfaceAddresses(name: string): readonly string[] {
-  const found =
-    networkInterfaces()[name] ??
-    configuredAddresses().filter(({ interfaceName }) => interfaceName === name);
+/** Lists an interface's addresses, and throws if there is no such interface. */
+function existingAddresses(name: string): readonly string[] {
+  const found = interfaceAddresses(name);
   if (found.length === 0 && !existsSync(`/sys/class/net/${name}/ifindex`)) {
     throw interfaceError(`Invalid network interface: ${NO_INTERFACE}`);
   }
-  return found.map(({ address }) => address);
+  return found;
 }
 
 function isWildcard(address: string): boolean {
@@ -136,7 +148,10 @@ function bindToInterface(
     if (!addresses.includes(withoutZone(bind.address))) {
       throw interfaceError(`Interface '${name}' has no '${bind.address}' address`);
     }
-    return { bind, notice: `Using interface '${name}' address '${bind.address}'` };
+    return {
+      bind: { ...bind, address: zoned(bind.address, name) },
+      notice: `Using interface '${name}' address '${bind.address}'`,
+    };
   }
   const address = addresses.find((candidate) => !isLinkLocal(candidate));
   if (address === undefined) {
