@@ -250,7 +250,9 @@ export class UserEvents {
     const beforeJoinCount = firstSync.isAwaited ? this.localSession.unconfirmedCount : 0;
     // A leave has already reported the events that were queued before it.
     const ungossipedCount =
-      swim.localMember.state === "left" ? this.#sentAfterLeaveCount : queues.unsentLocalEventCount;
+      swim.localMember.state === "left"
+        ? Math.min(this.#sentAfterLeaveCount, queues.unsentLocalEventCount)
+        : queues.unsentLocalEventCount;
     const unsentCount =
       this.largeEventSender.dropQueued() +
       this.rateLimiter.dropBacklog() +

@@ -128,9 +128,13 @@ describe("a member with a snapshot", () => {
   );
 });
 
-it("close() reports events submitted after leave() as unsent", async () => {
+it("close() sends the events submitted after leave(), and does not report them", async () => {
   await using network = createTestNetwork({ latencyMs: 1 });
-  await network.start({ name: "seed" });
+  const received: string[] = [];
+  await network.start({
+    name: "seed",
+    onEvent: (event) => void (event.kind === "user" && received.push(event.name)),
+  });
   const serf = await network.start({ name: "job", join: "seed" });
   const unsentReports: number[] = [];
   serf.userEvent("in time");
@@ -138,8 +142,9 @@ it("close() reports events submitted after leave() as unsent", async () => {
 
   for (const name of "ab") serf.userEvent(name);
   await serf.close({ onUnsent: (count) => unsentReports.push(count) });
+  await network.advance(100);
 
-  expect(unsentReports).toEqual([2]);
+  expect([received, unsentReports]).toEqual([["in time", "a", "b"], []]);
 });
 
 describe("close() reports events that are still waiting for the first join", () => {
