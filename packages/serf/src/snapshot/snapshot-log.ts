@@ -90,10 +90,16 @@ export class SnapshotLog {
   /** The size in bytes of the content produced for the latest compaction. */
   #compactedBytes = 0;
   #hasLeft = false;
+  /**
+   * Whether the state must be appended in full before the next line, because it comes from before a
+   * `leave` line. A later start without `rejoinAfterLeave` discards everything up to that line.
+   */
+  #mustRepeatState: boolean;
 
   /** @param state - the replayed state of the existing file. The log continues from there. */
   constructor(state: SnapshotState, options: SnapshotLogOptions = {}) {
     this.#state = state;
+    this.#mustRepeatState = state.hasIgnoredLeave;
     this.#minimumCompactionBytes =
       options.minimumCompactionBytes ?? DEFAULT_MINIMUM_COMPACTION_BYTES;
     this.#flushPeriodMs = options.flushPeriodMs ?? DEFAULT_FLUSH_PERIOD_MS;
@@ -371,6 +377,8 @@ export class SnapshotLog {
   #append(line: SnapshotLine, nowMs: number): void {
     const text = formatSnapshotLine(line);
     if (text === undefined) return;
+    if (this.#mustRepeatState) this.#push(this.#state.compactedText(), nowMs);
+    this.#mustRepeatState = false;
     this.#state.apply(line);
     this.#push(text, nowMs);
   }
