@@ -6,11 +6,6 @@
  */
 export const EVENT_RETENTION_MS = 60_000;
 /**
- * Once a sender session has sent no event for this long, members stop fetching its missing events
- * by anti-entropy.
- */
-export const FETCH_HORIZON_MS: number = 50 * 60_000;
-/**
  * How long a sender session stays active after its last event. Active sessions are included in
  * anti-entropy digests and join responses (`events/session-table.ts`).
  */

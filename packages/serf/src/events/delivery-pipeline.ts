@@ -9,6 +9,7 @@ import { MemberCoalescer } from "../coalesce/member-coalescer.ts";
 import { UserEventCoalescer } from "../coalesce/user-event-coalescer.ts";
 import type { SerfContext } from "../serf-context.ts";
 import type { SerfEvent } from "../serf-event.ts";
+import { hasInheritedSnapshot } from "./start-offset/inherited-history.ts";
 
 /** Emits each event immediately, or when its coalescing window closes. */
 export class DeliveryPipeline {
@@ -27,10 +28,7 @@ export class DeliveryPipeline {
 
   raise(event: SerfEvent, nowMs: number): void {
     const { clocks, snapshot } = this.#context;
-    // If the event clock refused to advance to this event's Lamport time, keep the event out of the
-    // snapshot. Otherwise, a restart would restore the clock to the rejected time.
-    const isTimeAccepted = event.kind !== "user" || event.lamportTime < clocks.event.time;
-    if (isTimeAccepted) snapshot?.record(event, clocks.member.time);
+    if (this.#shouldRecord(event)) snapshot?.record(event, clocks.member.time);
     this.handleTimeout(nowMs);
     const coalescer = this.#coalescers.find((each) => each.accepts(event));
     if (coalescer === undefined) this.#context.outbox.emit(event);
@@ -55,6 +53,16 @@ export class DeliveryPipeline {
   /** Delivers all buffered events immediately. Called after a leave and on shutdown. */
   flush(): void {
     for (const coalescer of this.#coalescers) this.#emit(coalescer.flush());
+  }
+
+  #shouldRecord(event: SerfEvent): boolean {
+    const { clocks, name } = this.#context;
+    // If the event clock refused to advance to this event's Lamport time, keep the event out of the
+    // snapshot. Otherwise, a restart would restore the clock to the rejected time.
+    if (event.kind === "user") return event.lamportTime < clocks.event.time;
+    // In an inherited snapshot, `adoptInheritedSnapshot` records this member's own join later.
+    const isOwnJoin = event.kind === "member-join" && event.members[0]?.name === name;
+    return !(isOwnJoin && hasInheritedSnapshot(this.#context));
   }
 
   /** Emits a coalescer's output and refreshes the cached deadline. */

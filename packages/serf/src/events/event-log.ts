@@ -39,6 +39,8 @@ export interface LoggedEvent extends Omit<UserEventMessage, "kind" | "payload" |
    * responding peer received it.
    */
   receivedMs: number;
+  /** When this member added the event to its log, however old the event was then. */
+  readonly loggedMs: number;
   /** Whether to deliver this copy to the application. False for old events and duplicates. */
   shouldDeliver: boolean;
   /**
@@ -53,6 +55,11 @@ export interface LoggedEvent extends Omit<UserEventMessage, "kind" | "payload" |
    * and is never sent to peers.
    */
   isSkipped: boolean;
+  /**
+   * The ID of an event that arrived in a replay, even if it was delivered as a plain event. Only
+   * join responses pass such an event on.
+   */
+  replayedId: EventId | undefined;
   /** Whether the event has been queued for gossip. */
   isForwarded: boolean;
 }
@@ -139,7 +146,7 @@ export class EventLog {
 }
 
 /** Converts a message to a log entry. */
-export function loggedEvent(message: UserEventMessage, receivedMs: number): LoggedEvent {
+export function loggedEvent(message: UserEventMessage, nowMs: number, ageMs = 0): LoggedEvent {
   const { coalesce, lamportTime, name, payload, serial } = message;
   // Including the name's length makes the boundary between name and payload unambiguous. A nil
   // payload and an empty payload produce the same key.
@@ -152,10 +159,12 @@ export function loggedEvent(message: UserEventMessage, receivedMs: number): Logg
     key: payload === undefined ? head : head + decodeName(payload),
     payloadIndex: payload === undefined ? -1 : head.length,
     bytes: eventBytes(message),
-    receivedMs,
+    receivedMs: nowMs - ageMs,
+    loggedMs: nowMs,
     shouldDeliver: true,
     plainCopy: undefined,
     isSkipped: false,
+    replayedId: undefined,
     isForwarded: false,
   };
 }

@@ -40,7 +40,12 @@ import {
   type RepairRequest,
   type RepairMessage,
 } from "../wire/repair-codec.ts";
-import { ID_SPAN, type LineageReport, type DigestMessage } from "../wire/session-codec.ts";
+import {
+  ID_SPAN,
+  type LineageReport,
+  type DigestMessage,
+  type SessionReport,
+} from "../wire/session-codec.ts";
 import type { PeerInfo, JoinTimes } from "./start-offset/join-times.ts";
 import type { FifoDelivery } from "./fifo-delivery.ts";
 import { PendingRepairRequests } from "./pending-repair-requests.ts";
@@ -57,11 +62,19 @@ import { BUCKET_COUNT, type SessionTable } from "./session-table.ts";
  */
 export const ROUND_MS = 200;
 const SLOW_ROUNDS = 5;
+/**
+ * The round in which a gap counts as stalled: the known partners do not have the missing events,
+ * for example because they have restarted. This member then asks the sender, once, and looks for
+ * more partners.
+ */
+const STALLED_ROUND = 3 * SLOW_ROUNDS;
 /** How long a member keeps requesting a session's start offset before it gives up. */
 export const START_OFFSET_TIMEOUT_MS = 65_000;
+/** How long a member looks for a peer that is sure of an idle session's start offset. */
+const EXACT_OFFSET_WAIT_MS = 30_000;
 /**
- * The maximum number of start offset requests per repair round that go directly to the sender of a
- * session. The remaining start offsets are requested from an anti-entropy partner.
+ * The maximum number of requests per repair round that go directly to the sender of a session. The
+ * remaining requests go to an anti-entropy partner.
  */
 const SENDER_LIMIT = 8;
 /**
@@ -168,7 +181,12 @@ export class EventRepair {
   digest(nowMs: number): DigestMessage {
     const { lineage, name: from } = this.#context;
     const salt = Math.floor(nowMs / 1_000) & 0xff;
-    const sums = this.#sessions.checksums(salt, nowMs);
+    // Checksums do not cover gaps. Flag the stalled sessions, so that every peer that receives the
+    // digest sends a request, and thereby becomes a partner that this member can ask.
+    const stalled = [...this.#progress]
+      .filter(([{ window }, { goal, rounds }]) => rounds >= STALLED_ROUND && window.next < goal)
+      .map(([session]) => session);
+    const sums = this.#sessions.checksums(salt, nowMs, stalled);
     return { kind: "summary", from, cluster: lineage.cluster, salt, sums };
   }
 
@@ -265,9 +283,22 @@ export class EventRepair {
       const arrivalMs = this.#joinTimes.sinceMs(report.originCluster);
       const isLate = !isFresh || nowMs - report.skippedAgeMs > arrivalMs;
       if (isLate && this.#sessions.find(report.id)?.isReportable !== true) continue;
-      this.#delivery.applySessionReport(report, nowMs);
+      const begin = this.#awaitsExactOffset(report) ? undefined : report.begin;
+      this.#delivery.applySessionReport({ ...report, begin }, nowMs);
       this.#localSession.confirm(report, nowMs);
     }
+  }
+
+  /**
+   * Whether to ask other peers before accepting a start offset that may lose events. A peer that has
+   * restarted is unsure even if others still hold the events. This member waits only for an idle
+   * session, in which no new event is held up.
+   */
+  #awaitsExactOffset({ hasUncountedLoss, id, lastAgeMs }: SessionReport): boolean {
+    if (!hasUncountedLoss || lastAgeMs <= EVENT_RETENTION_MS) return false;
+    const session = this.#sessions.find(id);
+    const rounds = (session && this.#progress.get(session)?.rounds) ?? 0;
+    return rounds * ROUND_MS < EXACT_OFFSET_WAIT_MS;
   }
 
   #stamp(nowMs: number): number {
@@ -341,37 +372,35 @@ export class EventRepair {
       }
       if (rounds * ROUND_MS >= EVENT_RETENTION_MS)
         this.#delivery.skipMissingBefore(session, goal, nowMs);
-      // If a buffered event is past the retention time, the missing events before it have expired
-      // too.
+      // No event waits longer than the retention time, even behind several successive gaps.
       const old = isPersistent
         ? session
             .bufferedEvents()
-            .findLast(({ receivedMs }) => nowMs - receivedMs >= EVENT_RETENTION_MS)
+            .findLast(({ loggedMs }) => nowMs - loggedMs >= EVENT_RETENTION_MS)
         : undefined;
       if (old?.serial !== undefined)
         this.#delivery.skipMissingBefore(session, old.serial.number, nowMs);
-      for (const gap of session.window.gaps(lastEnd, RANGE_LIMIT - gaps.length)) {
-        gaps.push({ run: session.id, ...gap });
-      }
+      if (rounds === STALLED_ROUND && session.window.next < goal)
+        toRequestFromSenders.push(session);
+      gaps.push(...gapsOf(session, lastEnd, RANGE_LIMIT - gaps.length));
     }
+    const unasked = this.#requestFromSenders(toRequestFromSenders, nowMs);
     const scope = {
       gaps,
-      unknown: [...unknown, ...this.#requestFromSenders(toRequestFromSenders, nowMs)],
+      unknown: [...unknown, ...unasked.filter(({ state }) => state === "asking")],
     };
     const partner = gaps.length + scope.unknown.length > 0 ? this.choosePartner() : undefined;
     if (partner !== undefined) this.#sendRequest(partner, scope, nowMs);
   }
 
   /**
-   * Requests each session's start offset from the member that sends the session's events. That
-   * member is certain to support anti-entropy, and knows best when each event was sent.
+   * Requests each session's start offset, or else its gaps, from the session's sender. That member
+   * is certain to support anti-entropy, and knows best when each event was sent.
    *
    * @returns the sessions for which no request was sent.
    */
   #requestFromSenders(runs: readonly SenderSession[], nowMs: number): readonly SenderSession[] {
-    const hashes = runs.map(({ startOffset }) =>
-      startOffset.state === "asking" ? startOffset.sender : undefined,
-    );
+    const hashes = runs.map(({ senderHash }) => senderHash);
     if (hashes.every((hash) => hash === undefined)) return runs;
     const names = new Map(
       this.#context.registry.entries().map(({ name }) => [nameHash(name), name]),
@@ -382,7 +411,13 @@ export class EventRepair {
       const name = hash === undefined ? undefined : names.get(hash);
       const sender = name === undefined ? undefined : this.#findLiveMember(name);
       if (sender === undefined || index - unasked.length === SENDER_LIMIT) unasked.push(session);
-      else this.#sendRequest(sender, { unknown: [session] }, nowMs);
+      else if (session.state === "asking") this.#sendRequest(sender, { unknown: [session] }, nowMs);
+      else
+        this.#sendRequest(
+          sender,
+          { gaps: gapsOf(session, session.window.end, RANGE_LIMIT) },
+          nowMs,
+        );
     }
     return unasked;
   }
@@ -465,4 +500,8 @@ export class EventRepair {
     // A send error needs no handling here: SWIM reports it, and the next request is the retry.
     else swim.sendReliable(partner, encoded, nowMs, () => {});
   }
+}
+
+function gapsOf({ id, window }: SenderSession, end: number, limit: number): SequenceRange[] {
+  return window.gaps(end, limit).map((gap) => ({ run: id, ...gap }));
 }

@@ -17,8 +17,10 @@ import {
   startOffsetOnTimeout,
   type StartOffset,
 } from "./start-offset/choose-start-offset.ts";
+import { isInheritedHistory } from "./start-offset/inherited-history.ts";
 import type { DeliveryPipeline } from "./delivery-pipeline.ts";
 import { messageOf, type LoggedEvent } from "./event-log.ts";
+import { inLamportOrder } from "./lamport-order.ts";
 import { SenderSession } from "./sender-session.ts";
 import {
   shouldAdoptLastEvent,
@@ -58,6 +60,10 @@ export class FifoDelivery {
   readonly #joinTimes: JoinTimes;
   /** Events that are in order and ready for delivery. */
   readonly #ready = new BoundedQueue<LoggedEvent>({});
+  /** The events released so far within `batch`. */
+  #batch: LoggedEvent[] | undefined;
+  /** The sessions that have skipped a gap since their position was saved. */
+  readonly #skippedSessions = new Set<SenderSession>();
   #slice = { endMs: -Infinity, count: 0, isNextPlanned: false };
   #loss: { count: number; mayBeMore: boolean } | undefined;
   #reportedMs = -Infinity;
@@ -93,8 +99,30 @@ export class FifoDelivery {
     this.#advance(session, nowMs);
   }
 
-  /** Merges a peer's report into the local state of the session. */
-  applySessionReport(report: SessionReport, nowMs: number): void {
+  /**
+   * Runs `merge`, and then delivers the events that it has released in Lamport order. A member that
+   * catches up on several senders at once thus ends on the newest event.
+   */
+  batch(nowMs: number, merge: () => void): void {
+    if (this.#batch !== undefined) return merge();
+    const released: LoggedEvent[] = (this.#batch = []);
+    try {
+      merge();
+    } finally {
+      this.#batch = undefined;
+      for (const event of inLamportOrder(released)) this.#ready.add(event, event.bytes);
+      this.#deliverSlice(nowMs);
+    }
+  }
+
+  /**
+   * Merges a peer's report into the local state of the session. A report without `begin` sets no
+   * start offset.
+   */
+  applySessionReport(
+    report: Omit<SessionReport, "begin"> & { readonly begin: number | undefined },
+    nowMs: number,
+  ): void {
     const session = this.#sessions.find(report.id) ?? new SenderSession(report.id, nowMs);
     const { timestamps, window } = session;
     const { isReportable } = session;
@@ -111,8 +139,9 @@ export class FifoDelivery {
     if (shouldAdoptOrigin(known, report.end)) {
       session.setOrigin(report.originCluster, nowMs - report.beganAgeMs);
     }
-    if (session.state === "asking") {
-      const startOffset = startOffsetFromReport(report, this.#joinTimes, nowMs);
+    const { begin } = report;
+    if (session.state === "asking" && begin !== undefined) {
+      const startOffset = startOffsetFromReport({ ...report, begin }, this.#joinTimes, nowMs);
       if (startOffset !== undefined) this.#applyStartOffset(session, startOffset, nowMs);
     }
     this.skipMissingBefore(session, Math.min(report.goneBelow, window.end), nowMs);
@@ -161,9 +190,8 @@ export class FifoDelivery {
         this.#context.report({ kind: "event-numbers-jumped", from: to - count, to });
         this.#countLoss("uncounted", nowMs);
       }
-      // Save the new position only if no events are queued for delivery. Otherwise, a restart would
-      // skip the queued events.
-      if (this.#ready.length === 0) this.#savePosition(session, session.window.next);
+      this.#skippedSessions.add(session);
+      this.#saveSkippedPositions();
     }
   }
 
@@ -238,6 +266,7 @@ export class FifoDelivery {
   }
 
   #release(event: LoggedEvent, nowMs: number): void {
+    if (this.#batch !== undefined) return void this.#batch.push(event);
     this.#ready.add(event, event.bytes);
     this.#deliverSlice(nowMs);
   }
@@ -257,6 +286,18 @@ export class FifoDelivery {
       slice.count += 1;
       this.#deliver(this.#ready.take() as LoggedEvent, nowMs);
     }
+    this.#saveSkippedPositions();
+  }
+
+  /**
+   * Saves the positions after skipped gaps, but only if no events are queued for delivery.
+   * Otherwise, a restart would skip the queued events.
+   */
+  #saveSkippedPositions(): void {
+    if (this.#skippedSessions.size === 0 || this.#ready.length > 0 || this.#batch !== undefined)
+      return;
+    for (const session of this.#skippedSessions) this.#savePosition(session, session.window.next);
+    this.#skippedSessions.clear();
   }
 
   #deliver(event: LoggedEvent, nowMs: number): void {
@@ -264,6 +305,9 @@ export class FifoDelivery {
     const session = serial && this.#sessions.find(serial.run);
     if (serial && session) this.#savePosition(session, serial.number + 1);
     if (!event.shouldDeliver) return;
+    const isCatchUp = serial !== undefined && event.replayedId === undefined;
+    if (isCatchUp && isInheritedHistory(event, this.#joinTimes.restartedMs, this.#context))
+      return this.#countLoss(1, nowMs);
     this.#context.measure("user-event", 1, name);
     this.#pipeline.raise({ kind: "user", lamportTime, name, payload, coalesce }, nowMs);
   }

@@ -97,12 +97,14 @@ export class LargeEventSender {
    * @param bytes - length of the encoded event.
    */
   queue(
-    { lamportTime, name, payload, serial }: UserEventMessage,
+    { coalesce, lamportTime, name, payload, serial }: UserEventMessage,
     bytes: number,
     nowMs: number,
   ): void {
     if (this.#context.queues.isAlone) return;
-    this.#events.push({ lamportTime, events: [{ name, payload, serial }] });
+    // Like the event ID, the coalesce flag is our extension of the push/pull state.
+    const event = { name, payload, serial, ...(serial && coalesce && { coalesce }) };
+    this.#events.push({ lamportTime, events: [event] });
     this.#waitingBytes += bytes;
     // Schedule a round unless one is already scheduled or in progress.
     if (this.#events.length === 1 && this.#round === undefined) this.#scheduleRound(nowMs);

@@ -6,14 +6,11 @@
  * skip the events as old, so the member *restamps* them: it resets their timestamps to the time of
  * the join. Which events are restamped depends on what happened before the join:
  *
- * - If the join is this member's first push/pull, all of its events are restamped.
- * - If another member has already contacted this member, only the events of the last minute are.
+ * - If this member's first push/pull is with the cluster that it set out to join, all of its events
+ *   are restamped.
+ * - If another member contacts this member first, only the events of the last minute are.
  */
-import {
-  FETCH_HORIZON_MS,
-  EVENT_RETENTION_MS,
-  SESSION_ACTIVE_MS,
-} from "../core/event-retention.ts";
+import { EVENT_RETENTION_MS, SESSION_ACTIVE_MS } from "../core/event-retention.ts";
 import { nameHash, randomId } from "../core/random-id.ts";
 import type { SerfContext } from "../serf-context.ts";
 import { SEQUENCE_SPAN, type SessionReport, type EventId } from "../wire/session-codec.ts";
@@ -21,15 +18,10 @@ import { SenderSession } from "./sender-session.ts";
 import { type SessionTable } from "./session-table.ts";
 
 /**
- * If this member sends no event for this long, its next event starts a new session. The value lies
- * between two limits:
- *
- * - It is shorter than `SESSION_ACTIVE_MS`, so this member never continues a session that peers
- *   have retired as idle.
- * - It is longer than `FETCH_HORIZON_MS`, after which peers stop fetching the old session's events.
- *   An old event therefore cannot be delivered after an event of the new session.
+ * If this member sends no event for this long, its next event starts a new session. The value is
+ * shorter than `SESSION_ACTIVE_MS`, so this member never continues a session that peers have retired.
  */
-export const SESSION_IDLE_MS: number = (FETCH_HORIZON_MS + SESSION_ACTIVE_MS) / 2;
+export const SESSION_IDLE_MS: number = SESSION_ACTIVE_MS - 5 * 60_000;
 /**
  * How long a member may count as still joining after its first push/pull with any peer. After that,
  * it counts as joined even if its seeds have never responded.
@@ -94,8 +86,9 @@ export class LocalSession {
     const { firstSync, lineage, queues, registry } = this.#context;
     let session = this.#session;
     this.#number += 1;
-    const isIdle =
-      session && nowMs - session.timestamps.lastMs > SESSION_IDLE_MS && !queues.isAlone;
+    // Events from before the first join stay in one session, which the join restamps.
+    const hasJoined = firstSync.atMs !== undefined || !queues.isAlone;
+    const isIdle = session && nowMs - session.timestamps.lastMs > SESSION_IDLE_MS && hasJoined;
     if (session?.window.end !== this.#number || this.#number === SEQUENCE_SPAN || isIdle) {
       session = this.#startSession(nowMs);
     }
@@ -131,6 +124,16 @@ export class LocalSession {
    */
   restampAll(nowMs: number): void {
     this.#restamp(-Infinity, nowMs);
+  }
+
+  /**
+   * Restamps only the events of the last minute. Called if the first push/pull is a newcomer's join.
+   * The newcomer skips the older events, so it will never confirm them.
+   */
+  restampRecent(nowMs: number): void {
+    const afterMs = nowMs - EVENT_RETENTION_MS;
+    if ((this.#session?.timestamps.lastMs ?? afterMs) > afterMs) this.#restamp(afterMs, nowMs);
+    else this.confirmAll();
   }
 
   /**

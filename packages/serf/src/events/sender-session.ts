@@ -3,7 +3,6 @@
  * from 1. This file holds the receiver's state for a session: the reorder window, the start offset,
  * the retained events and their timestamps. See `start-offset/README.md`.
  */
-import { FETCH_HORIZON_MS } from "../core/event-retention.ts";
 import type { RunPosition } from "../serf-context.ts";
 import type { LamportTime } from "../serf-event.ts";
 import type { SessionReport } from "../wire/session-codec.ts";
@@ -17,6 +16,8 @@ export class SenderSession {
   readonly window: DeliveryWindow;
   readonly timestamps: SessionTimestamps;
   startOffset: StartOffset | UnknownStartOffset = { state: "asking" };
+  /** The hash of the sender's name, if an event included it. */
+  senderHash: number | undefined;
   /**
    * Events below this sequence number were skipped or have expired, so peers should not request
    * them.
@@ -77,14 +78,22 @@ export class SenderSession {
    * @param clockTime - the current value of the Lamport clock for user events.
    */
   add(number: number, event: LoggedEvent, clockTime: LamportTime): void {
-    const { startOffset, timestamps, window } = this;
+    const { timestamps, window } = this;
     if (number >= window.end)
       timestamps.noteLastEvent(event.receivedMs, event.lamportTime, clockTime);
     window.add(number);
     this.#events.set(number, event);
-    if (startOffset.state === "asking" && startOffset.sender === undefined) {
-      this.startOffset = { ...startOffset, sender: event.serial?.sender };
-    }
+    this.senderHash ??= event.serial?.sender;
+  }
+
+  /**
+   * Whether a sequence number is below the start offset or, while the offset is unknown, below all
+   * buffered events.
+   */
+  startsAfter(number: number): boolean {
+    if (this.startOffset.state !== "asking") return number < this.startOffset.number;
+    const [lowest = Infinity] = this.window.buffered;
+    return number < lowest;
   }
 
   /** Returns the next event to deliver and advances the window, if that event has arrived. */
@@ -169,7 +178,7 @@ export class SenderSession {
       first: startOffset.state === "asking" ? 1 : startOffset.number,
       next: window.next,
       end: window.end,
-      goneBelow: nowMs - timestamps.lastMs > FETCH_HORIZON_MS ? window.end : this.#goneBelow,
+      goneBelow: this.#goneBelow,
       beganAgeMs: nowMs - timestamps.beganMs,
       lastAgeMs: nowMs - timestamps.lastMs,
       lastTime: timestamps.lastTime,

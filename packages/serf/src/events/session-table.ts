@@ -86,8 +86,10 @@ export class SessionTable {
    * Computes the digest, which has one checksum per bucket of sessions. A checksum covers each
    * session's ID and the `end` of its delivery window. Callers vary the salt, so that a checksum
    * collision cannot hide a difference permanently.
+   *
+   * @param flagged - sessions whose buckets must differ from those of every peer that is up to date.
    */
-  checksums(salt: number, nowMs: number): Uint8Array {
+  checksums(salt: number, nowMs: number, flagged: readonly SenderSession[] = []): Uint8Array {
     const view = new DataView(new ArrayBuffer(2 * BUCKET_COUNT));
     for (const { id, window } of this.active(nowMs)) {
       const at = 2 * (id % BUCKET_COUNT);
@@ -96,6 +98,7 @@ export class SessionTable {
         view.getUint16(at) ^ murmurMix(murmurMix(murmurMix(salt, id), id / 2 ** 32), window.end),
       );
     }
+    for (const { id } of flagged) view.setUint16(2 * (id % BUCKET_COUNT), murmurMix(salt, id));
     return new Uint8Array(view.buffer);
   }
 
@@ -103,11 +106,17 @@ export class SessionTable {
    * Builds reports on the most recently retired sessions, up to `RETIRED_REPORT_LIMIT`. If there
    * are more, the first report sets `hasUncountedLoss`. This warns the peer that it may have missed
    * events of the unreported sessions.
+   *
+   * An idle session's events are reported as gone, which only earlier releases believe. If they
+   * fetched the events, they would deliver them out of order, and even from before a cluster merge.
    */
   retiredReports(nowMs: number): readonly SessionReport[] {
     const retired = [...this.#retired.values()].filter(({ isReportable }) => isReportable);
     return retired.slice(-RETIRED_REPORT_LIMIT).map((session, index) => ({
       ...session.report(-Infinity, nowMs),
+      ...(nowMs - session.timestamps.lastMs > SESSION_ACTIVE_MS && {
+        goneBelow: session.window.end,
+      }),
       hasUncountedLoss: index === 0 && retired.length > RETIRED_REPORT_LIMIT,
     }));
   }

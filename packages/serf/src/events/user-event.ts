@@ -22,6 +22,7 @@ import { USER_EVENT_BYTES_HARD_LIMIT } from "../serf-options.ts";
 import { encodeSerfMessage } from "../wire/message-codec.ts";
 import type { UserEventMessage } from "../wire/message.ts";
 import type { RepairMessage } from "../wire/repair-codec.ts";
+import type { EventId } from "../wire/session-codec.ts";
 import { JoinTimes } from "./start-offset/join-times.ts";
 import type { DeliveryPipeline } from "./delivery-pipeline.ts";
 import { copyHash, EventLog, loggedEvent, type LoggedEvent } from "./event-log.ts";
@@ -51,11 +52,12 @@ const EVENT_ID_BYTES = 17;
  *
  * - `gossip`: the event arrived by gossip, or this member sent it.
  * - `fetched`: the event arrived by anti-entropy or push/pull.
+ * - `replayed`: a join response included the event, and this member has asked for past events.
  * - `old`: a join response included the event, but it predates the join. It is logged for
  *   deduplication and is not delivered.
  */
 export interface EventOrigin {
-  readonly way: "gossip" | "fetched" | "old";
+  readonly way: "gossip" | "fetched" | "replayed" | "old";
   readonly ageMs: number;
 }
 
@@ -177,10 +179,12 @@ export class UserEvents {
   /** Handles an anti-entropy message. Any new events in it are delivered but not gossiped. */
   handleRepair(message: RepairMessage, nowMs: number): void {
     if (!this.#context.usesEventIds) return;
-    for (const { ageMs, message: event } of message.kind === "answer" ? message.events : []) {
-      this.admit(event, { way: "fetched", ageMs }, nowMs);
-    }
-    this.repair.handle(message, nowMs);
+    this.delivery.batch(nowMs, () => {
+      for (const { ageMs, message: event } of message.kind === "answer" ? message.events : []) {
+        this.admit(event, { way: "fetched", ageMs }, nowMs);
+      }
+      this.repair.handle(message, nowMs);
+    });
     this.repair.scheduleRound(nowMs);
   }
 
@@ -196,7 +200,7 @@ export class UserEvents {
   ): LoggedEvent | undefined {
     const context = this.#context;
     const { lamportTime, name, payload } = message;
-    const serial = context.usesEventIds && way !== "old" ? message.serial : undefined;
+    const serial = this.#sequencedId(message, way);
     const session = serial && this.runs.find(serial.run);
     const known = serial && session?.event(serial.number);
     if (serial && (known !== undefined || serial.number < (session?.window.next ?? 1)))
@@ -209,7 +213,8 @@ export class UserEvents {
     }
     const source = way === "gossip" ? "message" : "private";
     if (!context.witness("event", lamportTime, source) && serial === undefined) return undefined;
-    const event = loggedEvent({ ...message, serial }, nowMs - ageMs);
+    const event = loggedEvent({ ...message, serial }, nowMs, ageMs);
+    if (way === "replayed") event.replayedId = message.serial;
     // An event can arrive both with and without its ID. Only one of the copies is delivered.
     const equal = this.log.findEqual(event);
     if (serial === undefined) {
@@ -223,7 +228,7 @@ export class UserEvents {
       // without event IDs may have stripped the ID, and a copy with the ID may still arrive. Save
       // the event's hash in the snapshot, so that this member recognises that copy even after a
       // restart. A gossiped event needs no hash, because peers forward it unchanged.
-      if (way === "fetched" && context.usesEventIds) {
+      if ((way === "fetched" || way === "replayed") && context.usesEventIds) {
         context.snapshot?.recordCopy(copyHash(event));
       }
     } else if (equal !== undefined && equal.serial === undefined) {
@@ -257,6 +262,16 @@ export class UserEvents {
       Math.max(beforeJoinCount, ungossipedCount);
     this.#context.reportLostEvents("unsent", unsentCount);
     return unsentCount;
+  }
+
+  /**
+   * Returns the ID by which an event is ordered and deduplicated, or `undefined` to handle it as a
+   * plain event. That includes a replayed event that its session would never deliver.
+   */
+  #sequencedId({ serial }: UserEventMessage, way: EventOrigin["way"]): EventId | undefined {
+    if (!this.#context.usesEventIds || way === "old" || serial === undefined) return undefined;
+    if (way !== "replayed") return serial;
+    return this.runs.find(serial.run)?.startsAfter(serial.number) === false ? serial : undefined;
   }
 
   /**

@@ -5,7 +5,8 @@
  * A push/pull state can carry *recent* events, which are those of the last 512 Lamport times. How
  * many of them this member sends depends on the push/pull:
  *
- * - A join response has all recent events, so that the joining member can replay them.
+ * - A join response has all recent events, so that a new member can replay them and a returning
+ *   member can catch up.
  * - Any other state has only the recent events received since this member learned of the peer.
  *   Merging clusters therefore do not replay each other's history.
  *
@@ -20,18 +21,22 @@
  *
  * Source: Serf specification §8.4, §8.5.
  */
-import { FETCH_HORIZON_MS } from "../core/event-retention.ts";
 import { eventBytes } from "../core/event-bytes.ts";
 import { JOIN_PROPAGATION_MS } from "../core/first-sync-barrier.ts";
 import type { LineageMergeResult } from "../events/start-offset/cluster-lineage.ts";
-import { endedBeforeJoin } from "../events/start-offset/choose-start-offset.ts";
+import { adoptInheritedSnapshot } from "../events/start-offset/inherited-history.ts";
+import {
+  impliedStartOffset,
+  showsMissedEvents,
+  withReplayOffsets,
+} from "../events/start-offset/state-rules.ts";
 import { messageOf, type LoggedEvent } from "../events/event-log.ts";
 import type { EventOrigin, UserEvents } from "../events/user-event.ts";
 import type { OldEventPolicy } from "../joining/join-queue.ts";
 import type { SerfContext } from "../serf-context.ts";
 import type { LamportTime } from "../serf-event.ts";
 import type { PushPullStateMessage, RecentUserEvent, UserEventMessage } from "../wire/message.ts";
-import { ID_SPAN, type SessionReport, type EventSyncState } from "../wire/session-codec.ts";
+import { ID_SPAN, type EventSyncState } from "../wire/session-codec.ts";
 
 /**
  * The byte limit for the events in an outgoing state, and for received events awaiting a merge. The
@@ -110,6 +115,7 @@ export class PushPullEvents {
     const events = this.#events;
     const standing = this.#context.usesEventIds ? state.standing : undefined;
     const isReturn = events.joinTimes.recogniseSnapshotCluster(state);
+    const isJoin = mergeContext.oldEvents !== undefined;
     let { oldEvents = "deliver" } = mergeContext;
     // A restarted member that rejoins the cluster recorded in its snapshot is not a new member. It
     // must not skip the events that were sent while it was down.
@@ -118,7 +124,7 @@ export class PushPullEvents {
     else if (clockTime !== undefined && isFirst) {
       events.raiseMinimumTime(clockTime - BigInt(this.#context.options.eventBufferSlots));
     }
-    if (isFirst) this.#handleFirstSync(state, mergeContext, nowMs);
+    if (isFirst) this.#handleFirstSync(state, { isJoin, isReturn }, nowMs);
     else if (standing === undefined && LOCAL_JOIN_MODES.has(oldEvents) && !this.#listsSelf(state)) {
       events.joinTimes.noteStandardSeed(state, nowMs);
     }
@@ -126,36 +132,64 @@ export class PushPullEvents {
       standing && this.#mergeSyncState(state, standing, { isFirst, isReturn }, nowMs);
     const isArrival = !isReturn && (isFirst || mergeResult === "merged");
     if (isArrival && clockTime !== undefined) events.joinTimes.recordJoin(clockTime);
-    if (standing === undefined) return this.#queue(messagesOf(state.events), oldEvents, nowMs);
-    // The peer's session reports (`standing.runs`) say where to start delivering each sender's
-    // events. Only a join response has them. Use them only if this member is entering the peer's
-    // cluster, either as a new member or through a cluster merge.
-    const isEntering = isArrival && (mergeResult === "adopted" || mergeResult === "merged");
-    const runs = isEntering ? standing.runs : undefined;
     const messages = messagesOf(state.events);
-    if (runs !== undefined && oldEvents === "replay") {
-      this.#applyStartOffsets(runs, messages, nowMs);
-      this.#queueAs({ way: "fetched", ageMs: Infinity }, messages, nowMs);
-    } else {
-      if (runs !== undefined && mergeResult === "adopted") this.#applyStartOffsets(runs, [], nowMs);
-      // In a join, the state can contain events from before this member joined. Leave out the
-      // events that have an event ID, because anti-entropy fetches those that this member should
-      // deliver. In any other push/pull, leave them out only if they are older than
-      // `FETCH_HORIZON_MS`.
-      const shouldMerge = ({ ageMs = 0, serial }: StateEvent): boolean =>
-        serial === undefined || (mergeContext.oldEvents === undefined && ageMs <= FETCH_HORIZON_MS);
-      this.#queue(
-        oldEvents === "skip-listed" ? messages : messages.filter(shouldMerge),
-        oldEvents,
-        nowMs,
-      );
+    if (standing === undefined) {
+      if (oldEvents !== "leave-out") this.#queue(messages, wayOf(oldEvents), nowMs);
+      return;
     }
-    const missed = standing.retired.filter((session) => this.#hasMissedEvents(session, nowMs));
-    for (const session of missed) events.delivery.applySessionReport(session, nowMs);
+    const isReplay = oldEvents === "replay" && !isReturn;
+    events.delivery.batch(nowMs, () => {
+      // The session reports in a join response say where a new member starts delivering each
+      // sender's events. After a cluster merge, they apply only to a replay.
+      if (isArrival && (mergeResult === "adopted" || (mergeResult === "merged" && isReplay))) {
+        for (const report of withReplayOffsets(standing.runs ?? [], isReplay ? messages : []))
+          events.delivery.applySessionReport(report, nowMs);
+      }
+      const mayCatchUp = !isArrival && oldEvents !== "skip-all";
+      const shouldMerge = (message: StateEvent): boolean => {
+        if (!isJoin || isReplay || oldEvents === "skip-listed") return true;
+        if (message.serial === undefined) return oldEvents !== "leave-out";
+        return mayCatchUp && this.#mayHaveMissed(message, nowMs);
+      };
+      this.#queue(messages.filter(shouldMerge), isReplay ? "replayed" : wayOf(oldEvents), nowMs);
+      this.#catchUpOnSessions(standing, nowMs);
+    });
     events.handleRepair(standing.summary, nowMs);
   }
 
-  #handleFirstSync(state: PushPullStateMessage, { oldEvents }: MergeContext, nowMs: number): void {
+  /**
+   * Whether a returning member takes an event from a join's state, which can also contain events
+   * from before its first join. In case of doubt, anti-entropy fetches the event later.
+   */
+  #mayHaveMissed({ ageMs = 0, lamportTime, serial }: StateEvent, nowMs: number): boolean {
+    const { joinTimes, runs } = this.#events;
+    const isKnown = serial !== undefined && runs.find(serial.run) !== undefined;
+    return isKnown || joinTimes.isAfterJoin(nowMs - ageMs, lamportTime);
+  }
+
+  /**
+   * Applies the reports on sessions that still need a start offset, and on retired sessions with
+   * missed events, which digests do not cover.
+   */
+  #catchUpOnSessions({ retired, runs: active = [] }: EventSyncState, nowMs: number): void {
+    const { delivery, joinTimes, runs } = this.#events;
+    const reports = [
+      ...active.filter(({ id }) => runs.find(id)?.state === "asking"),
+      ...retired.filter((one) => showsMissedEvents(one, runs.find(one.id), joinTimes, nowMs)),
+    ];
+    for (const report of reports) {
+      const begin = impliedStartOffset(report, joinTimes, nowMs);
+      // Only a repair response shows which events are really gone (see `retiredReports`).
+      delivery.applySessionReport({ ...report, begin, goneBelow: 1 }, nowMs);
+    }
+  }
+
+  #handleFirstSync(
+    state: PushPullStateMessage,
+    { isJoin, isReturn }: { readonly isJoin: boolean; readonly isReturn: boolean },
+    nowMs: number,
+  ): void {
+    adoptInheritedSnapshot(this.#context);
     const { firstSync, lineage } = this.#context;
     const { joinTimes, localSession, runs } = this.#events;
     if (state.standing === undefined && lineage.isNew) {
@@ -164,8 +198,13 @@ export class PushPullEvents {
       // to them that this member uses it: setting `changedMs` adds a digest to this member's acks.
       runs.changedMs = nowMs;
     }
-    const isOwnCluster = oldEvents === undefined || firstSync.isAwaited || this.#listsSelf(state);
-    if (isOwnCluster) localSession.restampAll(nowMs);
+    // Only a join response has session reports.
+    const isRequest = state.standing !== undefined && state.standing.runs === undefined;
+    if (!isJoin || this.#listsSelf(state)) localSession.restampAll(nowMs);
+    else if (firstSync.isAwaited) {
+      if (isRequest && !isReturn) localSession.restampRecent(nowMs);
+      else localSession.restampAll(nowMs);
+    }
     // The first contact is an inbound join from an unrelated peer, and this member has already sent
     // events. Treat the join as a cluster merge, so that the peer does not deliver those events.
     else if (localSession.session !== undefined) {
@@ -196,58 +235,8 @@ export class PushPullEvents {
     return false;
   }
 
-  /**
-   * Applies the start offsets from a join response. A start offset is the first sequence number to
-   * deliver from a sender session. If `replayed` has events from a session, delivery starts at the
-   * first of those events instead.
-   */
-  #applyStartOffsets(
-    runs: readonly SessionReport[],
-    replayed: readonly UserEventMessage[],
-    nowMs: number,
-  ): void {
-    const begins = new Map<number, number>();
-    for (const { serial } of replayed.toReversed()) {
-      if (serial !== undefined) begins.set(serial.run, serial.number);
-    }
-    for (const session of runs) {
-      this.#events.delivery.applySessionReport(
-        { ...session, begin: begins.get(session.id) ?? session.begin },
-        nowMs,
-      );
-    }
-  }
-
-  /**
-   * Whether a peer's report of a retired (no longer active) sender session shows that this member
-   * has missed events that it should have delivered.
-   */
-  #hasMissedEvents(report: SessionReport, nowMs: number): boolean {
-    const { joinTimes, runs } = this.#events;
-    const known = runs.find(report.id);
-    if (known?.isReportable === true) return report.end > known.window.end;
-    const sinceMs = joinTimes.sinceMs(report.originCluster);
-    return (
-      nowMs - report.lastAgeMs > sinceMs + JOIN_PROPAGATION_MS &&
-      !endedBeforeJoin(report, joinTimes)
-    );
-  }
-
-  /**
-   * Queues events for merging. With the `skip-all` and `skip-listed` policies, the events are not
-   * delivered. They are only recorded, so that later copies are recognised as duplicates.
-   */
-  #queue(messages: readonly StateEvent[], oldEvents: OldEventPolicy, nowMs: number): void {
-    if (oldEvents === "leave-out") return;
-    const isOld = oldEvents === "skip-all" || oldEvents === "skip-listed";
-    this.#queueAs(
-      isOld ? { way: "old", ageMs: Infinity } : { way: "fetched", ageMs: 0 },
-      messages,
-      nowMs,
-    );
-  }
-
-  #queueAs({ ageMs, way }: EventOrigin, messages: readonly StateEvent[], nowMs: number): void {
+  /** Queues events for merging. */
+  #queue(messages: readonly StateEvent[], way: EventOrigin["way"], nowMs: number): void {
     const isIdle = this.#waiting.size === 0;
     // A vastly oversized event must not displace the events before it.
     const fitting = messages.filter((message) => eventBytes(message) <= SLICE_BYTES);
@@ -255,7 +244,9 @@ export class PushPullEvents {
     const droppedCount = messages.length - taken.length;
     if (droppedCount > 0) this.#context.report({ kind: "state-events-dropped", droppedCount });
     for (const message of taken) {
-      this.#waiting.set(message, { way, ageMs: Math.max(ageMs, message.ageMs ?? 0) });
+      const ageMs =
+        way === "old" ? Infinity : (message.ageMs ?? (way === "replayed" ? Infinity : 0));
+      this.#waiting.set(message, { way, ageMs });
       this.#waitingBytes += eventBytes(message);
     }
     if (isIdle) this.#mergeSlice(nowMs);
@@ -284,7 +275,7 @@ export class PushPullEvents {
     const recent = log.events.filter(
       (event) =>
         !event.isSkipped &&
-        (afterMs === undefined || event.receivedMs > afterMs) &&
+        (afterMs === undefined || (event.receivedMs > afterMs && event.replayedId === undefined)) &&
         log.isRecent(event),
     );
     const slots = Array<Slot | undefined>(slotCount).fill(undefined);
@@ -297,8 +288,13 @@ export class PushPullEvents {
   }
 }
 
+/** Skipped events are only recorded, so that later copies are recognised as duplicates. */
+function wayOf(oldEvents: OldEventPolicy): EventOrigin["way"] {
+  return oldEvents === "skip-all" || oldEvents === "skip-listed" ? "old" : "fetched";
+}
+
 function listed(event: LoggedEvent, nowMs: number): RecentUserEvent {
-  const { coalesce, name, payload, serial } = messageOf(event);
+  const { coalesce, name, payload, serial = event.replayedId } = messageOf(event);
   if (serial === undefined) return { name, payload };
   const ageMs = Math.min(Math.max(0, Math.round(nowMs - event.receivedMs)), ID_SPAN);
   return { name, payload, serial, ageMs, ...(coalesce && { coalesce }) };

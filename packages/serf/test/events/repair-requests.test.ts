@@ -107,11 +107,12 @@ describe("a member with a gap", () => {
     expect(member.advance(1).losses).toBe("missed 3");
   });
 
-  it("requests, and then skips early, a gap before an event that is a minute old", () => {
+  it("keeps requesting a gap for a minute, even if the next event was already old on arrival", () => {
     const member = new Member().fetched(EVENT_RETENTION_MS, 1, 3).fetched(0, 5);
 
     expect([member.advance(10 * ROUND_MS).delivered, member.said().length]).toEqual(["a1", 10]);
-    expect(member.advance(5 * ROUND_MS).delivered).toBe("a1,a3");
+    expect(member.advance(EVENT_RETENTION_MS - 15 * ROUND_MS).delivered).toBe("a1");
+    expect(member.advance(20 * ROUND_MS).delivered).toBe("a1,a3,a5");
   });
 
   it("requests the bucket of a session with an unknown start offset", () => {

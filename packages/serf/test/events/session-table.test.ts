@@ -1,6 +1,6 @@
 import { MsgpackReader, MsgpackWriter } from "@x/swim/wire";
 import { describe, expect, it } from "vitest";
-import { FETCH_HORIZON_MS, SESSION_ACTIVE_MS } from "../../src/core/event-retention.ts";
+import { SESSION_ACTIVE_MS } from "../../src/core/event-retention.ts";
 import { loggedEvent } from "../../src/events/event-log.ts";
 import { SenderSession } from "../../src/events/sender-session.ts";
 import { BUCKET_COUNT, SessionTable } from "../../src/events/session-table.ts";
@@ -56,10 +56,10 @@ describe("a session", () => {
     },
   );
 
-  it("has nothing to fetch 50 minutes after its last event", () => {
+  it("offers its retained events at any age", () => {
     const gone = (ageMs: number): number => sessionWith([1]).report(0, 100 + ageMs).goneBelow;
 
-    expect([gone(FETCH_HORIZON_MS), gone(FETCH_HORIZON_MS + 1)]).toEqual([1, 2]);
+    expect(gone(24 * SESSION_ACTIVE_MS)).toBe(1);
   });
 });
 

@@ -279,7 +279,7 @@ describe("a member that restarts from a snapshot", () => {
     expect(scenario.got("m1")).toBe("a d -?");
   });
 
-  it("reports what it missed after over an hour, excluding events from before its first join", () => {
+  it("delivers what it missed after over an hour, excluding events from before its first join", () => {
     const scenario = new Scenario(2).send("m1", "a b").wait(5_000);
     scenario
       .wait(61 * MINUTE_MS)
@@ -293,7 +293,7 @@ describe("a member that restarts from a snapshot", () => {
       .revive("away", "m0")
       .wait(100_000);
 
-    expect(scenario.got("away")).toBe("-3");
+    expect(scenario.got("away")).toBe("c d e");
   });
 });
 
@@ -402,10 +402,7 @@ it("an event received through standard gossip is not redelivered after a restart
   expect(scenario.wait(60_000).send("m0", "next").wait(60_000).got("m2")).toBe("deploy next");
 });
 
-it.each([
-  { minutes: 31, got: "v1 v2" },
-  { minutes: 56, got: "v2 -1" },
-])("events stay in order after their sender was idle: %j", ({ got, minutes }) => {
+it.each([31, 56])("events stay in order after their sender was idle for %i minutes", (minutes) => {
   const scenario = new Scenario(3);
   const partition = scenario.simulation.isolate("m2");
   scenario
@@ -419,7 +416,7 @@ it.each([
 
   scenario.send("m0", "v2").wait(100_000);
 
-  expect(scenario.got("m2")).toBe(got);
+  expect(scenario.got("m2")).toBe("v1 v2");
 });
 
 it.each([0, 61])(
@@ -465,7 +462,7 @@ describe("a sender session with unknown or wrong timestamps", () => {
     scenario.send("job", "done").join("job", "m0");
     scenario.wait(63 * MINUTE_MS).revive("m1", "m0");
 
-    expect(scenario.wait(100_000).got("m1")).toBe("-1");
+    expect(scenario.wait(100_000).got("m1")).toBe("done");
   });
 
   it("does not take its timestamps from a member that has evicted its pre-join events", () => {

@@ -25,16 +25,24 @@ export const NO_DISK: SnapshotRecorder = {
 };
 
 export class MemorySnapshot {
-  readonly #rejoinAfterLeave: boolean;
+  /** The option of the next process that reads or opens the snapshot. */
+  rejoinAfterLeave: boolean;
   #bytes: Uint8Array = new Uint8Array(0);
 
   constructor(options: { readonly rejoinAfterLeave?: boolean } = {}) {
-    this.#rejoinAfterLeave = options.rejoinAfterLeave === true;
+    this.rejoinAfterLeave = options.rejoinAfterLeave === true;
+  }
+
+  /** Copies the file, as a machine image does. */
+  clone(): MemorySnapshot {
+    const copy = new MemorySnapshot(this);
+    copy.#bytes = this.#bytes;
+    return copy;
   }
 
   /** Returns the state that a restarted member would recover. */
   recover(): RecoveredState {
-    return replaySnapshot(this.#bytes, { rejoinAfterLeave: this.#rejoinAfterLeave }).state.copy();
+    return replaySnapshot(this.#bytes, { rejoinAfterLeave: this.rejoinAfterLeave }).state.copy();
   }
 
   /**
@@ -42,11 +50,11 @@ export class MemorySnapshot {
    * buffering.
    */
   open(): SnapshotRecorder {
-    const { state } = replaySnapshot(this.#bytes, { rejoinAfterLeave: this.#rejoinAfterLeave });
+    const { state } = replaySnapshot(this.#bytes, { rejoinAfterLeave: this.rejoinAfterLeave });
     const log = new SnapshotLog(
       state instanceof SnapshotState
         ? state
-        : new SnapshotState({ rejoinAfterLeave: this.#rejoinAfterLeave }),
+        : new SnapshotState({ rejoinAfterLeave: this.rejoinAfterLeave }),
     );
     const write = (record: () => void): void => {
       record();

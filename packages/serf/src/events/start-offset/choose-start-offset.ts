@@ -19,11 +19,6 @@ import type { JoinTimes } from "./join-times.ts";
  */
 export interface UnknownStartOffset {
   readonly state: "asking";
-  /**
-   * The hash of the sender's name, if an event included it. The first request for the start offset
-   * goes to that member.
-   */
-  readonly sender?: number | undefined;
 }
 
 /** The first sequence number of a session that this member delivers. */

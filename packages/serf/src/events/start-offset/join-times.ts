@@ -66,6 +66,17 @@ export class JoinTimes {
     return isRestart ? -Infinity : (firstSync.atMs ?? nowMs);
   }
 
+  /** When this member started from its snapshot, or `-Infinity` if it has none. */
+  get restartedMs(): number {
+    return this.#restart?.atMs ?? -Infinity;
+  }
+
+  /** Whether both its timestamp and its Lamport time place an event after this member's join. */
+  isAfterJoin(receivedMs: number, lamportTime: LamportTime): boolean {
+    const joinTime = this.#firstJoinLamportTime ?? this.#latestJoinLamportTime;
+    return receivedMs > this.atMs && lamportTime >= joinTime;
+  }
+
   /**
    * Returns when this member joined the given cluster, or the current time for an unknown cluster.
    */
@@ -74,13 +85,17 @@ export class JoinTimes {
     return Math.max(this.atMs, lineage.sinceMs(cluster) ?? nowMs);
   }
 
+  /** Whether this member belongs to the given cluster other than through a cluster merge. */
+  isOriginalCluster(cluster: number): boolean {
+    return this.#context.lineage.sinceMs(cluster) === -Infinity;
+  }
+
   /**
    * Returns the value of the event clock when this member joined the given cluster. Events sent
    * before that join have lower Lamport times.
    */
   lamportTimeIn(cluster: number): LamportTime {
-    const isOwn = this.#context.lineage.sinceMs(cluster) === -Infinity;
-    return isOwn
+    return this.isOriginalCluster(cluster)
       ? (this.#firstJoinLamportTime ?? this.#latestJoinLamportTime)
       : this.#latestJoinLamportTime;
   }

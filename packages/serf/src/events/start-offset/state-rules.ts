@@ -1,0 +1,58 @@
+/** Decides which events and start offsets this member takes from a push/pull state. */
+import { JOIN_PROPAGATION_MS } from "../../core/first-sync-barrier.ts";
+import type { UserEventMessage } from "../../wire/message.ts";
+import type { SessionReport } from "../../wire/session-codec.ts";
+import type { SenderSession } from "../sender-session.ts";
+import { endedBeforeJoin } from "./choose-start-offset.ts";
+import type { JoinTimes } from "./join-times.ts";
+
+/**
+ * Lowers the start offset in each report to the first event of that session in `replayed`. Events
+ * that the peer has not delivered in sequence are passed over, because a gap may follow them.
+ */
+export function withReplayOffsets(
+  reports: readonly SessionReport[],
+  replayed: readonly UserEventMessage[],
+): readonly SessionReport[] {
+  const byId = new Map(reports.map((report) => [report.id, report]));
+  for (const { serial } of replayed) {
+    const report = serial && byId.get(serial.run);
+    if (serial === undefined || report === undefined) continue;
+    if (serial.number < report.begin && serial.number >= Math.max(report.first, report.goneBelow))
+      byId.set(report.id, { ...report, begin: serial.number });
+  }
+  return [...byId.values()];
+}
+
+/**
+ * Whether a peer's report of a retired (no longer active) sender session shows that this member has
+ * missed events that it should have delivered.
+ */
+export function showsMissedEvents(
+  report: SessionReport,
+  known: SenderSession | undefined,
+  joinTimes: JoinTimes,
+  nowMs: number,
+): boolean {
+  if (known?.isReportable === true) return report.end > known.window.end;
+  const sinceMs = joinTimes.sinceMs(report.originCluster);
+  return (
+    nowMs - report.lastAgeMs > sinceMs + JOIN_PROPAGATION_MS && !endedBeforeJoin(report, joinTimes)
+  );
+}
+
+/**
+ * Returns the start offset that follows from a report that was not computed for this member. It is
+ * 1 if the session began after this member joined the session's cluster. For an older session, such
+ * as one from before a cluster merge, the result is `undefined` and a peer must be asked.
+ */
+export function impliedStartOffset(
+  { beganAgeMs, originCluster }: SessionReport,
+  joinTimes: JoinTimes,
+  nowMs: number,
+): 1 | undefined {
+  // A peer that restored the session from its snapshot does not know when the session began. Within
+  // one cluster, `endedBeforeJoin` then decides by Lamport time.
+  if (beganAgeMs === Infinity && joinTimes.isOriginalCluster(originCluster)) return 1;
+  return nowMs - beganAgeMs >= joinTimes.sinceMs(originCluster) ? 1 : undefined;
+}

@@ -1,0 +1,188 @@
+/** User events in clusters that are idle for hours. `differential/` combines these cases at random. */
+import { describe, expect, it } from "vitest";
+import { QuietCluster } from "../support/quiet-cluster.ts";
+
+const trio = (): QuietCluster => new QuietCluster().startAll("a", "b", "c");
+
+describe.each(["stopped", "partitioned"])("a member that was %s", (cause) => {
+  function afterAbsence(meanwhile: (cluster: QuietCluster) => void): string {
+    const cluster = trio();
+    const outage = cluster.simulation.isolate("c");
+    if (cause === "stopped") cluster.stop("c");
+    meanwhile(cluster.wait(60));
+    outage.heal();
+    if (cause === "stopped") cluster.start("c");
+    return cluster.wait(100).ran("c");
+  }
+
+  it("catches up on a day of hourly events, in order", () => {
+    const versions = Array.from({ length: 20 }, (_, index) => `v${index}`);
+
+    const ran = afterAbsence((cluster) => {
+      for (const version of versions) cluster.deploy("a", version).idle(62);
+    });
+
+    expect(ran).toBe(versions.join(" "));
+  });
+
+  it("catches up on several senders in Lamport order", () => {
+    const ran = afterAbsence((cluster) =>
+      cluster.deploy("a", "v1").deploy("b", "v2").deploy("a", "v3"),
+    );
+
+    expect(ran).toBe("v1 v2 v3");
+  });
+});
+
+describe("a restarted member", () => {
+  it("delivers a missed event before one that is sent just after its join", () => {
+    const cluster = trio().stop("c").deploy("a", "v1").idle(5);
+
+    cluster.start("c").wait(0.1).deploy("b", "v2");
+
+    expect(cluster.ran("c")).toBe("v1 v2");
+  });
+
+  it("skips the history of a cluster that merged with its own during the downtime", () => {
+    const cluster = trio().startAll("x", "y").deploy("x", "old").idle(20).stop("c");
+    cluster.joinSeeds("a", ["x"]).wait(70).deploy("x", "new").idle(120);
+
+    cluster.start("c", { seeds: ["y", "x"] }).wait(80);
+
+    expect(cluster.ran("c")).toBe("new");
+  });
+
+  it.each(["sender", "holder"])("finds an event that only the %s still has", (survivor) => {
+    const cluster = new QuietCluster().startAll("a", "sender", "holder", "c");
+    cluster.stop("c").deploy("sender", "v1").stop("a").start("a").wait(5);
+    cluster
+      .deploy("sender", "v2")
+      .stop(survivor === "sender" ? "holder" : "sender")
+      .wait(90);
+
+    cluster.start("c", { seeds: ["a"] }).wait(70);
+
+    expect(cluster.ran("c")).toBe("v1 v2");
+  });
+
+  it("keeps its peers and positions after a single run with rejoinAfterLeave", () => {
+    const cluster = trio().deploy("a", "v1").leave("c");
+    cluster.start("c", { rejoinAfterLeave: true }).wait(10).stop("c").deploy("a", "v2");
+
+    cluster.start("c").wait(1);
+
+    expect([cluster.listed("c", "alive"), cluster.ran("c")]).toEqual([["a", "b", "c"], "v1 v2"]);
+  });
+});
+
+describe("a member that starts from another member's snapshot", () => {
+  /** One old event continues a session that the snapshot knows, and one starts a new session. */
+  const withImage = (): QuietCluster =>
+    trio()
+      .deploy("a", "v1")
+      .copySnapshot("c", "clone")
+      .deploy("a", "reboot")
+      .deploy("b", "reboot")
+      .idle(600);
+
+  it("catches up only on recent events", () => {
+    const cluster = withImage().deploy("a", "v2").idle(10);
+
+    cluster.start("clone").wait(10).deploy("a", "v3");
+
+    expect(cluster.ran("clone")).toBe("v2 v3 lost");
+  });
+
+  it("runs no old event if it restarts before it has reached a peer", () => {
+    const cluster = withImage().start("clone").stop("clone");
+
+    expect(cluster.start("clone").wait(70).deliveries("clone")).toEqual([]);
+  });
+
+  it("runs no old event if it restarts before it has reached a peer that holds the event", () => {
+    const cluster = withImage().stop("b").start("b").wait(5);
+    const outage = cluster.simulation.partition([["a", "c"]]);
+    cluster
+      .start("clone", { seeds: ["b"] })
+      .wait(2)
+      .stop("clone");
+    outage.heal();
+
+    cluster.start("clone", { seeds: ["a"] }).wait(70);
+
+    expect(cluster.deliveries("clone")).toEqual([]);
+  });
+
+  it("runs no old event that its seed received in a replay", () => {
+    const cluster = withImage()
+      .start("d", { seeds: ["a"], replay: true })
+      .wait(5);
+
+    cluster
+      .stop("a")
+      .stop("b")
+      .stop("c")
+      .start("clone", { seeds: ["d"] })
+      .wait(70);
+
+    expect(cluster.deliveries("clone")).toEqual([]);
+  });
+
+  it("catches up on its own later downtime, however long", () => {
+    const cluster = withImage().start("clone").wait(10).stop("clone").deploy("a", "v2").idle(600);
+
+    expect(cluster.start("clone").wait(10).ran("clone")).toBe("v2 lost");
+  });
+});
+
+describe("a replay", () => {
+  it.each([1, 54, 600])("delivers events that are %i minutes old, once", (minutes) => {
+    const cluster = trio().deploy("a", "v1").deploy("b", "v2").deploy("a", "v3").idle(minutes);
+    const flags = { seeds: ["a", "b"], replay: true };
+
+    cluster.start("d", flags).wait(5).stop("d").start("d", flags).wait(70);
+
+    expect(cluster.ran("d")).toBe("v1 v2 v3");
+  });
+
+  it("delivers what any seed holds", () => {
+    const cluster = trio().deploy("b", "v1").stop("a").start("a").wait(10);
+
+    cluster.start("d", { seeds: ["a", "b"], replay: true }).wait(70);
+
+    expect(cluster.ran("d")).toBe("v1");
+  });
+});
+
+describe("a new member", () => {
+  it("gets only the last minute of events from a seed that was waiting for peers", () => {
+    const cluster = new QuietCluster().start("a");
+    cluster.call("a", (core, nowMs) => core.expectCluster(nowMs));
+    cluster.deploy("a", "old").idle(30).deploy("a", "recent");
+
+    cluster.start("b", { seeds: ["a"] }).wait(70);
+
+    expect(cluster.ran("b")).toBe("recent");
+  });
+
+  it("gets no event from before its join when an idle sender resumes in isolation", () => {
+    const cluster = trio()
+      .deploy("a", "old")
+      .idle(120)
+      .start("d", { seeds: ["b"] })
+      .wait(40);
+    const outage = cluster.simulation.isolate("a");
+    cluster.wait(200).stop("d").deploy("a", "new");
+    outage.heal();
+
+    cluster.wait(70).start("d").wait(70);
+
+    expect(cluster.ran("d")).toBe("new");
+  });
+});
+
+it("a large event keeps its coalesce flag", () => {
+  const cluster = trio().deploy("a", "v1", { coalesce: true, isLarge: true });
+
+  expect(cluster.deliveries("b")).toMatchObject([{ coalesce: true }]);
+});
