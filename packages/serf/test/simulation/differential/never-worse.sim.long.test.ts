@@ -1,0 +1,25 @@
+/** Runs a few seeds of `never-worse.sim.nightly.test.ts`, and verifies that it detects a bug. */
+import { Campaign, seeds } from "@x/simulator";
+import { afterEach, expect, it, vi } from "vitest";
+import { SenderSession } from "../../../src/events/sender-session.ts";
+import { assertNeverWorse, regressionsOf } from "./compare-with-standard.ts";
+
+const campaign = new Campaign({
+  file: "packages/serf/test/simulation/differential/never-worse.sim.nightly.test.ts",
+  seedCount: 20,
+  keptSeeds: [48, 79, 100, 170, 207],
+});
+
+afterEach(() => vi.restoreAllMocks());
+
+it.each(campaign.batches)(
+  "a quiet cluster is no worse off than with standard gossip ($title)",
+  (batch) => campaign.run(batch, assertNeverWorse),
+  300_000,
+);
+
+it("the comparison fails if sender sessions deliver nothing", { timeout: 300_000 }, () => {
+  vi.spyOn(SenderSession.prototype, "takeNext").mockReturnValue(undefined);
+
+  expect(seeds(3).some((seed) => regressionsOf(seed).join().includes(" misses "))).toBe(true);
+});

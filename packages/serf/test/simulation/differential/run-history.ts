@@ -1,0 +1,111 @@
+/** Runs an operator history, and records which events each member should and may deliver. */
+import type { Outage } from "@x/simulator";
+import { QuietCluster } from "../../support/quiet-cluster.ts";
+import type { History, Step } from "./operator-history.ts";
+
+/** Long enough for a reconnect, a push/pull and every timeout of anti-entropy. */
+const SETTLE_SECONDS = 100;
+
+/** What one member's application can expect. An event's version is the index of its step. */
+export interface Expectation {
+  /** The same for all members of one cluster. */
+  cluster: string;
+  /** The events that were sent while it was a member, or that its seeds held for a replay. */
+  readonly owed: Set<string>;
+  /** Whether it has ever asked for past events. */
+  wantsHistory: boolean;
+  /** How many events it had delivered when it last started. It no longer holds those. */
+  forgottenCount: number;
+  /**
+   * The events that it caught up on while not all of its peers held them, or that crossed a
+   * partition. They may come from different peers, and so in any order.
+   */
+  readonly scattered: Set<string>;
+}
+
+export class HistoryRun {
+  readonly cluster: QuietCluster;
+  readonly expectations: Map<string, Expectation> = new Map();
+  #isolated: { readonly name: string; readonly outage: Outage } | undefined;
+
+  constructor({ datagramLossRatio, steps }: History, seed: number, eagerGossip: boolean) {
+    this.cluster = new QuietCluster({
+      seed,
+      network: { datagramLossRatio },
+      swim: { eagerGossip },
+    });
+    for (const [index, step] of steps.entries()) this.#take(step, String(index));
+    this.cluster.wait(SETTLE_SECONDS);
+  }
+
+  #take(step: Step, version: string): unknown {
+    const { cluster } = this;
+    switch (step.kind) {
+      case "form":
+        for (const name of step.names) this.#of(name).cluster = version;
+        return cluster.startAll(...step.names);
+      case "add":
+      case "restart": {
+        const { replay = false, seeds = [] } = step.flags;
+        const own = this.#of(step.name);
+        own.wantsHistory ||= replay;
+        own.forgottenCount = cluster.deliveries(step.name).length;
+        if (step.kind === "add" && replay)
+          for (const held of seeds.flatMap((seed) => this.#heldBy(seed))) own.owed.add(held);
+        this.#noteScattered(step.name);
+        return cluster.start(step.name, step.flags).wait(SETTLE_SECONDS);
+      }
+      case "stop":
+      case "leave":
+        return cluster[step.kind](step.name);
+      case "isolate":
+        this.#isolated = { name: step.name, outage: cluster.simulation.isolate(step.name) };
+        return cluster.wait(60);
+      case "heal":
+        for (const name of cluster.running()) this.#noteScattered(name);
+        this.#isolated?.outage.heal();
+        this.#isolated = undefined;
+        return cluster.wait(2 * SETTLE_SECONDS);
+      case "merge":
+        for (const one of this.expectations.values()) one.cluster = this.#of(step.name).cluster;
+        return cluster.joinSeeds(step.name, [step.seed]).wait(SETTLE_SECONDS);
+      case "idle":
+        return cluster.idle(step.minutes);
+      case "deploy":
+        for (const one of this.expectations.values()) {
+          if (one.cluster === this.#of(step.name).cluster) one.owed.add(version);
+          if (step.name === this.#isolated?.name) one.scattered.add(version);
+        }
+        return cluster.deploy(step.name, version, step).wait(10);
+    }
+  }
+
+  #noteScattered(name: string): void {
+    const { owed, scattered } = this.#of(name);
+    const delivered = new Set(this.cluster.deliveries(name).map(({ version }) => version));
+    const peers = this.cluster.running().filter((peer) => peer !== name);
+    const holdings = peers.map((peer) => this.#heldBy(peer));
+    const missed = [...owed].filter((version) => !delivered.has(version));
+    if (missed.every((version) => holdings.every((held) => held.includes(version)))) return;
+    for (const version of missed) scattered.add(version);
+  }
+
+  #heldBy(name: string): readonly string[] {
+    return this.cluster
+      .deliveries(name)
+      .slice(this.#of(name).forgottenCount)
+      .map(({ version }) => version);
+  }
+
+  #of(name: string): Expectation {
+    const expectation = this.expectations.get(name) ?? {
+      cluster: "0",
+      owed: new Set(),
+      wantsHistory: false,
+      forgottenCount: 0,
+      scattered: new Set(),
+    };
+    this.expectations.set(name, expectation);
+    return expectation;
+  }
+}
