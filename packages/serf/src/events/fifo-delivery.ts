@@ -136,7 +136,8 @@ export class FifoDelivery {
       );
       this.#sessions.activate(session, nowMs);
     }
-    if (shouldAdoptOrigin(known, report.end)) {
+    const suppliesStartTime = timestamps.beganMs === -Infinity && report.beganAgeMs < Infinity;
+    if (suppliesStartTime || shouldAdoptOrigin(known, report.end)) {
       session.setOrigin(report.originCluster, nowMs - report.beganAgeMs);
     }
     const { begin } = report;

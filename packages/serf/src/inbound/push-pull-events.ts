@@ -31,6 +31,7 @@ import {
   withReplayOffsets,
 } from "../events/start-offset/state-rules.ts";
 import { messageOf, type LoggedEvent } from "../events/event-log.ts";
+import type { SenderSession } from "../events/sender-session.ts";
 import type { EventOrigin, UserEvents } from "../events/user-event.ts";
 import type { OldEventPolicy } from "../joining/join-queue.ts";
 import type { SerfContext } from "../serf-context.ts";
@@ -168,13 +169,15 @@ export class PushPullEvents {
   }
 
   /**
-   * Applies the reports on sessions that still need a start offset, and on retired sessions with
-   * missed events, which digests do not cover.
+   * Applies the reports on sessions that lack a start offset or, after a restart, their start time.
+   * Also applies those on retired sessions with missed events, which digests do not cover.
    */
   #catchUpOnSessions({ retired, runs: active = [] }: EventSyncState, nowMs: number): void {
     const { delivery, joinTimes, runs } = this.#events;
+    const needsReport = (session: SenderSession | undefined): boolean =>
+      session?.state === "asking" || session?.timestamps.beganMs === -Infinity;
     const reports = [
-      ...active.filter(({ id }) => runs.find(id)?.state === "asking"),
+      ...active.filter(({ id }) => needsReport(runs.find(id))),
       ...retired.filter((one) => showsMissedEvents(one, runs.find(one.id), joinTimes, nowMs)),
     ];
     for (const report of reports) {

@@ -145,6 +145,14 @@ describe("a replay", () => {
     expect(cluster.ran("d")).toBe("v1 v2 v3");
   });
 
+  it("delivers events that the seed caught up on after a restart", () => {
+    const cluster = trio().deploy("b", "v1").stop("a").deploy("b", "v2").start("a").wait(10);
+
+    cluster.start("d", { seeds: ["a"], replay: true }).wait(70);
+
+    expect(cluster.ran("d")).toBe("v2");
+  });
+
   it("delivers what any seed holds", () => {
     const cluster = trio().deploy("b", "v1").stop("a").start("a").wait(10);
 
