@@ -38,6 +38,7 @@ export * from "./member/now.ts";
 export * from "./member/non-service-tags.ts";
 export type { ProgramSource } from "./member/program-instances.ts";
 export * from "./member/recent-documents.ts";
+export * from "./member/replacements.ts";
 export * from "./member/saved-services.ts";
 export * from "./member/service-calls-api.ts";
 export * from "./reader/catalogue.ts";

@@ -150,6 +150,11 @@ export function withReport(check: CheckStatus, given: TtlReport, now: Now): Chec
   return { ...inState(check, report.state, now), output: report.output, report, reportDueMs };
 }
 
+/** Whether the check's first run has yet to produce a result. A TTL check is never run. */
+export function lacksResult({ definition, results }: CheckStatus): boolean {
+  return definition.kind !== "ttl" && results.length === 0;
+}
+
 /** Whether the check keeps a new instance from being announced, because it has no result yet. */
 export function isPending({ pendingUntilMs }: CheckStatus): boolean {
   return pendingUntilMs !== undefined;

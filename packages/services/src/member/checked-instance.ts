@@ -12,6 +12,7 @@ import {
   type CheckStatus,
   inState,
   isPending,
+  lacksResult,
   newCheck,
   redeclaredCheck,
   removalMs,
@@ -103,7 +104,7 @@ export function defineChecks(
       kept ?? newCheck({ key, definition }, old?.report ?? savedReport(owner.id, given.id), now);
     const result = old?.key === key ? undefined : firstResults?.get(key);
     const latest = result === undefined ? check : withResult(check, result, now);
-    const hasState = kept !== undefined || definition.kind === "ttl" || latest.results.length > 0;
+    const hasState = kept !== undefined || !lacksResult(latest);
     if (hasState || pendingUntilMs === undefined) return latest;
     const pending = { ...latest, pendingUntilMs, criticalSinceMs: Infinity };
     if (inherited === undefined) return pending;
@@ -113,49 +114,45 @@ export function defineChecks(
   });
 }
 
+/**
+ * Whether two definitions have the same ID, address and port. Only then does the health of the
+ * first say anything about the second.
+ */
+export function isSameEndpoint(first: CheckOwner, second: CheckOwner): boolean {
+  return (
+    first.id === second.id && first.ownAddress === second.ownAddress && first.port === second.port
+  );
+}
+
 /** Creates or updates an instance from its definition. Call `deriveStateFromChecks` next. */
 export function defineInstance(
   { definition, declared }: Pick<CheckedInstance, "definition" | "declared">,
   before: CheckedInstance | undefined,
   start: CheckStart,
 ): CheckedInstance {
-  const isAnnounced = before !== undefined && before.isPending !== true;
-  const inherited = isAnnounced ? [...before.checks, ...before.memberChecks] : undefined;
-  const defined = defineChecks(
-    { owner: definition.fields, declared, inherited },
-    before?.checks ?? [],
-    start,
-  );
   const isInPlace =
-    start.isRegistration &&
-    isAnnounced &&
-    before.definition.fields.ownAddress === definition.fields.ownAddress &&
-    before.definition.fields.port === definition.fields.port;
-  const checks = isInPlace ? inheritCheckStates(defined, before.checks, start.now) : defined;
+    before !== undefined && isSameEndpoint(before.definition.fields, definition.fields);
+  const inherits = isInPlace && before.isPending !== true;
+  const inherited = inherits ? [...before.checks, ...before.memberChecks] : undefined;
+  // A check without a result may have inherited its state, which must not move to a new endpoint.
+  const earlier = (before?.checks ?? []).filter((check) => isInPlace || !mayInherit(check));
+  const defined = defineChecks({ owner: definition.fields, declared, inherited }, earlier, start);
+  const checks =
+    start.isRegistration && inherits ? inheritCheckStates(defined, earlier, start.now) : defined;
+  const next = { definition, declared, checks, isPending: !inherits };
   // Keep the instance's flap damping state if at least one of its checks is unchanged. Otherwise,
   // start again as a new instance.
   const isContinued = checks.some(({ key }) => before?.checks.some((each) => each.key === key));
-  if (before !== undefined && isContinued) return { ...before, definition, declared, checks };
+  if (before !== undefined && isContinued) return { ...before, ...next };
   const flapHistory = { hold: NO_HOLD, wasUsable: undefined, heldNewsMs: -Infinity };
   const { state = "critical" } = before ?? {};
-  return {
-    definition,
-    declared,
-    checks,
-    memberChecks: [],
-    state,
-    isPending: !isAnnounced,
-    ...flapHistory,
-  };
+  return { ...next, memberChecks: [], state, ...flapHistory };
 }
 
 /**
  * Sets the initial state of a re-registered instance's new checks, so that a healthy instance keeps
  * its traffic. Until a new check has its first result, it takes the worst state among the
  * instance's previous checks.
- *
- * This does not apply to TTL checks. It also does not apply to checks defined in Consul's format,
- * which must behave as they do in Consul.
  */
 function inheritCheckStates(
   checks: readonly CheckStatus[],
@@ -163,9 +160,12 @@ function inheritCheckStates(
   now: Now,
 ): readonly CheckStatus[] {
   const state = worstState(earlier.map((each) => each.state));
-  const isWaiting = ({ definition: { form, kind }, results }: CheckStatus): boolean =>
-    form === "own" && kind !== "ttl" && results.length === 0;
-  return checks.map((check) => (isWaiting(check) ? inState(check, state, now) : check));
+  return checks.map((check) => (mayInherit(check) ? inState(check, state, now) : check));
+}
+
+/** Checks in Consul's format follow Consul's rule instead: see `redeclaredCheck`. */
+function mayInherit(check: CheckStatus): boolean {
+  return check.definition.form === "own" && lacksResult(check);
 }
 
 /** Recomputes an instance's state from its health checks, and applies flap damping. */

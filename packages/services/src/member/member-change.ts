@@ -43,8 +43,8 @@ export interface MemberConfig extends NewChecks {
   readonly tagsEdit?: TagsEdit | undefined;
   /**
    * How long to withhold a new instance that has a check without a result, as a deadline in
-   * monotonic milliseconds. An existing instance keeps its state until that result. Default: such a
-   * check starts in its configured `status`.
+   * monotonic milliseconds. An instance with the same ID, address and port as before keeps its
+   * state until that result. Default: such a check starts in its configured `status`.
    */
   readonly pendingUntilMs?: number | undefined;
 }

@@ -183,6 +183,15 @@ export class CatalogueReader<Member extends TaggedMember> {
   }
 
   /**
+   * Whether another member's service document is awaited. The local member is not part of a
+   * remembered list, so its own document has no bearing on whether that list can be trusted.
+   */
+  get lacksPeerDocument(): boolean {
+    const { awaited, self } = this.core;
+    return awaited.size > (awaited.has(self) ? 1 : 0);
+  }
+
+  /**
    * Whether the reader is still building instances, running first connection tests, or asking the
    * local agent for a cached document. This work finishes within seconds even if no peer responds.
    */
@@ -202,7 +211,8 @@ export class CatalogueReader<Member extends TaggedMember> {
   setDuties(duties: ReaderDuties): void {
     const { fetches, isRead } = this.#duties;
     if (duties.isRead && !isRead && this.core.awaited.size > 0) {
-      this.#updateListInputs({ hasDocuments: false, hasMemory: false });
+      const hasMemory = this.#listInputs.hasMemory && !this.lacksPeerDocument;
+      this.#updateListInputs({ hasDocuments: false, hasMemory });
       this.#membersAwaitingDocuments = undefined;
     }
     this.#duties = duties;
@@ -376,8 +386,10 @@ export class CatalogueReader<Member extends TaggedMember> {
 
   #hasDocuments(): boolean {
     if (this.#upstream !== undefined) return this.#upstream.state === "complete";
-    const { awaited } = this.core;
+    const { awaited, self } = this.core;
     this.#membersAwaitingDocuments ??= new Set(awaited);
+    // Only a consumer needs the local member's instances, because they are never saved.
+    if (!this.#duties.isRead) this.#membersAwaitingDocuments.delete(self);
     for (const name of this.#membersAwaitingDocuments) {
       if (awaited.has(name)) return false;
       this.#membersAwaitingDocuments.delete(name);

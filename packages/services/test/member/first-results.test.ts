@@ -72,6 +72,42 @@ describe.each([
     expect(seen(apply(started, { kind: "time" }, pendingUntilMs))).toEqual([`web ${status}`]);
   });
 
+  it.each([{ port: 81 }, { address: "127.0.0.2" }, { id: "web-2" }])(
+    "inherits no state after the change %j, on a reload or a registration",
+    (moved) => {
+      const old = { ...web(""), check: { http: "/" } };
+      const [passing, services] = [withResult(start([old]), "passing"), [{ ...old, ...moved }]];
+
+      const reloaded = apply(passing, { kind: "reload", services, pendingUntilMs });
+      const overdue = apply(reloaded, { kind: "time" }, pendingUntilMs);
+      const registered = apply(passing, { kind: "register", services });
+
+      expect(seen(reloaded)).toEqual([]);
+      for (const each of [overdue, registered])
+        expect(seen(each)).toContain(`${moved.id ?? "web"} critical`);
+    },
+  );
+
+  it("does not take an inherited state along to another port", () => {
+    const moved = [web("b"), { ...web("b"), port: 81 }].reduce(
+      (state, each) => apply(state, { kind: "reload", services: [each], pendingUntilMs }),
+      withResult(start([web("a")]), "passing"),
+    );
+
+    expect(seen(apply(moved, { kind: "time" }, pendingUntilMs))).toEqual(["web critical"]);
+  });
+
+  it("keeps the state of a Consul-format check on another port, as in Consul", () => {
+    const on = (port: number) => [
+      { service: { ...web(""), port, check: { tcp: `127.0.0.1:${port}`, interval: "1s" } } },
+    ];
+    const passing = withResult(start(on(80)), "passing");
+
+    const moved = apply(passing, { kind: "reload", services: on(81), pendingUntilMs });
+
+    expect(seen(moved)).toEqual(["web passing"]);
+  });
+
   it("is not replaced by the role", () => {
     const started = start([web("a", { status: "passing" })], { role: "web" });
 

@@ -10,6 +10,7 @@ import {
   applyChange,
   type CheckResult,
   checksOf,
+  type CheckStatus,
   emptyMember,
   hasFirstFailure,
   type MemberChange,
@@ -18,6 +19,8 @@ import {
   type MemberState,
   type NewChecks,
   type Now,
+  quoteIfNeeded,
+  uncheckedReplacements,
   waitMsOf,
 } from "@x/services/internal";
 import { documentHash } from "@x/services/node";
@@ -41,14 +44,17 @@ export const START_WAIT_MS = 2_000;
  */
 const CHANGE_WAIT_MS = 1_000;
 
-/** How long a configured instance without a first result is withheld, before `status` applies. */
+/**
+ * How long a configured instance without a first result is withheld, before `status` applies. A
+ * reload that replaces a usable instance waits equally long.
+ */
 export const PENDING_LIMIT_MS = 10_000;
 
 /** Options for `MemberDriver.declare`. */
 export interface DeclareOptions {
-  /** The longest wait for the first check results. Default: 1 s. */
+  /** The longest wait for the first check results, except those of replacements. Default: 1 s. */
   readonly waitMs?: number;
-  /** Ends that wait early. */
+  /** Ends every wait early. */
   readonly signal?: AbortSignal | undefined;
   /** Called synchronously once the change is applied, so that the caller can commit with it. */
   readonly onApplied?: () => void;
@@ -158,8 +164,9 @@ export class MemberDriver {
 
   /**
    * Applies a complete configuration. Any checks that it adds start first, so that the cluster
-   * usually sees the new instances and their states in one update. A slow check does not hold up
-   * the change: see `MemberConfig.pendingUntilMs`. Concurrent calls are serialised.
+   * usually sees the new instances and their states in one update. A slow check holds up the change
+   * only if its instance replaces a usable one, and the old configuration runs in the meantime. For
+   * other slow checks, see `MemberConfig.pendingUntilMs`. Concurrent calls are serialised.
    *
    * @throws {RejectedChangeError}
    */
@@ -169,17 +176,21 @@ export class MemberDriver {
   ): Promise<AcceptedChange> {
     return this.#declarations.run(async () => {
       const pendingUntilMs = performance.now() + PENDING_LIMIT_MS;
-      const { state } = applyOrThrow(this.#state, change);
+      const withResults = (): DeclaringChange => ({
+        ...change,
+        pendingUntilMs,
+        firstResults: this.#lastResults(),
+      });
+      const { state } = applyOrThrow(this.#state, withResults());
       if (state.instances.length + state.memberChecks.length > 0) await this.#loadChecks();
       try {
         this.#pendingState = state;
         this.#reconcileChecks();
-        await settlesWithin(this.#firstRuns(this.#state, state), waitMs, signal);
-        const accepted = this.apply({
-          ...change,
-          pendingUntilMs,
-          firstResults: this.#lastResults(),
-        });
+        await settlesWithin(this.#firstRuns(addedChecks(this.#state, state)), waitMs, signal);
+        const awaited = this.#replacementChecks(state);
+        if (awaited.length > 0)
+          await settlesWithin(this.#firstRuns(awaited), pendingUntilMs - performance.now(), signal);
+        const accepted = this.apply(withResults());
         onApplied?.();
         return accepted;
       } finally {
@@ -201,7 +212,7 @@ export class MemberDriver {
     // A reload in progress may already have run some of the checks that this change adds. Reuse
     // those results.
     const accepted = this.apply({ ...change, firstResults: this.#lastResults() });
-    await settlesWithin(this.#firstRuns(before, accepted.state), CHANGE_WAIT_MS);
+    await settlesWithin(this.#firstRuns(addedChecks(before, accepted.state)), CHANGE_WAIT_MS);
     return accepted;
   }
 
@@ -239,11 +250,23 @@ export class MemberDriver {
     ));
   }
 
-  /** Resolves when each check that `after` adds has run once. */
-  #firstRuns(before: MemberState, after: MemberState): Promise<unknown> {
-    const known = new Set(checksOf(before).map(({ key }) => key));
-    const added = checksOf(after).filter(({ key }) => !known.has(key));
-    return Promise.all(added.flatMap(({ key }) => this.#running.get(key)?.firstResult ?? []));
+  /** Resolves when each check has run once. */
+  #firstRuns(checks: readonly CheckStatus[]): Promise<unknown> {
+    return Promise.all(checks.flatMap(({ key }) => this.#running.get(key)?.firstResult ?? []));
+  }
+
+  /** Returns the checks that must finish before `next` is applied, and logs their instances. */
+  #replacementChecks(next: MemberState): readonly CheckStatus[] {
+    const isInFirstRun = ({ key }: CheckStatus): boolean =>
+      this.#running.has(key) && this.#running.get(key)?.lastResult === undefined;
+    const slow = uncheckedReplacements(this.#state, next).filter(({ checks }) =>
+      checks.some(isInFirstRun),
+    );
+    for (const { id } of slow) {
+      const text = `The reload waits up to ${PENDING_LIMIT_MS / 1_000}s for the first check of ${quoteIfNeeded(id)}, which replaces a usable instance`;
+      this.#logs.services?.("INFO", text);
+    }
+    return slow.flatMap(({ checks }) => checks);
   }
 
   #lastResults(): NewChecks["firstResults"] {
@@ -306,4 +329,9 @@ export class MemberDriver {
     }, Math.ceil(waitMs));
     this.#timer = { atMs, cancel: () => timer.cancel() };
   }
+}
+
+function addedChecks(before: MemberState, after: MemberState): readonly CheckStatus[] {
+  const known = new Set(checksOf(before).map(({ key }) => key));
+  return checksOf(after).filter(({ key }) => !known.has(key));
 }

@@ -149,14 +149,12 @@ export class SidecarChecks {
     let listener: RpcClient | undefined;
     try {
       const self = await localMember(client, signal);
-      // Apply the definitions again on each connection. Checks target the agent's address by
-      // default, and a restarted agent may have a new address.
-      await this.#reloading;
-      const present = unexpired(this.#driver.state);
-      await this.#driver.declare(reloadTo(this.#hasStarted ? present : this.#definitions, self), {
-        waitMs: START_WAIT_MS,
-        signal,
-      });
+      // Checks target the agent's address by default, and a restarted agent may have a new address.
+      if (!this.#hasStarted || ownAddress(self.address) !== this.#driver.state.host) {
+        await this.#reloading;
+        const definitions = this.#hasStarted ? unexpired(this.#driver.state) : this.#definitions;
+        await this.#driver.declare(reloadTo(definitions, self), { waitMs: START_WAIT_MS, signal });
+      }
       this.#documents.add(this.#driver.state.document);
       // Serve queries on a second connection, because HashiCorp Serf blocks a connection while it
       // broadcasts a tag update.

@@ -80,7 +80,7 @@ export class LocalCatalogue {
     // The agent starts fetching service documents only once a consumer has read the catalogue.
     // Until then, missing documents will not arrive, so the catalogue counts as complete only if
     // none is missing.
-    return this.#hasReaders || !this.#reader.core.isWaiting;
+    return this.#hasReaders || !(this.#reader.lacksPeerDocument || this.#reader.core.isBehind);
   }
 
   /** The members that the agent knew before it restarted and has not seen since. */
