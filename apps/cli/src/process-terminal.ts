@@ -5,6 +5,7 @@ import { journalPriorities, readInputFile } from "@x/agent/formats/internal";
 import { type ProcessOutput, daemonOutput } from "@x/agent/internal";
 import { encodeText } from "@x/agent/rpc-client";
 import type { Terminal } from "@x/cli";
+import { onTerminalClose } from "./terminal-close.ts";
 
 /** A `Terminal` that can also exit the process. */
 export interface ProcessTerminal extends Terminal {
@@ -65,6 +66,7 @@ export function processTerminal(): ProcessTerminal {
       return stop;
     },
     onHangUp: (listener) => void process.on("SIGHUP", listener),
+    stopOnClose: () => onTerminalClose(() => process.kill(process.pid, "SIGTERM")),
     randomBytes: (length) => crypto.getRandomValues(new Uint8Array(length)),
     readFile: (path) => readFileSync(path, "utf8"),
     readBytes: readInputFile,

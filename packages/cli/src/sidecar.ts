@@ -18,10 +18,10 @@ export interface AgentAccess {
 
 /** How a command uses the runtime. */
 export interface SidecarOptions {
-  /** Whether the command keeps running if its output cannot be written. Default `true`. */
+  /** Whether the command survives SIGHUP and output that cannot be written. Default `true`. */
   readonly isDaemon?: boolean;
-  /** Whether SIGHUP requests a reload instead of killing the process. Default: `isDaemon`. */
-  readonly handlesHangUp?: boolean;
+  /** Whether a daemon keeps running when its terminal closes. Default `false`. */
+  readonly outlivesTerminal?: boolean;
 }
 
 export class Sidecar {
@@ -50,12 +50,15 @@ export class Sidecar {
   static async run(
     invocation: Invocation,
     body: (sidecar: Sidecar) => Promise<number>,
-    { isDaemon = true, handlesHangUp = isDaemon }: SidecarOptions = {},
+    { isDaemon = true, outlivesTerminal = false }: SidecarOptions = {},
   ): Promise<number> {
     const { terminal } = invocation;
     const sidecar = new Sidecar(invocation);
-    if (isDaemon) terminal.useDaemonOutput?.(sidecar.loggers.onFault);
-    if (handlesHangUp) terminal.onHangUp?.(() => void sidecar.#handleHangUp());
+    if (isDaemon) {
+      terminal.useDaemonOutput?.(sidecar.loggers.onFault);
+      if (!outlivesTerminal) terminal.stopOnClose?.();
+      terminal.onHangUp?.(() => void sidecar.#handleHangUp());
+    }
     try {
       return await body(sidecar);
     } catch (error) {

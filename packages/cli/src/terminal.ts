@@ -34,6 +34,8 @@ export interface Terminal {
   readonly stop?: AbortSignal;
   /** Registers a SIGHUP listener, which also prevents SIGHUP from terminating the process. */
   onHangUp?(listener: () => void): void;
+  /** Makes the SIGHUP of a closing terminal act like SIGTERM. @internal */
+  stopOnClose?(): void;
   /**
    * Generates random bytes for a new encryption key.
    *

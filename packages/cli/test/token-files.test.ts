@@ -111,6 +111,22 @@ describe("after a token rotation", () => {
     ]);
   });
 
+  it("serf ui replaces the services token on SIGHUP, unless its file is invalid", async () => {
+    await startUi();
+
+    save("services", "");
+    terminal.hangUp();
+    await logged("Failed to reload, so nothing has changed");
+    expect((await request("old-services", "/v1/members")).status).toBe(200);
+    save("services", "new-services");
+    terminal.hangUp();
+    await logged("Reloaded the files");
+
+    expect((await request("old-services", "/v1/members")).status).toBe(401);
+    expect((await request("new-services", "/v1/members")).status).toBe(200);
+    expect((await request("old", "/v1/keys")).status).toBe(200);
+  });
+
   it("serf ui disables a token whose file is gone, and still switches", async () => {
     await startUi();
 

@@ -6,7 +6,13 @@
 import { fieldKeys } from "./config-keys.ts";
 import type { PartialAgentConfig } from "./config-merge.ts";
 import { DurationError, parseDuration } from "@x/swim/formatting/internal";
-import { type FlagKind, type FlagSpec, parseFlags, valueFlag } from "./flag-syntax.ts";
+import {
+  type FlagKind,
+  type FlagSpec,
+  type ParsedFlags,
+  parseFlags,
+  valueFlag,
+} from "./flag-syntax.ts";
 import { flagName, isSet, type Setting, type SettingKind } from "./settings/setting.ts";
 import { shownDefault } from "./redacted-config.ts";
 import { parseTag, TagError } from "../formats/parse-tag.ts";
@@ -51,7 +57,8 @@ export const agentFlags: readonly FlagSpec[] = [
   ...fieldKeys.flatMap((setting) => flagOf(setting) ?? []),
 ];
 
-function flagOf(setting: Setting): FlagSpec | undefined {
+/** Returns the flag of a setting, or `undefined` if only files can set it. */
+export function flagOf(setting: Setting): FlagSpec | undefined {
   const name = flagName(setting);
   if (name === undefined) return undefined;
   const kind = FLAG_KINDS[setting.kind];
@@ -94,7 +101,18 @@ export interface AgentFlags {
  * @throws {FlagError} if a flag is unknown or malformed.
  */
 export function readAgentFlags(words: readonly string[]): AgentFlags {
-  const { values, lists, positional } = parseFlags(words, agentFlags);
+  const flags = parseFlags(words, agentFlags);
+  const { lists, positional } = flags;
+  const notices = positional.length === 0 ? [] : [strayArgumentWarning(words, positional)];
+  const configPaths = lists.get(CONFIG_LIST.sharedList) ?? [];
+  return { ...readSettings(flags), configPaths, notices };
+}
+
+/** Converts parsed flags to the settings that they stand for. */
+export function readSettings({
+  values,
+  lists,
+}: ParsedFlags): Pick<AgentFlags, "config" | "faults"> {
   const config: Record<string, unknown> = {};
   const faults: string[] = [];
   for (const setting of fieldKeys) {
@@ -112,8 +130,7 @@ export function readAgentFlags(words: readonly string[]): AgentFlags {
       config[field] = readDuration(flag, String(value), kind === "seconds" ? 1_000 : 1, faults);
     }
   }
-  const notices = positional.length === 0 ? [] : [strayArgumentWarning(words, positional)];
-  return { config, configPaths: lists.get(CONFIG_LIST.sharedList) ?? [], faults, notices };
+  return { config, faults };
 }
 
 /**

@@ -41,6 +41,8 @@ export interface ConfigFiles {
    * definitions. `serf validate` and reloads fail, because a dead service could look healthy.
    */
   readonly brokenFiles: readonly BrokenFile[];
+  /** How many files were found, including those that could not be loaded. */
+  readonly fileCount: number;
 }
 
 /**
@@ -61,8 +63,10 @@ export function readConfigFiles(
   const notices: string[] = [];
   const brokenFiles: BrokenFile[] = [];
   const optional: OptionalEntry[] = [];
+  let fileCount = 0;
   for (const path of paths) {
     for (const file of filesAt(path, faults)) {
+      fileCount += 1;
       const isOptional = HCL_FILE.test(file) && file !== path;
       const report = (fault: string): void => {
         if (isOptional) notices.push(`Warning: ${fault}. The agent skips this file`);
@@ -98,14 +102,14 @@ export function readConfigFiles(
       }
     }
   }
-  if (optional.length === 0) return { configs, faults, notices, brokenFiles };
+  if (optional.length === 0) return { configs, faults, notices, brokenFiles, fileCount };
   const required = without(configs, new Set(optional.map(({ entry }) => entry)));
   const rest = [...required.map(({ config }) => config), flags].reduce(
     mergeConfig,
     defaultAgentConfig,
   );
   const rejected = rejectedEntries(optional, { ...rest, refusesTtl }, { notices, brokenFiles });
-  return { configs: without(configs, rejected), faults, notices, brokenFiles };
+  return { configs: without(configs, rejected), faults, notices, brokenFiles, fileCount };
 }
 
 const HCL_FILE = /\.hcl$/i;

@@ -115,6 +115,13 @@ export function findConfigErrors(
   if (!Number.isInteger(ttl) || ttl < 0 || ttl > MAX_DNS_TTL) {
     add("dnsTtlSeconds", `Invalid TTL: ${ttl}s. It must be whole seconds, 0 to ${MAX_DNS_TTL}`);
   }
+  const { dnsARecordLimit: records } = config;
+  if (!Number.isInteger(records) || records < 0) {
+    add(
+      "dnsARecordLimit",
+      `Invalid A record limit: ${records}. It must be a positive integer, or 0 for no limit`,
+    );
+  }
   return errors;
 }
 

@@ -12,6 +12,7 @@ const AGENT_KEYS: Readonly<Record<string, string>> = {
   client_addr: "use 'consul_addr' and 'dns_addr'",
   data_dir: "use 'snapshot_path', which is the path of a file",
   datacenter: "use 'consul_datacenter'",
+  dns_config: "use 'dns_ttl' and 'dns_a_record_limit'",
   domain: "use 'dns_domain'",
   enable_local_script_checks:
     "remove it, because script checks in configuration files are always enabled",

@@ -9,3 +9,4 @@ export { exactWords } from "./raw-argv.ts";
 export { flagAdvice, flagHelp, wrapText } from "./flag-help.ts";
 export { programVersion } from "./program-version.ts";
 export { hideSecrets, readEncryptWord } from "./secret-args.ts";
+export { sidecarConfig, sidecarFlags } from "./sidecar-flags.ts";

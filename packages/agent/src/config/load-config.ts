@@ -65,7 +65,7 @@ export interface ExaminedFiles extends ExaminedConfig {
    * prevent startup, but they make `serf validate` and reloads fail.
    */
   readonly brokenFiles: readonly BrokenFile[];
-  /** How many configuration files were loaded. */
+  /** How many configuration files were found, including those that could not be loaded. */
   readonly fileCount: number;
 }
 
@@ -146,7 +146,7 @@ export function examineConfig(
     faults,
     notices,
     brokenFiles,
-    fileCount: files.configs.length,
+    fileCount: files.fileCount,
     origin: (field, item) => origins.of(field, item),
   };
 }

@@ -2,6 +2,7 @@
  * The standard output and standard error of the agent and its sidecars. A daemon's work matters
  * more than its log, so output that cannot be written is dropped.
  */
+import { closeSync } from "node:fs";
 import { BoundedOutput } from "./bounded-output.ts";
 
 /** The maximum time to wait for buffered output to be written before exiting. */
@@ -26,7 +27,13 @@ export function daemonOutput(reportLoss: (text: string) => void): ProcessOutput 
     (opened[name] ??= new BoundedOutput(process[name], (count) =>
       reportLoss(`The reader of ${name} was too slow: ${count} lines were dropped`),
     ));
-  process.on("exit", () => opened.stdout?.flush());
+  const { isatty } = process.getBuiltinModule("node:tty");
+  const terminals = [0, 1, 2].filter((descriptor) => isatty(descriptor));
+  process.on("exit", () => {
+    opened.stdout?.flush();
+    // Node restores the settings of its terminals on exit, and aborts if one of them has hung up.
+    for (const descriptor of terminals) if (!isatty(descriptor)) closeSync(descriptor);
+  });
   return {
     writeOut: (text) => open("stdout").write(text),
     writeErr(text) {

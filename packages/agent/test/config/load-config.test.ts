@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import type { AgentConfig } from "../../src/config/agent-config.ts";
 import { fieldKeys } from "../../src/config/config-keys.ts";
-import { ConfigError, loadConfig } from "../../src/config/load-config.ts";
+import { ConfigError, examineConfig, loadConfig } from "../../src/config/load-config.ts";
 
 let tempRoot = "";
 beforeEach(() => {
@@ -438,4 +438,16 @@ describe("loadConfig (agent specification §1, §2)", () => {
       "Invalid log level: LOUD. Valid log levels are: [TRACE DEBUG INFO WARN ERR] (flag -log-level)",
     ]);
   });
+});
+
+it("counts a broken HCL file, so that serf validate does not ask for a file", () => {
+  file("web.hcl", 'service {\n  name = "web"\n');
+
+  const { brokenFiles, fileCount } = examineConfig([`-config-dir=${tempRoot}`], () => "host");
+
+  expect([brokenFiles.length, fileCount]).toEqual([1, 1]);
+});
+
+it("rejects a negative A record limit", () => {
+  expect(() => load("-dns-a-record-limit=-1")).toThrow("Invalid A record limit: -1");
 });

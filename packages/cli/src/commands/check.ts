@@ -47,7 +47,10 @@ export const checkCommand: Command = {
   async run(invocation) {
     const { terminal, positional } = invocation;
     if (positional.length > 0) return fail(terminal, usage(checkCommand));
-    return Sidecar.run(invocation, (sidecar) => runChecks(invocation, sidecar));
+    // Stopping marks every service critical, which a dropped SSH session must not cause.
+    return Sidecar.run(invocation, (sidecar) => runChecks(invocation, sidecar), {
+      outlivesTerminal: true,
+    });
   },
 };
 

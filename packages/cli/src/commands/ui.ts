@@ -1,14 +1,13 @@
 /** Implements `serf ui`, a sidecar that serves the HTTP API and the dashboard for an agent. */
-import { valueFlag } from "@x/agent/flags";
+import { sidecarConfig, sidecarFlags } from "@x/agent/flags/internal";
 import { Mutex } from "@x/agent/internal";
-import type { HttpSecretSources } from "@x/gateway";
 import { connectionFlags, errorText } from "../agent-connection.ts";
-import { type Command, type Invocation, textFlag } from "../command.ts";
-import { datacenterFlag } from "../datacenter-flag.ts";
+import type { Command, Invocation } from "../command.ts";
 import { Sidecar } from "../sidecar.ts";
 import { isRereadable, readTokenFile } from "../token-file.ts";
 
 const DEFAULT_PORT = 8373;
+const DEFAULT_ADDRESS = `127.0.0.1:${DEFAULT_PORT}`;
 const CONSUL_PORT = 8500;
 
 export const uiCommand: Command = {
@@ -17,55 +16,23 @@ export const uiCommand: Command = {
   description:
     "Serves the dashboard, the HTTP API and metrics for a running agent, which may be " +
     "HashiCorp Serf. If the agent has an RPC token, clients must send it as 'Authorization: " +
-    "Bearer'. SIGHUP reloads the certificate and read token files.",
+    "Bearer'. SIGHUP reloads the certificate, read token and services token files.",
   flags: [
-    valueFlag("text", "http-addr", "addr", "Address to listen on.", {
-      shownDefault: `127.0.0.1:${DEFAULT_PORT}`,
+    ...sidecarFlags(/^http_|^consul_/, {
+      httpAddress: { flagHelp: "Address to listen on.", shownDefault: DEFAULT_ADDRESS },
     }),
-    valueFlag(
-      "list",
-      "http-name",
-      "name",
-      "Host name that clients or a proxy use to reach -http-addr. May be repeated.",
-    ),
-    valueFlag(
-      "text",
-      "http-read-token",
-      "token",
-      "Read-only token, with no access to encryption keys or logs.",
-    ),
-    valueFlag("text", "http-read-token-file", "path", "File that contains the read-only token."),
-    valueFlag(
-      "text",
-      "services-token-file",
-      "path",
-      "File that contains the services token, which allows reads, registrations, heartbeats and drains.",
-    ),
-    valueFlag("text", "http-cert-file", "path", "Serve HTTPS with this certificate chain (PEM)."),
-    valueFlag(
-      "text",
-      "http-key-file",
-      "path",
-      "File that contains the private key of the HTTPS certificate.",
-    ),
-    valueFlag(
-      "text",
-      "consul-addr",
-      "addr",
-      "Also serve the Consul-compatible API at this address.",
-    ),
-    datacenterFlag,
+    ...sidecarFlags(/^services_token_file$/, {
+      servicesTokenFile: {
+        flagHelp:
+          "File that contains the services token, which allows reads, registrations, heartbeats and drains.",
+      },
+    }),
     ...connectionFlags,
   ],
   run(invocation) {
     const { terminal, flags } = invocation;
     if (flags.values.has("http-read-token")) terminal.hideWords();
-    // On a terminal, handle SIGHUP only if there are files to reload. Otherwise, keep the default
-    // behaviour, so that closing the terminal stops the command.
-    const handlesHangUp =
-      !terminal.isInteractive ||
-      ["http-read-token-file", "http-cert-file"].some((name) => textFlag(flags, name) !== "");
-    return Sidecar.run(invocation, (sidecar) => serve(invocation, sidecar), { handlesHangUp });
+    return Sidecar.run(invocation, (sidecar) => serve(invocation, sidecar));
   },
 };
 
@@ -74,20 +41,16 @@ async function serve({ terminal, flags }: Invocation, sidecar: Sidecar): Promise
   const { agent, address, token } = await sidecar.connect();
   const { parseDatacenter, parseListenAddress, readHttpSecrets, startConsulApi, startHttpServer } =
     await import("@x/gateway");
-  const names = flags.lists.get("http-name") ?? [];
-  const sources: HttpSecretSources = {
-    httpReadToken: textFlag(flags, "http-read-token"),
-    httpReadTokenFile: textFlag(flags, "http-read-token-file"),
-    httpCertFile: textFlag(flags, "http-cert-file"),
-    httpKeyFile: textFlag(flags, "http-key-file"),
-  };
-  const httpAddress = textFlag(flags, "http-addr") || `127.0.0.1:${DEFAULT_PORT}`;
-  const consulAddress = textFlag(flags, "consul-addr");
-  const datacenter = parseDatacenter(textFlag(flags, "consul-datacenter"));
-  const tokenFile = textFlag(flags, "services-token-file");
+  const config = sidecarConfig(flags);
+  const { httpNames: names, consulAddress, servicesTokenFile } = config;
+  const httpAddress = config.httpAddress || DEFAULT_ADDRESS;
+  const datacenter = parseDatacenter(config.consulDatacenter);
   const servers: Awaited<ReturnType<typeof startHttpServer>>[] = [];
-  let servicesToken = tokenFile && (await readTokenFile(terminal, tokenFile));
-  let secrets = await readHttpSecrets(sources);
+  const readServicesToken = (): Promise<string> => readTokenFile(terminal, servicesTokenFile);
+  const servicesToken = servicesTokenFile && (await readServicesToken());
+  const secrets = await readHttpSecrets(config);
+  const readTokenPath = config.httpReadToken === "" ? config.httpReadTokenFile : "";
+  const rereadable = [servicesTokenFile, readTokenPath].filter(isRereadable);
   const start = async (): Promise<void> => {
     const options = {
       agent,
@@ -106,34 +69,38 @@ async function serve({ terminal, flags }: Invocation, sidecar: Sidecar): Promise
     const listen = parseListenAddress(consulAddress, CONSUL_PORT);
     servers.push(await startConsulApi({ ...options, listen, datacenter }));
   };
-  const reload = async (): Promise<void> => {
-    const next = await readHttpSecrets(sources);
-    for (const server of servers) server.reload({ names, ...next });
-    secrets = next;
-    report("Reloaded the files of the HTTP server");
-  };
-  const reread = async (path: string, old: string): Promise<string> => {
-    try {
-      return isRereadable(path) ? await readTokenFile(terminal, path) : old;
-    } catch (error) {
-      onFault(`The token in ${path} is disabled: ${errorText(error)}`);
-      return "";
-    }
-  };
-  // Reread the other tokens too. If they were rotated as well, their old values must not regain
-  // access to the agent. No problem with their files may keep the revoked RPC token in use.
-  const rotate = async (next: string): Promise<void> => {
-    servicesToken = await reread(tokenFile, servicesToken);
-    const readToken =
-      sources.httpReadToken || (await reread(sources.httpReadTokenFile, secrets.readToken ?? ""));
-    for (const server of servers)
-      server.prepareReload({ names, token: next, servicesToken, readToken })();
+  // Runs on SIGHUP, where an invalid file changes nothing, and when the RPC token is rotated. No
+  // file may keep a revoked RPC token in use, so a rotation disables a token that it cannot read,
+  // and leaves the certificate alone.
+  const reload = async (rotatedToken?: string): Promise<void> => {
+    const isRotation = rotatedToken !== undefined;
+    const reread = async (path: string, first: string, read: () => Promise<string>) => {
+      try {
+        return rereadable.includes(path) ? await read() : first;
+      } catch (error) {
+        if (!isRotation) throw error;
+        onFault(`The token in ${path} is disabled: ${errorText(error)}`);
+        return "";
+      }
+    };
+    const readReadToken = async (): Promise<string> =>
+      (await readHttpSecrets({ ...config, httpCertFile: "", httpKeyFile: "" })).readToken ?? "";
+    const next = {
+      names,
+      servicesToken: await reread(servicesTokenFile, servicesToken, readServicesToken),
+      readToken: await reread(readTokenPath, secrets.readToken ?? "", readReadToken),
+      ...(isRotation
+        ? { token: rotatedToken }
+        : { tls: (await readHttpSecrets({ ...config, httpReadTokenFile: "" })).tls }),
+    };
+    for (const commit of servers.map((server) => server.prepareReload(next))) commit();
+    if (!isRotation) report("Reloaded the files of the HTTP server");
   };
   const changes = new Mutex();
-  token.onRotate = (next) => changes.run(() => rotate(next));
+  token.onRotate = (next) => changes.run(() => reload(next));
   try {
     await changes.run(start);
-    sidecar.onReload(() => changes.run(reload));
+    sidecar.onReload(() => changes.run(() => reload()));
     const [http, consul] = servers;
     terminal.writeOut(`${http?.url}ui/\n`);
     if (consul !== undefined) terminal.writeOut(`Consul's API at ${consul.url}\n`);

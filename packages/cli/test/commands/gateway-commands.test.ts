@@ -96,6 +96,8 @@ describe("serf ui and serf dns", () => {
   it.each([
     [["ui", "-http-addr=x:y"], "not a valid listen address"],
     [["dns", "-dns-addr=127.0.0.1:0", "-dns-domain=a..b"], "not a valid domain"],
+    [["dns", "-dns-addr=127.0.0.1:0", "-dns-ttl=soon"], "flag -dns-ttl"],
+    [["dns", "-dns-addr=127.0.0.1:0", "-dns-a-record-limit=-1"], "0 for no limit, got -1"],
   ])("reject the invalid arguments %j", async (words, text) => {
     const { exitCode, stdout } = await agent.serf(words, authorized);
 

@@ -23,6 +23,8 @@ export class FakeTerminal implements Terminal {
   stdout = "";
   stderr = "";
   hiddenCount = 0;
+  /** Delivers SIGHUP. */
+  hangUp: () => void = () => {};
   /** If set, `randomBytes` throws this error. */
   randomFailure: Error | undefined;
   readonly #input: Uint8Array;
@@ -48,6 +50,10 @@ export class FakeTerminal implements Terminal {
 
   pressInterrupt(): void {
     this.#interrupt.abort();
+  }
+
+  onHangUp(listener: () => void): void {
+    this.hangUp = listener;
   }
 
   writeOut(text: string): void {

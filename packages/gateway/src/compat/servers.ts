@@ -53,7 +53,7 @@ export async function startConsulApi(options: ConsulApiOptions): Promise<ServedH
 /**
  * Starts a DNS server for members and services.
  *
- * @throws {RangeError} if the domain or the TTL is invalid.
+ * @throws {RangeError} if the domain, the TTL or the record limit is invalid.
  * @throws the system error if the address cannot be bound.
  */
 export async function startDnsServer(options: DnsServerOptions): Promise<DnsServer> {

@@ -50,15 +50,22 @@ export class DnsResponder {
   readonly #externalResolver: ExternalResolver;
   readonly #subsets = new StableSubsets();
   readonly #ttlSeconds: number;
+  readonly #aRecordLimit: number;
 
-  /** @throws {RangeError} if the domain or the time to live is invalid. */
+  /** @throws {RangeError} if the domain, the TTL or the record limit is invalid. */
   constructor(options: ResponderOptions) {
-    const { ttlSeconds, lookUp = () => Promise.resolve([]) } = options;
+    const { ttlSeconds, aRecordLimit = 0, lookUp = () => Promise.resolve([]) } = options;
     if (!(ttlSeconds >= 0 && ttlSeconds <= MAX_TTL_SECONDS)) {
       throw new RangeError(
         `the TTL must be between 0 and ${MAX_TTL_SECONDS} s, got ${ttlSeconds} s`,
       );
     }
+    if (!Number.isInteger(aRecordLimit) || aRecordLimit < 0) {
+      throw new RangeError(
+        `the A record limit must be a positive integer, or 0 for no limit, got ${aRecordLimit}`,
+      );
+    }
+    this.#aRecordLimit = aRecordLimit || Infinity;
     this.#ttlSeconds = Math.floor(ttlSeconds);
     this.#zone = new Zone({ ...options, ttlSeconds: this.#ttlSeconds });
     this.#externalResolver = new ExternalResolver(lookUp);
@@ -97,6 +104,7 @@ export class DnsResponder {
     const setting = {
       ttlSeconds: this.#ttlSeconds,
       limit,
+      aRecordLimit: this.#aRecordLimit,
       client: clientOf(address, list?.catalogue),
       subsets: this.#subsets,
     };

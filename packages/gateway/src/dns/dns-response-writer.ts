@@ -15,7 +15,7 @@ import {
   responseCode,
 } from "./dns-query-parser.ts";
 import { type DnsRecord, isAddressType, SRV_TARGET_OFFSET } from "./dns-records.ts";
-import { shuffled, type StableSubsets } from "./record-selection.ts";
+import { sample, shuffled, type StableSubsets } from "./record-selection.ts";
 
 export interface DnsResponse {
   readonly code: number;
@@ -51,23 +51,28 @@ const buffer = Buffer.allocUnsafe(MESSAGE_BYTE_LIMIT);
  *
  * @param limit - the maximum size in bytes. The header, the question and any OPT record are written
  *   even if they exceed it.
+ * @param aRecordLimit - the maximum number of records for an A or AAAA query. Omitting the rest does
+ *   not set the flag either, because the client would retry over TCP.
  * @param client - identifies the client, so that it always gets the same subset of SRV records.
  */
 export function writeResponse(
   question: DnsQuery,
-  { code, records = [], isShuffled = false, authority }: DnsResponse,
+  { code, records: all = [], isShuffled = false, authority }: DnsResponse,
   {
     ttlSeconds,
     limit,
+    aRecordLimit,
     client,
     subsets,
   }: {
     readonly ttlSeconds: number;
     readonly limit: number;
+    readonly aRecordLimit: number;
     readonly client: string;
     readonly subsets: StableSubsets;
   },
 ): Buffer {
+  const records = isAddressType(question.type) ? sample(all, aRecordLimit) : all;
   const isEdns = question.ednsBytes > 0;
   const writer = new RecordWriter(question, ttlSeconds, limit - (isEdns ? OPT_BYTES : 0));
   let fitting = writer.firstThatFit(records);

@@ -10,6 +10,7 @@ import type { ClusterAgent, ServiceList } from "../agent/cluster-agent.ts";
 import { readyList } from "../agent/list-state-policy.ts";
 import type { ListenAddress } from "../listen-address.ts";
 import { dnsLimits } from "./dns-limits.ts";
+import type { DnsOptions } from "./dns-options.ts";
 import { type ResponseTransport, DnsResponder, type DeferredResponse } from "./dns-responder.ts";
 import { ResponseRateLimiter } from "./response-rate-limiter.ts";
 import type { HostLookup } from "./external-resolver.ts";
@@ -29,24 +30,11 @@ const LOG_INTERVAL_MS = 60_000;
 const PORT_ATTEMPTS = 5;
 
 /** The options of `startDnsServer`. */
-export interface DnsServerOptions {
+export interface DnsServerOptions extends DnsOptions {
   /** The agent that supplies the cluster state. */
   readonly agent: ClusterAgent;
   /** The address to listen on. */
   readonly listen: ListenAddress;
-  /** The domain of the zone, such as `serf.`. */
-  readonly domain: string;
-  /** The TTL of DNS records in seconds. */
-  readonly ttlSeconds: number;
-  /**
-   * Prefer instances whose member shares this tag's value with the local member, for example
-   * `zone`. If none of them is usable, fall back to the other instances.
-   */
-  readonly preferredTag?: string | undefined;
-  /**
-   * The optional datacenter label before the domain, as in `web.service.dc1.serf.`. Default `dc1`.
-   */
-  readonly datacenter?: string | undefined;
   /** Receives internal errors for logging, at most once a minute. */
   readonly onFault: (text: string) => void;
   /**
@@ -68,7 +56,7 @@ export interface DnsServer {
 /**
  * Starts a DNS server for members and services.
  *
- * @throws {RangeError} if the domain or the time to live is invalid.
+ * @throws {RangeError} if the domain, the TTL or the record limit is invalid.
  * @throws the system's error if it cannot listen at the address.
  */
 export async function startDnsServer(options: DnsServerOptions): Promise<DnsServer> {

@@ -1,4 +1,4 @@
-/** Selects the subset of records for a truncated response. */
+/** Selects the subset of records for a truncated or limited response. */
 import type { DnsRecord } from "./dns-records.ts";
 
 /**
@@ -32,6 +32,13 @@ export function* shuffled<Item>(given: readonly Item[]): Generator<Item, undefin
     yield items[chosen] as Item;
     items[chosen] = items[last] as Item;
   }
+}
+
+/** Returns `count` items at random, or `items` itself if it has no more than that. */
+export function sample<Item>(items: readonly Item[], count: number): readonly Item[] {
+  if (items.length <= count) return items;
+  const order = shuffled(items);
+  return Array.from({ length: count }, () => order.next().value as Item);
 }
 
 /**

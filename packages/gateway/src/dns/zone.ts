@@ -1,5 +1,6 @@
 /** The authoritative zone, which resolves a query to records, NODATA, NXDOMAIN or an error. */
 import type { ClusterCatalogue, ServiceList } from "../agent/cluster-agent.ts";
+import type { DnsOptions } from "./dns-options.ts";
 import { type DnsQuery, recordType, responseCode } from "./dns-query-parser.ts";
 import {
   addressRecords,
@@ -16,15 +17,9 @@ import { MemberRecords } from "./member-records.ts";
 import { recordsForQuery } from "./records-by-type.ts";
 import { ServiceRecords } from "./service-records.ts";
 
-export interface ZoneOptions {
-  /** The domain of the zone, such as `serf.`. */
-  readonly domain: string;
+export interface ZoneOptions extends DnsOptions {
   /** The address of this server, for the zone's NS record. Empty if the address is unknown. */
   readonly serverAddress: Uint8Array;
-  readonly ttlSeconds: number;
-  /** Prefer instances whose member shares this tag's value with the local member. */
-  readonly preferredTag?: string | undefined;
-  readonly datacenter?: string | undefined;
 }
 
 /** The objects that look up member and service records, and the catalogue that they read. */

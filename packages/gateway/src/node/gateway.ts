@@ -15,6 +15,7 @@ import {
 import {
   checkCertificateDates,
   type DnsServer,
+  type DnsServerOptions,
   type HttpSecrets,
   type ListenAddress,
   LocalAgent,
@@ -151,9 +152,10 @@ export async function startGateway(
         datacenter: parseDatacenter(config.consulDatacenter),
         ttlSeconds: config.dnsTtlSeconds,
         preferredTag: config.dnsPreferredTag,
+        aRecordLimit: config.dnsARecordLimit,
         onFault,
         onWarning,
-      });
+      } satisfies Required<DnsServerOptions>);
     }
   } catch (error) {
     await close();

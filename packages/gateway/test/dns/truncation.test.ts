@@ -1,8 +1,9 @@
+import { Catalogue } from "@x/serf/services";
 import { decode, encode } from "dns-packet";
 import { describe, expect, it } from "vitest";
-import type { ClusterCatalogue } from "../../src/agent/cluster-agent.ts";
+import type { ClusterCatalogue, ClusterMember } from "../../src/agent/cluster-agent.ts";
 import { type ResponseTransport, DnsResponder } from "../../src/dns/dns-responder.ts";
-import { cutOffCatalogue, member } from "../support/members.ts";
+import { cutOffCatalogue, enter, member } from "../support/members.ts";
 
 const members = Array.from({ length: 2_000 }, (_, index) =>
   member(
@@ -66,5 +67,42 @@ describe("a truncated response for 2,000 instances", () => {
 
   it("holds the documented number of records over TCP", () => {
     expect(ask("SRV", "10.1.0.2", { way: "tcp" })).toHaveLength(935);
+  });
+});
+
+describe("the A record limit", () => {
+  const zone = { domain: "serf", serverAddress: new Uint8Array(), ttlSeconds: 0 };
+  const lookUp = async () => ["fd00::1", "fd00::2", "fd00::3"];
+
+  async function askLimited(type: "A" | "AAAA" | "SRV", catalogue: ClusterCatalogue) {
+    const limited = new DnsResponder({ ...zone, lookUp, aRecordLimit: 2 });
+    const packet = encode({ questions: [{ name: "web.service.serf", type }] });
+    const sent = limited.respond(packet, "near", { catalogue, state: "complete" }) ?? Buffer.of();
+    const { answers = [], flag_tc } = decode("late" in sent ? await sent.late : sent);
+    limited.close();
+    expect(flag_tc).toBe(false);
+    return [...new Set(answers.map((record) => JSON.stringify(record)))];
+  }
+
+  it("chooses afresh among all addresses, and leaves SRV records alone", async () => {
+    const four = cutOffCatalogue(members.slice(0, 4));
+
+    const responses = await Promise.all(Array.from({ length: 60 }, () => askLimited("A", four)));
+
+    expect(new Set(responses.map(({ length }) => length))).toEqual(new Set([2]));
+    expect(new Set(responses.flat()).size).toBe(4);
+    expect(await askLimited("SRV", four)).toHaveLength(4);
+  });
+
+  it("applies before truncation, and after host names are resolved", async () => {
+    const named = new Catalogue<ClusterMember>();
+    enter(named, member("a"), [{ service: "web", ownAddress: "web.example.test" }]);
+
+    expect(await askLimited("A", all)).toHaveLength(2);
+    expect(await askLimited("AAAA", named)).toHaveLength(2);
+  });
+
+  it.each([-1, 1.5, Number.NaN])("cannot be %d", (aRecordLimit) => {
+    expect(() => new DnsResponder({ ...zone, aRecordLimit })).toThrow("A record limit");
   });
 });

@@ -154,6 +154,32 @@ const preferring: Scenario = {
   },
 };
 
+const limiting: Scenario = {
+  title: "DNS with an A record limit",
+  referenceForms: [],
+  expected: { "key dns_a_record_limit": 1, "command dns -dns-a-record-limit": 2 },
+  async play(harness) {
+    const [insidePort, besidePort] = [await freePort(), await freePort()];
+    const { rpc } = await harness.start({
+      services: [1, 2, 3].map((n) => ({ name: "web", id: `web-${n}`, address: `127.0.0.${n}` })),
+      dns_addr: `127.0.0.1:${insidePort}`,
+      dns_a_record_limit: 1,
+    });
+    const flags = [`-rpc-addr=${rpc}`, `-dns-addr=127.0.0.1:${besidePort}`];
+    harness.background(["dns", ...flags, "-dns-a-record-limit=2"]);
+    const addressCount = async (port: number) => {
+      await until("web", async () => (await lookUp(port, "web.service.serf")).length > 0);
+      const resolver = new Resolver();
+      resolver.setServers([`127.0.0.1:${port}`]);
+      return (await resolver.resolve4("web.service.serf")).length;
+    };
+    return {
+      "key dns_a_record_limit": await addressCount(insidePort),
+      "command dns -dns-a-record-limit": await addressCount(besidePort),
+    };
+  },
+};
+
 async function render(harness: ScenarioHarness, agent: AgentProcess) {
   const text = "{% for m in members %}{{ m.name }}{{ m.tags.a }}{% endfor %}";
   const template = `-template=${harness.write("in", text)}:${harness.path("out")}`;
@@ -197,4 +223,4 @@ async function top(harness: ScenarioHarness, agent: AgentProcess): Promise<strin
   return shown().includes("one") ? "shows the member" : "shows nothing";
 }
 
-export const gatewayScenarios: readonly Scenario[] = [beside, preferring, inside];
+export const gatewayScenarios: readonly Scenario[] = [beside, preferring, limiting, inside];

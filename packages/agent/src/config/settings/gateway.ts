@@ -42,6 +42,8 @@ export interface GatewayConfig {
   readonly dnsPreferredTag?: string;
   /** The TTL of DNS responses, in whole seconds. Default 0. */
   readonly dnsTtlSeconds?: number;
+  /** The maximum number of addresses in an A or AAAA response. Default 0, which means no limit. */
+  readonly dnsARecordLimit?: number;
   /** The `host:port` of the Consul-compatible API. An empty string disables it. Default: empty. */
   readonly consulAddress?: string;
   /** The datacenter name used in the Consul-compatible API and in DNS names. Default `dc1`. */
@@ -97,6 +99,13 @@ export const gatewaySettings: Settings<GatewayConfig> = {
   dnsTtlSeconds: legacySetting("dns_ttl", "seconds", 0, {
     flag: "-dns-ttl=<duration>",
     help: "TTL of DNS records: how long resolvers may cache them.",
+  }),
+  dnsARecordLimit: setting("dns_a_record_limit", "count", 0, {
+    flag: "-dns-a-record-limit=<count>",
+    help:
+      "Maximum number of addresses in an A or AAAA response, chosen at random for each query. " +
+      "Use 1 to [spread the load](../guides/dns.md#load-balancing) of clients that sort " +
+      "addresses. 0 means no limit.",
   }),
   consulAddress: setting("consul_addr", "text", "", {
     flag: "-consul-addr=<addr>",

@@ -1,0 +1,32 @@
+/** Derives the flags that a sidecar shares with the agent from the settings table. */
+import type { AgentConfig, CompleteAgentConfig } from "./agent-config.ts";
+import { flagOf, readSettings } from "./agent-flags.ts";
+import { defaultAgentConfig, fieldKeys } from "./config-keys.ts";
+import { mergeConfig } from "./config-merge.ts";
+import type { FlagSpec, ParsedFlags } from "./flag-syntax.ts";
+import type { Setting } from "./settings/setting.ts";
+
+/**
+ * Returns the flags of the settings whose key matches `keys`.
+ *
+ * @param overrides - the help of each setting that works differently in the sidecar.
+ */
+export function sidecarFlags(
+  keys: RegExp,
+  overrides: { readonly [Field in keyof AgentConfig]?: Pick<Setting, "flagHelp" | "shownDefault"> },
+): readonly FlagSpec[] {
+  return fieldKeys
+    .filter(({ key }) => keys.test(key))
+    .flatMap((setting) => flagOf({ ...setting, ...overrides[setting.field] }) ?? []);
+}
+
+/**
+ * Applies a sidecar's flags to the agent's defaults.
+ *
+ * @throws {RangeError} if a duration is invalid.
+ */
+export function sidecarConfig(flags: ParsedFlags): CompleteAgentConfig {
+  const { config, faults } = readSettings(flags);
+  if (faults.length > 0) throw new RangeError(faults.join("\n").replace(/^Error: /, ""));
+  return mergeConfig(defaultAgentConfig, config);
+}

@@ -1,0 +1,25 @@
+/**
+ * The options that determine DNS responses.
+ *
+ * @inline
+ */
+export interface DnsOptions {
+  /** The domain of the zone, such as `serf.`. */
+  readonly domain: string;
+  /** The TTL of DNS records in seconds. */
+  readonly ttlSeconds: number;
+  /**
+   * Prefer instances whose member shares this tag's value with the local member, for example
+   * `zone`. If none of them is usable, fall back to the other instances.
+   */
+  readonly preferredTag?: string | undefined;
+  /**
+   * The optional datacenter label before the domain, as in `web.service.dc1.serf.`. Default `dc1`.
+   */
+  readonly datacenter?: string | undefined;
+  /**
+   * The maximum number of addresses in an A or AAAA response, which are chosen at random for each
+   * query. Default 0, which means no limit.
+   */
+  readonly aRecordLimit?: number | undefined;
+}
