@@ -9,7 +9,7 @@
  * Deviation: HashiCorp Serf delivers every retained event that is newer than the snapshot.
  */
 import type { SerfContext } from "../../serf-context.ts";
-import type { LoggedEvent } from "../event-log.ts";
+import type { LamportTime } from "../../serf-event.ts";
 
 /** How far before its start a member catches up from another member's snapshot. */
 export const INHERITED_CATCH_UP_MS: number = 50 * 60_000;
@@ -38,7 +38,7 @@ export function adoptInheritedSnapshot(context: SerfContext): void {
  * events from before the saved join.
  */
 export function isInheritedHistory(
-  { lamportTime, receivedMs }: LoggedEvent,
+  { lamportTime, receivedMs }: { readonly lamportTime: LamportTime; readonly receivedMs: number },
   startedMs: number,
   context: SerfContext,
 ): boolean {

@@ -2,7 +2,6 @@
 import { JOIN_PROPAGATION_MS } from "../../core/first-sync-barrier.ts";
 import type { UserEventMessage } from "../../wire/message.ts";
 import type { SessionReport } from "../../wire/session-codec.ts";
-import type { SenderSession } from "../sender-session.ts";
 import { endedBeforeJoin } from "./choose-start-offset.ts";
 import type { JoinTimes } from "./join-times.ts";
 
@@ -30,7 +29,7 @@ export function withReplayOffsets(
  */
 export function showsMissedEvents(
   report: SessionReport,
-  known: SenderSession | undefined,
+  known: { readonly isReportable: boolean; readonly window: { readonly end: number } } | undefined,
   joinTimes: JoinTimes,
   nowMs: number,
 ): boolean {
