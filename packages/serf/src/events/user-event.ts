@@ -76,10 +76,7 @@ export class UserEvents {
   readonly repair: EventRepair;
   readonly largeEventSender: LargeEventSender;
   readonly #context: SerfContext;
-  /**
-   * The number of events that this member sent after it left. No peer is asked to confirm them, so
-   * shutdown reports them as unsent.
-   */
+  /** The number of events that this member queued after it left. */
   #sentAfterLeaveCount = 0;
   /**
    * Hashes, loaded from the snapshot, of the events that were delivered without an event ID. They

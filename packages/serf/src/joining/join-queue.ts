@@ -59,10 +59,9 @@ export type OldEventPolicy =
    */
   | "skip-listed"
   /**
-   * For a member that rejoins its own cluster: neither deliver nor record the events in the
-   * push/pull state. They may be the history of another cluster that merged in while this member
-   * was away. Any events that this member really missed arrive by anti-entropy or a later
-   * push/pull.
+   * For a member that rejoins its own cluster: neither deliver nor record the events that have no
+   * event ID. They may be the history of another cluster that merged in while this member was away.
+   * Those that this member really missed arrive by a later push/pull.
    */
   | "leave-out";
 

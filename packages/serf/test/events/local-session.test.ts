@@ -109,16 +109,17 @@ describe("a local event", () => {
 });
 
 it.each([
-  { state: "alive", count: 0 },
-  { state: "left", count: 1 },
+  { state: "alive", isGossiped: true, count: 0 },
+  { state: "left", isGossiped: true, count: 0 },
+  { state: "left", isGossiped: false, count: 1 },
 ])(
-  "a gossiped event is reported as unsent if its sender had left before: %j",
-  ({ count, state }) => {
+  "an event is reported as unsent only if it was never gossiped: %j",
+  ({ count, isGossiped, state }) => {
     const sender = new Sender();
     Object.assign(sender.swim.localMember, { state });
 
     sender.send();
-    sender.context.queues.take(0, 1_400);
+    if (isGossiped) sender.context.queues.take(0, 1_400);
 
     expect(sender.userEvents.stop(sender.nowMs)).toBe(count);
   },
