@@ -56,6 +56,8 @@ jobs:
             run: npx vitest run autoscaling.nightly
           - what: slow HTTP clients
             run: npx vitest run http-slow-clients.nightly
+          - what: random histories with and without our protocol extensions
+            run: npx vitest run differential/never-worse.sim.nightly
           - what: a day of churn
             run: npx vitest run day-of-churn.nightly
           - what: four days of machines being replaced
