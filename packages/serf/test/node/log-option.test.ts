@@ -10,7 +10,6 @@ import { endpointText, startSwim } from "@x/swim/node";
 import { createTestNetwork as createSwimNetwork } from "@x/swim/testing";
 import { startSwimThread } from "@x/swim/thread";
 import { pino } from "pino";
-import { waitTimeoutMs } from "@x/test-support";
 import { afterEach, describe, expect, it, onTestFinished, vi } from "vitest";
 
 const bind = "127.0.0.1:0";
@@ -112,14 +111,11 @@ describe("the log option", () => {
   it("logs what serfReportLevel and serfReportText return, for both layers", async () => {
     const [builtIn, manual] = [recordingPino(), recordingPino()];
     const network = createTestNetwork();
-    await network.start(
-      {
-        name: "blue",
-        log: builtIn.log,
-        onReport: (report) => manual.log[serfReportLevel(report)](serfReportText(report)),
-      },
-      waitTimeoutMs,
-    );
+    await network.start({
+      name: "blue",
+      log: builtIn.log,
+      onReport: (report) => manual.log[serfReportLevel(report)](serfReportText(report)),
+    });
     await network.start({ name: "green", join: "blue" });
 
     network.crash("green");
