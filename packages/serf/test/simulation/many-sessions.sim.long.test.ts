@@ -49,13 +49,16 @@ it("with a new sender every second, a partitioned member receives each event or 
 }, 120_000);
 
 it.each([
-  { jobCount: 3, loss: { count: 3, mayBeMore: false } },
-  { jobCount: 20, loss: { mayBeMore: true } },
+  { jobCount: 3, eventBufferSlots: 512, loss: { count: 0, mayBeMore: false } },
+  { jobCount: 20, eventBufferSlots: 512, loss: { count: 0, mayBeMore: false } },
+  { jobCount: 3, eventBufferSlots: 1, loss: { count: 2, mayBeMore: false } },
+  { jobCount: 20, eventBufferSlots: 1, loss: { mayBeMore: true } },
 ])(
-  "after a partition of over an hour, both members on one side report $jobCount lost events",
-  ({ jobCount, loss }) => {
+  "after a partition of over an hour, members receive those of $jobCount events that fit in $eventBufferSlots slots, and report the rest",
+  ({ eventBufferSlots, jobCount, loss }) => {
     const swim = { probeIntervalMs: 20_000 };
-    const cluster = new StreamingCluster({ seed: 1, memberCount: 4, swim });
+    const options = { eventBufferSlots };
+    const cluster = new StreamingCluster({ seed: 1, memberCount: 4, options, swim });
     const outage = cluster.simulation.partition([
       ["m2", "m3"],
       ["m0", "m1"],
@@ -73,7 +76,10 @@ it.each([
     cluster.join("newcomer", "m0");
     cluster.simulation.runFor(120_000);
 
-    for (const name of ["m2", "m3"]) expect(lossesOf(cluster, name)).toMatchObject(loss);
+    for (const name of ["m2", "m3"]) {
+      expect(cluster.userEvents(name)).toHaveLength(Math.min(jobCount, eventBufferSlots));
+      expect(lossesOf(cluster, name)).toMatchObject(loss);
+    }
     expect(cluster.losses.filter((one) => !/^m[23]/.test(one))).toEqual([]);
   },
   120_000,
