@@ -121,10 +121,11 @@ export class EventLog {
     this.#isEvictionScheduled = true;
     timers.set(nowMs + EVICTION_INTERVAL_MS, (dueMs) => {
       this.#isEvictionScheduled = false;
-      this.#evict(
-        (one) => dueMs - one.receivedMs > EVENT_RETENTION_MS && !this.isRecent(one),
-        dueMs,
-      );
+      // An event that was already old when it arrived may still wait for a gap or a start offset.
+      // Evicting it at once would skip events that peers can supply.
+      const hasExpired = ({ loggedMs, receivedMs }: LoggedEvent): boolean =>
+        dueMs - Math.max(loggedMs, receivedMs) > EVENT_RETENTION_MS;
+      this.#evict((one) => hasExpired(one) && !this.isRecent(one), dueMs);
       if (!this.events.every((one) => this.isRecent(one))) this.#scheduleEviction(dueMs);
     });
   }
