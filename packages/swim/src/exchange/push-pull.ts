@@ -130,15 +130,20 @@ export class PushPull {
 
   /**
    * Exchanges state with the address of a lost member. The address may belong to another cluster by
-   * now, so both sides can veto the exchange, as in a join.
+   * now, so both sides can veto the exchange, as in a join. A preview comes first, for two reasons:
+   *
+   * - The peer merges our request before we see its response. Our veto would then come too late,
+   *   because the peer would already gossip with our cluster.
+   * - The delegate state in a join response is meant for a new member. Under Serf, it has the other
+   *   cluster's past events. Our delegate gets the preview's state instead.
    */
   reconnect(partner: ExchangePartner, nowMs: number, settled: Settled): void {
-    if (this.#context.delegate.vetoMerge === undefined)
+    const { delegate } = this.#context;
+    if (delegate.vetoMerge === undefined && delegate.mergeRemoteState === undefined)
       return this.#exchange(partner, "reconnect", nowMs, settled);
-    // The peer merges our request before we see its response. Our veto would then come too late,
-    // because the peer would already gossip with our cluster.
-    this.#exchange(partner, "preview", nowMs, (failure, previewedMs) => {
-      if (failure === undefined) this.#exchange(partner, "reconnect", previewedMs, settled);
+    this.#exchange(partner, "preview", nowMs, (failure, previewedMs, previewedState) => {
+      const previewed = { ...partner, previewedState };
+      if (failure === undefined) this.#exchange(previewed, "reconnect", previewedMs, settled);
       else settled(failure, previewedMs);
     });
   }
@@ -158,13 +163,17 @@ export class PushPull {
   }
 
   #exchange(
-    partner: ExchangePartner,
+    partner: ExchangePartner & { readonly previewedState?: Uint8Array | undefined },
     purpose: ExchangePurpose,
     nowMs: number,
-    settled: Settled,
+    settled: (
+      failure: ExchangeFailure | undefined,
+      nowMs: number,
+      previewedState?: Uint8Array,
+    ) => void,
   ): void {
     const { options, outbox, table } = this.#context;
-    const { endpoint, name } = partner;
+    const { endpoint, name, previewedState } = partner;
     const isJoin = purpose === "join" || purpose === "reconnect" || purpose === "preview";
     const isFirstJoin = purpose === "join" && table.size === 1;
     const isExtra = purpose === "catch-up" || purpose === "repair";
@@ -203,7 +212,7 @@ export class PushPull {
         }
         const checked = this.#check(purpose === "preview" ? { ...reply, isJoin } : reply, endpoint);
         if (checked.kind === "refused") return failed(checked, repliedMs);
-        if (purpose === "preview") return settled(undefined, repliedMs);
+        if (purpose === "preview") return settled(undefined, repliedMs, reply.userState);
         adoptIpv4Encoding(this.#context, this.#membership, reply.nodes, repliedMs);
         const isKnown = (node: PushPullNode): boolean => table.find(node.name) !== undefined;
         const unknown = purpose === "catch-up" ? reply.nodes.filter((node) => !isKnown(node)) : [];
@@ -216,7 +225,8 @@ export class PushPull {
         };
         const skipGossipCount =
           isFirstJoin && options.eagerGossip ? reply.nodes.length - REBROADCAST_RECORD_LIMIT : 0;
-        const message = purpose === "catch-up" ? withoutSuspects(reply, options.name) : reply;
+        let message = purpose === "catch-up" ? withoutSuspects(reply, options.name) : reply;
+        if (previewedState) message = { ...reply, isJoin: false, userState: previewedState };
         this.#merges.add({ message, endpoint, ...checked, skipGossipCount, merged }, repliedMs);
       },
     };

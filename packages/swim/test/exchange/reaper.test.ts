@@ -50,6 +50,24 @@ describe("a dead member that has been reaped", () => {
     },
   );
 
+  it("gives the delegate its regular state, not the state for a new member", () => {
+    const merged: unknown[] = [];
+    const mergeRemoteState = (bytes: Uint8Array, isJoin: boolean): void =>
+      void merged.push([Buffer.from(bytes).toString(), isJoin]);
+    const core = justReaped(0, { delegate: { mergeRemoteState } });
+    core.advance(5_000);
+
+    for (let count = 0; count < core.dialled().length; count += 1) {
+      const { message, streamId } = asked(core);
+      const { isJoin } = message;
+      const userState = Buffer.from(isJoin ? "history" : "regular");
+      core.answer(streamId, state([entryOf("m2", 2, { incarnation: 9 })], { isJoin, userState }));
+    }
+
+    expect(core.swim.member("m2")?.state).toBe("alive");
+    expect(merged).toEqual([["regular", false]]);
+  });
+
   it("is not contacted after its timeout", () => {
     const core = justReaped(0, { lostMemberTimeoutMs: 10_000 });
 
