@@ -97,7 +97,9 @@ export class Reaper {
       // its row. Its death is already recorded.
       if (table.tombstones.has(name)) continue;
       this.#addTombstone(name, incarnation, nowMs);
-      if (hasDied) this.#addLost({ name, endpoint }, changedMs, nowMs);
+      if (!hasDied) continue;
+      this.#pushPull.unknownPingerSync.forget({ name, endpoint });
+      this.#addLost({ name, endpoint }, changedMs, nowMs);
     }
   }
 

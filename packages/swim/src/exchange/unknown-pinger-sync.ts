@@ -88,7 +88,8 @@ export class UnknownPingerSync {
     const sender = this.#touch(pinger, nowMs);
     const row = table.find(pinger.name);
     // A member that pings after its leave becomes unknown when it is reaped, but is not missing.
-    if (row !== undefined && table.state(row) === "left") sender.attemptsLeft = 0;
+    const hasLeft = row !== undefined && table.state(row) === "left";
+    if (hasLeft && keyOf(table.record(row)) === keyOf(pinger)) sender.attemptsLeft = 0;
     if (row !== undefined || sender.attemptsLeft === 0) return;
     if (this.#timer?.isWaiting === true || nowMs - this.#exchangedMs < COOLDOWN_MS) return;
     this.#timer = timers.set(nowMs + GRACE_PERIOD_MS, (dueMs) => {
@@ -104,21 +105,30 @@ export class UnknownPingerSync {
     });
   }
 
+  /** Discards the earlier attempts for a member that has since been in the table and failed. */
+  forget(member: Pinger): void {
+    this.#senders.delete(keyOf(member));
+  }
+
   /** Finds or creates the sender's record, and restarts its expiry. */
-  #touch({ endpoint, name }: Pinger, nowMs: number): SenderRecord {
+  #touch(pinger: Pinger, nowMs: number): SenderRecord {
     const { options } = this.#context;
     const expiryMs = Math.max(MIN_EXPIRY_MS, EXPIRY_PROBE_INTERVALS * options.probeIntervalMs);
     for (const [key, { seenMs }] of this.#senders) {
       if (this.#senders.size < SENDER_LIMIT && nowMs - seenMs <= expiryMs) break;
       this.#senders.delete(key);
     }
-    const key = `${endpoint.address} ${endpoint.port} ${name}`;
+    const key = keyOf(pinger);
     const sender = this.#senders.get(key) ?? { attemptsLeft: ATTEMPT_LIMIT, seenMs: nowMs };
     sender.seenMs = nowMs;
     this.#senders.delete(key);
     this.#senders.set(key, sender);
     return sender;
   }
+}
+
+function keyOf({ endpoint, name }: Pinger): string {
+  return `${endpoint.address} ${endpoint.port} ${name}`;
 }
 
 /** Whether the peer responded to a push/pull, even if one side then rejected the other's state. */

@@ -93,6 +93,26 @@ describe("a sender that stays unknown", () => {
     expect(core.swim.member("old")).toBeUndefined();
   });
 
+  it("gets a push/pull if it has left, rejoined, and then been reaped as dead", () => {
+    const core = restarted({ lostMemberLimit: 0 });
+    core.receive([aliveOf("old", 99), { kind: "dead", incarnation: 1, node: "old", from: "old" }]);
+    pushPullsAfter(core);
+    core.receive(aliveOf("old", 99, { incarnation: 2 }));
+    core.receive({ kind: "dead", incarnation: 2, node: "old", from: "other" });
+    core.advance(60_000);
+
+    expect(pushPullsAfter(core)).toHaveLength(1);
+  });
+
+  it("gets a push/pull if it has restarted at a new address since its leave", () => {
+    const core = restarted();
+    core.receive([aliveOf("old", 98), { kind: "dead", incarnation: 1, node: "old", from: "old" }]);
+    pushPullsAfter(core);
+    core.advance(60_000);
+
+    expect(pushPullsAfter(core)).toHaveLength(1);
+  });
+
   it("does not delay the push/pull with another sender", () => {
     const core = afterResponse();
     core.advance(5_000);
