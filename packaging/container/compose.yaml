@@ -1,8 +1,9 @@
 # Three agents, a web server with a health check, and the dashboard. Build the image `serf` first.
 #
 #   export SERF_READ_TOKEN="$(openssl rand -hex 32)"
-#   podman-compose --file packaging/container/compose.yaml up --detach   # or `docker compose`
+#   podman-compose --file packaging/container/compose.yaml up --detach
 #
+# `docker compose` takes the same arguments.
 # Open http://127.0.0.1:8373/ui/ and enter the token. Stop the service `web` to see its check fail.
 x-agent: &agent
   image: serf

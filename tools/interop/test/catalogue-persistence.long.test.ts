@@ -243,7 +243,7 @@ it("agents of three releases share services, and the current version reads older
   );
 });
 
-it.each(["afed908c", "6c579021"])(
+it.each(["afed908c", "6c579021", "10c81bf7"])(
   "an agent of %s keeps its cluster, tags, keys, instances and drains across an upgrade and a rollback",
   async (release) => {
     const last = await releasedProgram(release);
