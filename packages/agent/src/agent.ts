@@ -174,7 +174,12 @@ export class Agent {
         serviceLog.follow(this.#persistentCatalogue.catalogue.read().catalogue),
       runningAgent: this,
       operator: operatorCommands(this, parts),
-      leave: () => this.leave(),
+      leave: async () => {
+        this.#handlers.noteLeaveRequest();
+        await this.leave();
+        // The client may start a new agent as soon as it has the response.
+        this.#handlers.skipMemberLeave();
+      },
       shutdown: parts.onShutdownRequest,
     });
   }
@@ -353,7 +358,8 @@ export class Agent {
     // because the `Agent` constructor supplies all of them.
     const backend = this.backend as Backend;
     const closesOnShutdown = this.#fullNode !== undefined;
-    const settings = { ...options, authKey, backend, onDrop, closesOnShutdown };
+    const onRepeatedLeave = (): void => this.#handlers.noteLeaveRequest();
+    const settings = { ...options, authKey, backend, onDrop, closesOnShutdown, onRepeatedLeave };
     await this.#scope.run(async (signal) => {
       this.#rpc = await openRpc(this.#parts, settings, this.#serf);
       if (signal.aborted) await this.#rpc.close();

@@ -51,6 +51,39 @@ describe("stopping the agent", () => {
     expect(agent.output()).toContain("will miss a member-leave event");
   });
 
+  it("responds to a repeated leave while a handler that may have sent it still runs", async () => {
+    const machine = new Machine({
+      event_handlers: [
+        `user=${WAIT}`,
+        "member-leave=while [ -e token -a ! -s steps ]; do sleep 0.05; done",
+      ],
+    });
+    const agent = await machine.start();
+    const second = await agent.connect();
+    const left = agent.client.leave();
+    await agent.prints("Waiting up to");
+    await second.userEvent("restart", "", { coalesce: false });
+    await until("the handler runs", () => machine.read("steps") !== "");
+
+    await Promise.all([left, second.leave()]);
+    machine.write("go", "");
+
+    expect(await agent.ended).toBe(0);
+    expect(agent.output()).not.toContain("is still running");
+  });
+
+  it("keeps waiting for its member-leave handler despite a repeated leave", async () => {
+    const machine = new Machine({ event_handlers: ["member-leave=sleep 3; echo end >steps"] });
+    const agent = await machine.start();
+    const second = await agent.connect();
+    const left = agent.client.leave();
+    await agent.prints("Waiting up to");
+
+    await Promise.all([left, second.leave()]);
+
+    expect(machine.read("steps")).toBe("end\n");
+  });
+
   it("has closed its ports when it responds to a leave", async () => {
     const agent = await new Machine({ snapshot_path: "snapshot" }).start();
 

@@ -72,7 +72,9 @@ interface RunningScript {
 /** One execution of a script. */
 interface Run {
   readonly ended: Promise<void>;
-  readonly precedesLeave: boolean;
+  readonly kind: EventOrLoss["kind"];
+  /** Since when the run may be waiting for the leave, or `Infinity` if nothing suggests that. */
+  callerSinceMs: number;
 }
 
 /** Runs the matching scripts for each event. */
@@ -83,7 +85,7 @@ export class HandlerRunner {
   readonly #runs = new Set<Run>();
   readonly #closed = new AbortController();
   #handlers: readonly HandlerSpec[];
-  #isLeaveFinished = false;
+  #skipsMemberLeave = false;
 
   constructor(handlers: readonly HandlerSpec[], options: HandlerRunnerOptions) {
     this.#handlers = handlers;
@@ -133,26 +135,40 @@ export class HandlerRunner {
   }
 
   /**
-   * Waits until the agent, which has left, may release its ports. No `member-leave` handler starts
-   * afterwards, because its clean-up could undo the work of a new agent.
+   * Records that a client has requested a leave. The client may be any running script, but a
+   * `member-leave` handler keeps its time, so that a repeated request cannot cut its clean-up short.
+   */
+  noteLeaveRequest(): void {
+    for (const run of this.#runs) {
+      if (run.kind === "member-leave") continue;
+      run.callerSinceMs = Math.min(run.callerSinceMs, this.#options.nowMs());
+    }
+  }
+
+  /**
+   * Waits until the agent, which has left, may release its ports.
    *
-   * A run that began before the leave may be waiting for that leave, so it gets only a short grace
-   * period here. All other runs are awaited until the deadline.
+   * A run that began before the leave, or before a repeated request, may be waiting for that leave,
+   * so it gets only a short grace period here. All other runs are awaited until the deadline.
    */
   async finishLeave(deadlineMs: number): Promise<void> {
     const { nowMs } = this.#options;
-    const graceEndMs = Math.min(nowMs() + CALLER_GRACE_MS, deadlineMs);
+    const leftAtMs = nowMs();
+    const graceEndMs = (run: Run): number =>
+      Math.max(run.callerSinceMs, leftAtMs) + CALLER_GRACE_MS;
     if (this.#running.size > 0) this.#logWait(deadlineMs, "running");
     while (!this.#closed.signal.aborted && nowMs() < deadlineMs) {
-      const isInGrace = nowMs() < graceEndMs;
-      const awaited = [...this.#runs].filter((run) => isInGrace || !run.precedesLeave);
-      if (awaited.length === 0) break;
-      await this.#waitUntil(
-        isInGrace ? graceEndMs : deadlineMs,
-        awaited.map(({ ended }) => ended),
-      );
+      const run = [...this.#runs].find((each) => nowMs() < graceEndMs(each));
+      if (run === undefined) break;
+      // Wake up in time for a grace period that starts during this wait.
+      const wakeMs = Math.min(deadlineMs, graceEndMs(run), nowMs() + CALLER_GRACE_MS);
+      await this.#waitUntil(wakeMs, [run.ended]);
     }
-    this.#isLeaveFinished = true;
+  }
+
+  /** Starts no more `member-leave` handlers, whose clean-up could undo the work of a new agent. */
+  skipMemberLeave(): void {
+    this.#skipsMemberLeave = true;
   }
 
   /** Discards the queued events. Scripts that are already running are logged, but not killed. */
@@ -202,8 +218,9 @@ export class HandlerRunner {
   async #drain(script: string, first: QueuedEvent, queue: RunningScript["queue"]): Promise<void> {
     let next: QueuedEvent | undefined = first;
     for (; next !== undefined && !this.#closed.signal.aborted; next = queue.take()) {
-      const precedesLeave = this.#options.self().status === "alive";
-      const run = { precedesLeave, ended: this.#run(script, next) };
+      const { nowMs, self } = this.#options;
+      const callerSinceMs = self().status === "alive" ? nowMs() : Infinity;
+      const run = { kind: next.event.kind, callerSinceMs, ended: this.#run(script, next) };
       this.#runs.add(run);
       await run.ended;
       this.#runs.delete(run);
@@ -216,7 +233,7 @@ export class HandlerRunner {
 
   async #run(script: string, { event, turn }: QueuedEvent): Promise<void> {
     const { log, nowMs } = this.#options;
-    if (this.#isLeaveFinished && event.kind === "member-leave") {
+    if (this.#skipsMemberLeave && event.kind === "member-leave") {
       log(
         "WARN",
         `Script '${script}' will miss a member-leave event: the agent left before it could run`,

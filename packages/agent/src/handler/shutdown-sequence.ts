@@ -13,7 +13,8 @@ const HANDOFF_TIMEOUT_MS = 1_000;
 export class ShutdownSequence {
   readonly #serf: RunningSerf;
   readonly #handlers: HandlerRunner;
-  #deadlineMs: number | undefined;
+  /** How long the leave waited. An application may close the agent much later. */
+  #waitedMs = 0;
   #lingering: Promise<void> | undefined;
 
   constructor(serf: RunningSerf, handlers: HandlerRunner) {
@@ -40,8 +41,10 @@ export class ShutdownSequence {
    */
   async stop(saving: Promise<unknown>, closeRpc: () => Promise<void>): Promise<void> {
     const [serf, handlers] = [this.#serf, this.#handlers];
-    const deadlineMs = this.#startDeadline();
     const hasLeft = serf.state === "left";
+    // An application may have called `leave` on the member itself.
+    if (hasLeft) await (this.#lingering ??= this.#linger());
+    const deadlineMs = performance.now() + FLUSH_TIMEOUT_MS - this.#waitedMs;
     // `onUnsent` receives the user events that the member could not send before closing. They are
     // already logged elsewhere, so the callback does nothing.
     const stop = (): Promise<void> => serf.close({ onUnsent: () => undefined });
@@ -51,8 +54,7 @@ export class ShutdownSequence {
       await handlers.finish(deadlineMs, hasLeft ? "running" : "queued");
     };
     if (hasLeft) {
-      // An application may have called `leave` on the member itself.
-      await (this.#lingering ??= this.#linger());
+      handlers.skipMemberLeave();
       // RPC closes last, which tells `serf leave` that the other ports and the files are free.
       await Promise.allSettled([stop(), saving]);
     } else if (handlers.hasWaitingEvents) await stopAndFinish();
@@ -65,12 +67,10 @@ export class ShutdownSequence {
   async #linger(): Promise<void> {
     // Let the member's own `member-leave` event reach the handlers.
     await setImmediate();
-    await this.#handlers.finishLeave(this.#startDeadline());
+    const startMs = performance.now();
+    await this.#handlers.finishLeave(startMs + FLUSH_TIMEOUT_MS);
     // Leaving again hands off the user events that the scripts have sent since the first leave.
     if (this.#serf.state === "left") await settlesWithin(this.#serf.leave(), HANDOFF_TIMEOUT_MS);
-  }
-
-  #startDeadline(): number {
-    return (this.#deadlineMs ??= performance.now() + FLUSH_TIMEOUT_MS);
+    this.#waitedMs = performance.now() - startMs;
   }
 }

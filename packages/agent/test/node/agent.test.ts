@@ -3,7 +3,7 @@ import { createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { until } from "@x/test-support";
-import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from "vitest";
 import { Agent } from "../../src/agent.ts";
 import type { AgentConfig } from "../../src/config/agent-config.ts";
 import { defaultAgentConfig } from "../../src/config/config-keys.ts";
@@ -312,4 +312,37 @@ it.each(["agent", "member"])("rejects a tag change after the %s has closed", asy
   await expect(agent.backend.setTags({ late: "1" })).rejects.toThrow("the agent is shutting down");
 
   expect(output("tags")).not.toContain("late");
+});
+
+describe("handlers after a leave", () => {
+  /** Returns a script that runs until the file `busy` is removed. */
+  function blockingScript(): string {
+    writeFileSync(join(directory, "busy"), "");
+    onTestFinished(() => void vi.restoreAllMocks());
+    return `cd ${directory}; echo $SERF_EVENT >>began; while [ -e busy ]; do sleep 0.05; done; echo $SERF_EVENT >>ended`;
+  }
+
+  it("still run and get their time if the application closes the agent much later", async () => {
+    const { agent } = await start({ eventHandlers: [`user=sleep 0.2; ${blockingScript()}`] });
+    await agent.leave();
+    const now = performance.now.bind(performance);
+    vi.spyOn(performance, "now").mockImplementation(() => now() + 60_000);
+    agent.backend.userEvent("late", new Uint8Array(), { coalesce: false });
+    rmSync(join(directory, "busy"));
+
+    await agent.close();
+
+    expect(output("ended")).toBe("user\n");
+  });
+
+  it("include a delayed member-leave run while the ports are open", async () => {
+    const eventHandlers = [`member-join,member-leave=${blockingScript()}`];
+    const { agent } = await start({ eventHandlers });
+    await until("the script runs", () => output("began") !== "");
+
+    await agent.leave();
+    rmSync(join(directory, "busy"));
+
+    await until("member-leave is handled", () => output("ended").includes("member-leave"));
+  });
 });

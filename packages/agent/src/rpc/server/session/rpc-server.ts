@@ -43,6 +43,8 @@ export interface RpcServerOptions {
    * `leave` is then held back until that point, so that the client can start a new agent at once.
    */
   readonly closesOnShutdown?: boolean;
+  /** Called for each `leave` command after the first, which alone reaches the backend. */
+  readonly onRepeatedLeave?: () => void;
 }
 
 /**
@@ -79,7 +81,7 @@ const KEEP_ALIVE_MS = 30_000;
  * @throws the system error, such as `EADDRINUSE`.
  */
 export async function startRpcServer(options: RpcServerOptions): Promise<RpcServer> {
-  const { closesOnShutdown: _, ...publicOptions } = options;
+  const { closesOnShutdown: _closes, onRepeatedLeave: _onLeave, ...publicOptions } = options;
   checkServerOptions(publicOptions);
   const listener = createServer({ allowHalfOpen: true, noDelay: true });
   if (options.unix === undefined) await listenOnPort(listener, options.host, options.port);
@@ -124,6 +126,7 @@ export class RpcServer implements AsyncDisposable {
   readonly #leaveRequesters = new Set<ConnectionDriver>();
   readonly #unsubscribes: readonly Unsubscribe[];
   readonly #closesOnShutdown: boolean;
+  readonly #onRepeatedLeave: (() => void) | undefined;
   /** Sends the `leave` response that is being held back. */
   #releaseResponse: (() => void) | undefined;
   #leaving: Promise<void> | undefined;
@@ -145,6 +148,7 @@ export class RpcServer implements AsyncDisposable {
     this.#connectionLimit = options.connectionLimit ?? DEFAULT_CONNECTION_LIMIT;
     this.#writeTimeoutMs = options.writeTimeoutMs ?? DEFAULT_WRITE_TIMEOUT_MS;
     this.#closesOnShutdown = options.closesOnShutdown ?? false;
+    this.#onRepeatedLeave = options.onRepeatedLeave;
     listener.on("connection", (socket) => this.#accept(socket));
     listener.on("error", (error) => {
       this.#backend.log("ERR", `agent.ipc: Failed to accept client: ${error.message}`);
@@ -270,7 +274,7 @@ export class RpcServer implements AsyncDisposable {
       this.#leaving = this.#backend.leave();
       if (this.#closesOnShutdown) this.#leaving = this.#shutdownBeforeResponse(this.#leaving);
       else void this.#shutdownAfter(this.#leaving);
-    }
+    } else this.#onRepeatedLeave?.();
     return this.#leaving;
   }
 
