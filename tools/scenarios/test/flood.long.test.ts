@@ -56,6 +56,7 @@ const BOUNDS: Readonly<Record<string, number>> = {
   MemberRecordPool: BY_MEMBER,
   MemberRegistry: BY_MEMBER,
   MemberTable: BY_MEMBER,
+  PartitionDetector: LIMITS.members,
   ProbeOrder: BY_MEMBER,
   BroadcastTree: BY_MEMBER,
   // The extra 64 allows for outbound connections, which stay pending until they time out.
