@@ -156,7 +156,11 @@ function flagWords(key: string, value: unknown): readonly string[] | undefined {
   if (flag === undefined) return undefined;
   if (key === "enable_compression") return value === false ? [`-${flag}`] : [];
   if (value === true) return [`-${flag}`];
-  if (Array.isArray(value)) return value.map((item) => `-${flag}=${String(item)}`);
+  if (Array.isArray(value)) {
+    // Only a configuration file can hold an array of objects, such as service definitions.
+    if (value.some((item) => typeof item === "object")) return undefined;
+    return value.map((item) => `-${flag}=${String(item)}`);
+  }
   if (typeof value !== "object" || value === null) return [`-${flag}=${String(value)}`];
   return Object.entries(value).map(([name, text]) => `-${flag}=${name}=${String(text)}`);
 }
