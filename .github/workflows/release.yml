@@ -41,6 +41,8 @@ jobs:
           found=$(find .changeset -name "*.md" ! -name README.md | head -n 1)
           echo "found=$([ -n "$found" ] && echo true || echo false)" >>"$GITHUB_OUTPUT"
       - run: npm run pack:packages -- --for-registry
+        env:
+          SOURCE_URL: ${{ github.server_url }}/${{ github.repository }}/blob/${{ github.event.workflow_run.head_sha }}
       - run: sudo apt-get update -qq && sudo apt-get install -y -qq --no-install-recommends debhelper
       - run: npm run build:debian
         env:

@@ -1,9 +1,10 @@
 /**
  * `npm run pack:packages [DIRECTORY] [-- --for-registry]`: packs all published packages into
  * tarballs. DIRECTORY defaults to `dist/packages`. The tarballs are for installing directly, unless
- * `--for-registry` is given (see `packed-manifest.cjs`).
+ * `--for-registry` is given (see `packed-manifest.cjs`). Set `SOURCE_URL` to the address of the
+ * repository's files, so that the packed READMEs can link to the manual.
  */
-import { copyFileSync, mkdirSync, mkdtempSync, readdirSync, rmSync } from "node:fs";
+import { mkdirSync, mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { basename, join, resolve } from "node:path";
 import { parseArgs } from "node:util";
@@ -28,7 +29,9 @@ export function publishedPackages() {
  *
  * @returns a map from package name to tarball path.
  */
-export function packInto(target, { isForRegistry = false } = {}) {
+export async function packInto(target, { isForRegistry = false } = {}) {
+  // In a fresh checkout, this module's dependency exists only after `prepare`.
+  const { copyWithResolvedLinks } = await import("./packed-links.mjs");
   mkdirSync(target, { recursive: true });
   const packed = mkdtempSync(join(tmpdir(), "serf-pack-"));
   // Clean up in an exit handler, because `fail` exits without running `finally` blocks.
@@ -41,8 +44,10 @@ export function packInto(target, { isForRegistry = false } = {}) {
   const status = runTool("pnpm", "pnpm", args, { env, stdio: ["ignore", "ignore", 2] });
   if (status !== 0) fail("Packing failed: see the lines above.");
   const files = readdirSync(packed).map((name) => {
-    copyFileSync(join(packed, name), join(target, name));
-    return join(target, name);
+    const [from, to] = [join(packed, name), join(target, name)];
+    const { directory } = manifestIn(from).repository;
+    copyWithResolvedLinks(from, to, directory, process.env.SOURCE_URL || undefined);
+    return to;
   });
   process.off("exit", cleanUp);
   cleanUp();
@@ -99,7 +104,7 @@ if (isMain(import.meta.url)) {
   const defaultTarget = join(root, "dist", "packages");
   // Remove old tarballs, because a release publishes everything in this directory.
   if (given === undefined) rmSync(defaultTarget, { recursive: true, force: true });
-  const packages = packInto(given === undefined ? defaultTarget : resolve(given), {
+  const packages = await packInto(given === undefined ? defaultTarget : resolve(given), {
     isForRegistry,
   });
   if (!isForRegistry) printInstallCommands(packages);

@@ -35,8 +35,8 @@ const yarnModernEnv = [`YARN_NPM_REGISTRY_SERVER=${registry}`, "YARN_ENABLE_TELE
 let passed = 0;
 let failed = 0;
 try {
-  const packages = packInto(join(tempDirectory, "packages"));
-  const forRegistry = packInto(join(tempDirectory, "for-registry"), { isForRegistry: true });
+  const packages = await packInto(join(tempDirectory, "packages"));
+  const forRegistry = await packInto(join(tempDirectory, "for-registry"), { isForRegistry: true });
   for (const [name, file] of forRegistry) {
     const { bin, exports: entries } = manifestIn(file);
     await step(`${name}: publint reports no problems`, () =>
@@ -145,7 +145,7 @@ async function tryLibraries(manager, files, args, node = [process.execPath]) {
 }
 
 /** Vendors an older build of the libraries, and then follows docs/operations/upgrading.md. */
-function upgradeLibraries(oldVersion, files, args, node) {
+async function upgradeLibraries(oldVersion, files, args, node) {
   const project = emptyProject();
   const vendor = join(project, "vendor");
   const names = "{shards,serf,services,swim,gossip-broadcast,vivaldi}";
@@ -164,7 +164,7 @@ function upgradeLibraries(oldVersion, files, args, node) {
   install();
   assertInstalled("old");
 
-  packInto(vendor);
+  await packInto(vendor);
   manager(`remove @x/${names}`);
   cleanCache();
   install();

@@ -27,7 +27,7 @@ try {
   const project = join(directory, "project");
   mkdirSync(project);
   writeFileSync(join(project, "package.json"), '{ "type": "module" }');
-  const packages = packInto(join(directory, "packages"));
+  const packages = await packInto(join(directory, "packages"));
   const files = new Set(["@x/shards", "@x/agent"].flatMap((name) => withOurs(name, packages)));
   execFileSync("npx", ["--yes", packageManager, "add", JEST, ...HTTP_CLIENTS, ...files], {
     cwd: project,

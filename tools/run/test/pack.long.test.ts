@@ -1,7 +1,16 @@
 import { execFileSync } from "node:child_process";
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { expect, it, onTestFinished } from "vitest";
 
@@ -50,6 +59,28 @@ it("packs tarballs with third-party notices, and removes only our own older tarb
     expect(text).not.toMatch(/^(esbuild|@x\/)/m);
   }
   expect(notices(/^x-serf-\d/, "dist")).toMatch(/^re2js \d/m);
+}, 300_000);
+
+it("packs no dead link, and keeps the command executable", () => {
+  const directory = mkdtempSync(join(tmpdir(), "serf-pack-test-"));
+  onTestFinished(() => rmSync(directory, { recursive: true }));
+
+  execFileSync(process.execPath, [script, directory], { stdio: "pipe" });
+
+  const targets = readdirSync(directory).flatMap((file) => {
+    const cwd = join(directory, file.replace(/-[\d.]+\.tgz$/, ""));
+    mkdirSync(cwd);
+    const entries = execFileSync("tar", ["-xzvf", `../${file}`], { cwd, encoding: "utf8" });
+    const pages = entries.split("\n").filter((entry) => entry.endsWith(".md"));
+    return pages.flatMap((page) =>
+      [...readFileSync(join(cwd, page), "utf8").matchAll(/\]\((?!https:)([^)#]+)/g)].map(
+        ([, target = ""]) => join(cwd, dirname(page), target),
+      ),
+    );
+  });
+  expect(targets).toContain(join(directory, "x-swim/package/DEVIATIONS.md"));
+  expect(targets.filter((target) => !existsSync(target))).toEqual([]);
+  expect(statSync(join(directory, "x-serf-cli/package/bin/serf.js")).mode & 0o100).toBe(0o100);
 }, 300_000);
 
 it("keeps ordinary dependencies only for the registry, and publishes no other tarballs", () => {

@@ -56,7 +56,7 @@ describe("workflows", () => {
       readFileSync(join(root, "packages/swim/package.json"), "utf8"),
     ) as { readonly engines: { readonly node: string } };
 
-    expect(text).toContain(`"${engines.node.replace(">=", "")}"`);
+    expect(text).toContain(`"${/[\d.]+/.exec(engines.node)?.[0]}"`);
   });
 
   it("grant no write permission to release jobs that run npm dependencies", () => {
