@@ -620,9 +620,12 @@ describe("the left-members call", () => {
     const [self] = await client.members();
     const others = await Promise.all(
       ["foo-a", "foo-b", "foo-c"].map((name) =>
-        start({}, "", [`-node=${name}`, `-join=127.0.0.1:${self?.port}`]),
+        start({}, "", [`-node=${name}`, `-retry-join=127.0.0.1:${self?.port}`]),
       ),
     );
+    for (const member of [{ client }, ...others]) {
+      await expect.poll(() => member.client.members()).toHaveLength(4);
+    }
 
     const names: string[] = [];
     for (const [index, name] of [

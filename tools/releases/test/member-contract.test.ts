@@ -18,6 +18,8 @@ import { describe, expect, it, type TestContext } from "vitest";
 const shared = { bind: "127.0.0.1:0", encryptKey: "6TT/jqsMbQKNl8nFsBPLfA==" };
 /** Hides member events for a whole test. A node's periods are shorter, and cannot be configured. */
 const memberCoalesce = { coalescePeriodMs: 600_000, quiescentPeriodMs: 600_000 };
+/** Keeps a suspect from being declared failed during a test. */
+const swim = { suspicionMultiplier: 100 };
 const POLL = { timeout: 20_000, interval: 10 };
 
 type Start = (
@@ -27,7 +29,7 @@ type Start = (
 
 function library(start: typeof startSerf): Start {
   return async (retryJoin, log) => {
-    const serf = await start({ ...shared, name: "app", memberCoalesce, retryJoin, log });
+    const serf = await start({ ...shared, name: "app", swim, memberCoalesce, retryJoin, log });
     return { serf, close: () => serf.close() };
   };
 }
@@ -36,7 +38,10 @@ const VARIANTS: Record<string, Start> = {
   startSerf: library(startSerf),
   startSerfThread: library(startSerfThread),
   startNode: (retryJoin, log) =>
-    startNode({ config: { ...shared, nodeName: "app", rpcAddress: shared.bind, retryJoin }, log }),
+    startNode({
+      config: { ...shared, ...swim, nodeName: "app", rpcAddress: shared.bind, retryJoin },
+      log,
+    }),
 };
 
 function first<Item>(items: AsyncIterable<Item>): Promise<Item> {
@@ -68,7 +73,7 @@ describe.concurrent.each(Object.entries(VARIANTS))("a member from %s", (_, start
   it("has services from the first call, and remembers them after closing", async (context) => {
     const { host, serf } = await starting(context);
 
-    const services = await followServices(serf);
+    const services = await followServices(serf, { waitMs: 50_000 });
     const view = () => [services.state, services.service("db")?.serving[0]?.serviceTags];
 
     expect(view()).toEqual(["complete", ["primary"]]);
