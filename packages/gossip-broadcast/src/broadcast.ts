@@ -37,7 +37,7 @@ export type FinishReason =
 export interface Broadcast {
   /**
    * The message. It is not copied, so do not change the bytes afterwards. Its length is read once,
-   * when it is queued.
+   * when it is queued. An `ArrayBuffer` or a `DataView` is sent as a `Uint8Array` view of its bytes.
    */
   readonly payload: Uint8Array;
   /**

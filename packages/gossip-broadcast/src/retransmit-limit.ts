@@ -28,6 +28,6 @@ export function retransmitLimit(multiplier: number, memberCount: number): number
     throw new RangeError(`memberCount must be between 0 and 2^53 - 1, got ${memberCount}`);
   }
   let digits = 0;
-  for (let power = 1; power < memberCount + 1; power *= 10) digits += 1;
+  for (let power = 1; power - 1 < memberCount; power *= 10) digits += 1;
   return multiplier * digits;
 }

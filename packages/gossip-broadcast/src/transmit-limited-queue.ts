@@ -11,6 +11,7 @@
  */
 import type { Broadcast, FinishReason } from "./broadcast.ts";
 import { InvariantError } from "./errors.ts";
+import { asBytes, payloadSize } from "./payload.ts";
 import { retransmitLimit } from "./retransmit-limit.ts";
 import { QueuedBroadcast, TransmitTier } from "./transmit-tier.ts";
 
@@ -116,6 +117,7 @@ export class TransmitLimitedQueue {
    * Takes O(log n) time. A broadcast that uses `invalidates` also needs one call for each queued
    * broadcast that it could replace.
    *
+   * @throws {TypeError} if the payload is missing or is not binary data.
    * @throws any error that an `invalidates` or `finished` callback throws. The queue stays
    *   consistent.
    */
@@ -123,7 +125,7 @@ export class TransmitLimitedQueue {
     if (broadcast?.payload === undefined) {
       throw new TypeError("the broadcast has no payload: call enqueue({ payload })");
     }
-    if (broadcast.payload.length > this.#maxPayloadBytes) {
+    if (payloadSize(broadcast.payload) > this.#maxPayloadBytes) {
       broadcast.finished?.("too-large");
       return;
     }
@@ -188,8 +190,8 @@ export class TransmitLimitedQueue {
           if (!this.#settleCredit(item, limit)) overheard.push(item);
           continue;
         }
-        freeBytes -= item.lengthBytes + overheadBytes;
-        payloads.push(item.broadcast.payload);
+        freeBytes -= item.lengthBytes + Number(overheadBytes);
+        payloads.push(asBytes(item.broadcast.payload));
         item.transmits = transmits + copies;
         (item.transmits >= limit ? exhausted : requeued).push(item);
       }
@@ -232,7 +234,7 @@ export class TransmitLimitedQueue {
     if (tier === undefined) return [];
     let freeBytes = limitBytes;
     tier.visit((item) => {
-      const neededBytes = item.lengthBytes + overheadBytes;
+      const neededBytes = item.lengthBytes + Number(overheadBytes);
       if (item.credit > 0 !== isOverheard || neededBytes > freeBytes) return true;
       freeBytes -= neededBytes;
       taken.push(item);
@@ -242,7 +244,7 @@ export class TransmitLimitedQueue {
     const exhausted: QueuedBroadcast[] = [];
     const payloads: Uint8Array[] = [];
     for (const item of taken) {
-      payloads.push(item.broadcast.payload);
+      payloads.push(asBytes(item.broadcast.payload));
       tier.remove(item);
       item.credit += handOuts;
       if (!this.#settleCredit(item, limit)) exhausted.push(item);

@@ -13,6 +13,7 @@
  */
 import type { Broadcast } from "./broadcast.ts";
 import { InvariantError } from "./errors.ts";
+import { payloadSize } from "./payload.ts";
 
 /** A queued broadcast, which is also a node in its tier's AVL tree. */
 export class QueuedBroadcast {
@@ -52,7 +53,7 @@ export class QueuedBroadcast {
     this.broadcast = broadcast;
     this.name = key === "" ? undefined : key;
     this.isUnnamed = key === undefined && broadcast.invalidates !== undefined;
-    this.lengthBytes = broadcast.payload.length;
+    this.lengthBytes = payloadSize(broadcast.payload);
     this.id = id;
   }
 }
