@@ -1,5 +1,5 @@
 /**
- * Prints the README's accuracy tables. The multi-region table shows the median relative error, and
+ * Prints the README's tables. The first compares ways to choose a server. The multi-region table shows the median relative error, and
  * the extra latency from choosing a server by its estimated RTT. The PlanetLab table shows the
  * median and 90th percentile relative error over all pairs, averaged over three seeds.
  *
@@ -8,9 +8,24 @@
 import type { VivaldiOptions } from "@x/vivaldi";
 import { defaultVivaldiOptions, referenceVivaldiOptions } from "@x/vivaldi";
 import { planetLabMatrix, planetLabSlices } from "../test/support/latency-matrices.ts";
+import { choicesOf } from "../test/support/nearest-server.ts";
 import type { PopulationPlan } from "../test/support/simulated-population.ts";
 import { Population } from "../test/support/simulated-population.ts";
 import { resultOf, shapes } from "../test/support/regions.ts";
+
+console.log("| random servers | best estimates | over 20 ms too far | mean extra latency |");
+console.log("| --- | --- | --- | --- |");
+for (const plan of [
+  { firstCount: 3, candidateCount: 0 },
+  { firstCount: 6, candidateCount: 0 },
+  { firstCount: 3, candidateCount: 3 },
+  { firstCount: 10, candidateCount: 0 },
+]) {
+  const { lostMs, tooFarShare } = choicesOf(plan, 100);
+  const results = `${(100 * tooFarShare).toFixed(1)} % | ${lostMs.toFixed(1)} ms`;
+  console.log(`| ${plan.firstCount} | ${plan.candidateCount} | ${results} |`);
+}
+console.log();
 
 const REGION_SAMPLES = [20, 100, 1000];
 

@@ -1,45 +1,50 @@
 import { CoordinateClient, isCoordinate } from "@x/vivaldi";
 
-// All times are in SECONDS. Divide what performance.now() measures by 1000.
-const servers = {
-  paris: new CoordinateClient(),
-  london: new CoordinateClient(),
-  tokyo: new CoordinateClient(),
-};
-const links = [
-  ["paris", "london", 0.009],
-  ["paris", "tokyo", 0.222],
-  ["london", "tokyo", 0.229],
-] as const;
+// A stand-in for the network, in which the RTT is the distance on a map.
+const host = (name: string, x: number, y: number) => ({
+  name,
+  x,
+  y,
+  client: new CoordinateClient(),
+});
+type Host = ReturnType<typeof host>;
 
+function ping(from: Host, to: Host): void {
+  // All times are in SECONDS. Divide what performance.now() measures by 1000.
+  const rttSeconds = Math.hypot(from.x - to.x, from.y - to.y) / 1000;
+  // The response carries the server's coordinate as JSON.
+  const sent: unknown = JSON.parse(JSON.stringify(to.client.coordinate));
+  if (isCoordinate(sent)) from.client.observe(to.name, sent, rttSeconds);
+}
+
+function measure(from: Host, targets: readonly Host[]): void {
+  for (let round = 0; round < 3; round++) for (const to of targets) if (to !== from) ping(from, to);
+}
+
+const servers = [
+  host("virginia", 70, 90),
+  host("frankfurt", 160, 105),
+  host("singapore", 310, 40),
+  host("oregon", 5, 100),
+  host("sao-paulo", 105, 0),
+  host("dublin", 138, 112),
+  host("stockholm", 170, 128),
+  host("mumbai", 265, 65),
+  host("tokyo", 355, 90),
+  host("sydney", 380, -30),
+];
 // The servers must measure each other too, or their coordinates mean nothing.
-for (let round = 0; round < 50; round++) {
-  for (const [a, b, rttSeconds] of links) {
-    servers[a].observe(b, servers[b].coordinate, rttSeconds);
-    servers[b].observe(a, servers[a].coordinate, rttSeconds);
-  }
-}
-
-// A client repeatedly pings two servers. Each response carries the server's coordinate as JSON.
-const client = new CoordinateClient();
-const pings = [
-  ["paris", 0.017],
-  ["tokyo", 0.215],
-] as const;
-for (let round = 0; round < 20; round++) {
-  for (const [name, rttSeconds] of pings) {
-    const sent: unknown = JSON.parse(JSON.stringify(servers[name].coordinate));
-    if (isCoordinate(sent)) client.observe(name, sent, rttSeconds);
-  }
-}
+for (let round = 0; round < 20; round++) for (const server of servers) measure(server, servers);
 
 // Prefer what was measured, and estimate the rest.
-const ranked = Object.entries(servers)
-  .map(([name, { coordinate }]) => ({
-    name,
-    seconds: client.measuredRttSeconds(name) ?? client.distanceTo(coordinate),
-  }))
-  .sort((a, b) => a.seconds - b.seconds);
-console.log(
-  ranked.map(({ name, seconds }) => `${name} ${Math.round(seconds * 1000)} ms`).join(", "),
-);
+const user = host("user", 174, 131);
+const seconds = ({ name, client }: Host): number =>
+  user.client.measuredRttSeconds(name) ?? user.client.distanceTo(client.coordinate);
+const ranked = (hosts: readonly Host[]) => hosts.toSorted((a, b) => seconds(a) - seconds(b));
+
+// Ping any three servers to get a coordinate, and then the three others with the best estimates.
+measure(user, servers.slice(0, 3));
+measure(user, ranked(servers.slice(3)).slice(0, 3));
+
+const [nearest] = ranked(servers);
+if (nearest) console.log(`${nearest.name} ${Math.round(seconds(nearest) * 1000)} ms`);

@@ -233,10 +233,13 @@ export function withDefaults(given: VivaldiOptionsInput): VivaldiOptions {
 }
 
 function overridden<Options extends object>(defaults: Options, given: object): Options {
-  const entries = Object.entries(defaults).map(([name, value]) => [
-    name,
-    Reflect.get(given, name) ?? value,
-  ]);
+  const entries = Object.entries(defaults).map(([name, value]: [string, unknown]) => {
+    const chosen: unknown = Reflect.get(given, name) ?? value;
+    // A numeric string would pass the range checks, and then be concatenated instead of added.
+    if (typeof value !== "number" || typeof chosen !== "string") return [name, chosen];
+    if (chosen.trim() === "") return [name, value];
+    return [name, Number.isNaN(Number(chosen)) ? chosen : Number(chosen)];
+  });
   return Object.fromEntries(entries) as Options;
 }
 

@@ -51,3 +51,12 @@ describe("partial options", () => {
     expect(() => new CoordinateClient(options as never)).toThrow(message);
   });
 });
+
+it("converts numeric strings, and treats a blank string as omitted", () => {
+  const heightWith = (heightMinSeconds: unknown): number =>
+    new CoordinateClient({ heightMinSeconds } as never).coordinate.height;
+
+  expect(heightWith("0.001")).toBe(0.001);
+  expect(heightWith("")).toBe(heightWith(undefined));
+  expect(() => heightWith("1ms")).toThrow("got 1ms");
+});
