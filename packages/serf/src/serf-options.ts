@@ -19,6 +19,7 @@ import {
   type SwimOptions,
   type SwimOptionsInput,
 } from "@x/swim";
+import { parseNumbers, parseSwimNumbers } from "@x/swim/core/internal";
 import { SerfError } from "./errors.ts";
 import type { Member, Tags } from "./member.ts";
 import { validateMemberName } from "./members/name-validation.ts";
@@ -338,6 +339,8 @@ export const DEFAULTS: Settings = {
   ) as Record<keyof typeof NUMERIC_OPTIONS, number>),
 };
 
+const NUMERIC_NAMES = [...Object.keys(NUMERIC_OPTIONS), "protocolVersion", "userEventSizeLimit"];
+
 const { callback, flag, record, text, unchecked } = argumentKinds;
 
 /** The expected type of each option. `checkBounds` validates the numeric ranges. */
@@ -357,7 +360,8 @@ export const serfOptionKinds: Readonly<Record<string, ArgumentKind>> = {
 };
 
 /**
- * Applies defaults to a member's options, then validates and freezes them.
+ * Applies defaults to a member's options, then validates and freezes them. Numeric strings are
+ * converted to numbers.
  *
  * @throws {RangeError | TypeError} if an option is invalid. The message gives the option, its value
  *   and the allowed range.
@@ -370,12 +374,14 @@ export const serfOptionKinds: Readonly<Record<string, ArgumentKind>> = {
 export function resolveSerfOptions(input: SerfOptionsInput): ResolvedSerfOptions {
   checkOptions("a member", input, { ...serfOptionKinds, swim: record });
   const given = Object.fromEntries(
-    Object.entries(input).filter(([, value]) => value !== undefined),
+    Object.entries(parseNumbers(input, NUMERIC_NAMES)).filter(([, value]) => value !== undefined),
   ) as unknown as SerfOptionsInput;
-  const { tags: givenTags = {}, swim, memberCoalesce, userCoalesce, ...rest } = given;
+  const { tags: givenTags = {}, swim: givenSwim, memberCoalesce, userCoalesce, ...rest } = given;
+  const swim = parseSwimNumbers(givenSwim);
   const tags = normaliseTags("tags", givenTags);
   const settings = { ...DEFAULTS, ...rest };
   checkBounds(settings);
+  const [memberPeriods, userPeriods] = [parseNumbers(memberCoalesce), parseNumbers(userCoalesce)];
   const nameProblem = validateMemberName(input.name, settings.validateNames);
   if (nameProblem !== undefined) throw new SerfError("invalid-name", nameProblem);
   // Unless the caller configures them, disable the SWIM layer's attempts to reconnect to failed
@@ -401,8 +407,9 @@ export function resolveSerfOptions(input: SerfOptionsInput): ResolvedSerfOptions
     : settings.leavePropagateDelayMs;
   const resolved: ResolvedSerfOptions = {
     ...settings,
-    ...(isCoalescing(memberCoalesce) && { memberCoalesce }),
-    ...(isCoalescing(userCoalesce) && { userCoalesce }),
+    ...(isCoalescing(memberPeriods) && { memberCoalesce: memberPeriods }),
+    ...(isCoalescing(userPeriods) && { userCoalesce: userPeriods }),
+    reaskAt: settings.reaskAt.map(Number),
     leavePropagateDelayMs: rest.leavePropagateDelayMs ?? lingerMs,
     tags: Object.freeze(tags),
     swim: swimOptions,

@@ -1,5 +1,11 @@
 /** The default value and the bounds of each option. Source: behaviour specification §14, §16. */
-import { argumentKinds, checkOptions, payloadBytes } from "./core/argument-validation.ts";
+import {
+  argumentKinds,
+  checkOptions,
+  payloadBytes,
+  shownValue,
+} from "./core/argument-validation.ts";
+import { parseNumbers } from "./core/numeric-strings.ts";
 import { hasControlCharacter, META_LIMIT_BYTES } from "./member-limits.ts";
 import { NetworkList } from "./cidr-allowlist.ts";
 import type { SwimOptions, SwimOptionsInput, SwimProfile } from "./swim-options.ts";
@@ -70,6 +76,8 @@ const NUMERIC_OPTIONS: Readonly<
   mergeSliceLimit: [128, 1, 65_536],
 };
 
+const NUMERIC_NAMES = Object.keys(NUMERIC_OPTIONS) as NumericOption[];
+
 const LABEL_LIMIT_BYTES = 255;
 
 const NON_NUMERIC_DEFAULTS = {
@@ -101,10 +109,16 @@ export const swimOptionNames: readonly string[] = [
   ...OPTIONAL,
 ];
 
+/** Converts the protocol options that are given as numeric strings. @internal */
+export function parseSwimNumbers<Options>(options: Options): Options {
+  return parseNumbers(options, NUMERIC_NAMES);
+}
+
 const KINDS = Object.fromEntries(swimOptionNames.map((name) => [name, argumentKinds.unchecked]));
 
 /**
- * Applies defaults to a member's options, then validates and freezes them.
+ * Applies defaults to a member's options, then validates and freezes them. Numeric strings are
+ * converted to numbers.
  *
  * @throws {RangeError | TypeError} if an option is invalid.
  *
@@ -113,23 +127,25 @@ const KINDS = Object.fromEntries(swimOptionNames.map((name) => [name, argumentKi
  */
 export function resolveSwimOptions(input: SwimOptionsInput): ResolvedSwimOptions {
   checkOptions("the membership layer", input, KINDS);
-  const { profile = "lan", ...given } = input;
-  const numbers = Object.keys(NUMERIC_OPTIONS).map((name) => [
-    name,
-    defaultOf(name as NumericOption, profile),
-  ]);
+  const { profile = "lan", ...given } = parseSwimNumbers(input);
+  const advertiseEndpoint = parseNumbers(input.advertiseEndpoint, ["port"]);
+  const numbers = NUMERIC_NAMES.map((name) => [name, defaultOf(name, profile)]);
   const options = {
     profile,
     ...NON_NUMERIC_DEFAULTS,
     ...Object.fromEntries(numbers),
-    bindPort: input.advertiseEndpoint.port,
+    bindPort: advertiseEndpoint.port,
     // An option that is `undefined` gets its default value.
     ...Object.fromEntries(Object.entries(given).filter(([, value]) => value !== undefined)),
     meta: payloadBytes(given.meta, "meta") ?? NON_NUMERIC_DEFAULTS.meta,
+    advertiseEndpoint,
+    ...(given.wireLimits && { wireLimits: parseNumbers(given.wireLimits) }),
   } as ResolvedSwimOptions;
   checkNumbers(options);
   checkIdentity(options);
   checkMetaAndLabel(options);
+  // A range check coerces its operand, so it also passes values such as `1000n` and `["1000"]`.
+  for (const name of NUMERIC_NAMES) Object.assign(options, { [name]: Number(options[name]) });
   return Object.freeze(options);
 }
 
@@ -160,11 +176,11 @@ function checkNumbers(options: ResolvedSwimOptions): void {
     const value = options[name as NumericOption] ?? Number.NaN;
     const hasFractions = name.endsWith("Ms") || name === "userBroadcastShare";
     if (!hasFractions && !Number.isInteger(value)) {
-      throw new RangeError(`${name} must be an integer, got ${value}`);
+      throw new RangeError(`${name} must be an integer, got ${shownValue(value)}`);
     }
     // The negated comparison also rejects NaN.
     if (!(value >= min && value <= max)) {
-      throw new RangeError(`${name} must be between ${min} and ${max}, got ${value}`);
+      throw new RangeError(`${name} must be between ${min} and ${max}, got ${shownValue(value)}`);
     }
   }
   const { delegateProtocolMin: min, delegateProtocolMax: max } = options;

@@ -68,7 +68,9 @@ const TEXTS: ReportTexts<SwimReport> = {
   "address-changed": (report) =>
     `Updating address for left or failed node ${report.name} from ${at(report.previous)} to ${at(report.current)}`,
   "broadcast-too-large": (report) =>
-    `Dropped a broadcast of ${report.bytes} bytes: only ${report.limitBytes} bytes were available in the packet`,
+    report.name === undefined
+      ? `Dropped a broadcast of ${report.bytes} bytes: only ${report.limitBytes} bytes were available in the packet`
+      : `Cannot gossip an update of ${report.bytes} bytes about ${report.name}, because only ${report.limitBytes} bytes fit in a packet: raise the datagram size, or shorten the member's metadata or tags`,
   "broadcast-queue-full": (report) =>
     `Broadcast queue full, dropped the ${report.droppedCount} most transmitted broadcasts`,
   "member-reaped": (report) => `Reaped member ${report.name}`,

@@ -165,8 +165,11 @@ export type SwimReport = Readonly<
     }
   /** A dead or left member's name now belongs to another address. */
   | { kind: "address-changed"; name: string; previous: Endpoint; current: Endpoint }
-  /** The delegate returned a broadcast that does not fit in the packet. */
-  | { kind: "broadcast-too-large"; bytes: number; limitBytes: number }
+  /**
+   * A broadcast does not fit in a packet, and is not gossiped. It is an update about the member
+   * `name`, usually with large metadata. Without `name`, it came from the delegate.
+   */
+  | { kind: "broadcast-too-large"; bytes: number; limitBytes: number; name?: string }
   /** The queue exceeded `broadcastQueueLimit`, and some updates were dropped. */
   | { kind: "broadcast-queue-full"; droppedCount: number }
   /** A member that died or left long ago was removed from the table. */

@@ -135,23 +135,30 @@ export class Swim implements ProtocolCore<SwimEvent, SwimReport> {
     nowMs: number,
     settled: (outcome: JoinOutcome) => void,
   ): void {
+    this.undoLeave(nowMs);
     this.beginJoin(nowMs, settled)(targets, nowMs);
+  }
+
+  /** Announces that the local member is alive again, if it has left. @internal */
+  undoLeave(nowMs: number): void {
+    this.#requireRunning();
+    if (this.#membership.isLeaving) this.#membership.announceSelf(this.localMember.meta, nowMs);
   }
 
   /**
    * Like `join`, for targets that become known over time. Returns a function that adds targets,
-   * which must not be called after `shutdown`.
+   * which must not be called after `shutdown`. It never undoes a `leave`: while the member has left,
+   * targets fail without being contacted.
    *
    * @param onIdle - called with the outcome so far, whenever all added targets have been dealt with.
    * @internal
    */
   beginJoin(
-    nowMs: number,
+    _nowMs: number,
     onIdle: (outcome: JoinOutcome) => void,
   ): (targets: readonly JoinTarget[], nowMs: number) => void {
     this.#requireRunning();
-    if (this.#membership.isLeaving) this.#membership.announceSelf(this.localMember.meta, nowMs);
-    return beginJoin(this.#context, this.#pushPull, onIdle);
+    return beginJoin(this.#context, this.#membership, this.#pushPull, onIdle);
   }
 
   /**

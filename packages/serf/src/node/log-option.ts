@@ -3,7 +3,7 @@ import { hostname } from "node:os";
 import type { MemberLog } from "@x/swim/internal";
 import { serfReportText } from "../report-text.ts";
 import { isSwimReport, type SerfReport, serfReportLevel } from "../serf-report.ts";
-import { nameConflictWarner } from "./name-conflict-warner.ts";
+import { reportWarner } from "./report-warner.ts";
 import type { RunningSerf } from "./running-serf.ts";
 import { snapshotReportLevel } from "./snapshot-report-level.ts";
 import type { StartSerfOptions } from "./start-options.ts";
@@ -20,7 +20,7 @@ export function withLogging(
   log: MemberLog | undefined,
 ): StartSerfOptions {
   if (log === undefined) return options;
-  const { onReport = nameConflictWarner(options.name ?? hostname()) } = options;
+  const { onReport = reportWarner(options.name ?? hostname()) } = options;
   return {
     ...options,
     onReport(report) {

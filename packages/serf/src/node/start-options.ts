@@ -120,7 +120,8 @@ export interface StartSerfOptions extends ProtocolOptions, RetryJoinOptions {
   readonly log?: Logger;
   /**
    * Receives diagnostic reports. `serfReportLevel` and `serfReportText` return a report's log level
-   * and message. Default: a name conflict emits a process warning.
+   * and message. Default: a name conflict or tags that are too large to gossip emit a process
+   * warning.
    */
   readonly onReport?: (report: SerfReport | SwimReport) => void;
   /** Receives diagnostic reports about the snapshot file. */

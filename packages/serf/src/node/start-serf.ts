@@ -19,6 +19,7 @@ import {
   nodeAead,
   NodeDriver,
   parseBindAddress,
+  parseStartNumbers,
   whereFound,
 } from "@x/swim/internal";
 import { SocketTransport, type Transport } from "@x/swim/node";
@@ -33,7 +34,7 @@ import { Serf } from "../serf.ts";
 import { readKeyringFile, writeKeyringFile } from "./keyring-file.ts";
 import { InProcessSerf } from "./in-process-serf.ts";
 import type { LocalSerf } from "./running-serf.ts";
-import { nameConflictWarner } from "./name-conflict-warner.ts";
+import { reportWarner } from "./report-warner.ts";
 import { WriteAheadGate } from "./write-ahead-gate.ts";
 import { EventSubscribers } from "./event-subscribers.ts";
 import { memberLogs, withLogging } from "./log-option.ts";
@@ -84,9 +85,10 @@ export async function startSerf(options: StartSerfOptions = {}): Promise<LocalSe
  * items.
  */
 export async function startSerfWithOverflowListener(
-  given: StartSerfOptions,
+  input: StartSerfOptions,
   onOverflow: (overflow: SerfOverflow) => void,
 ): Promise<InProcessSerf> {
+  const given = parseStartNumbers(input);
   checkStartOptions(given);
   const log = MemberLog.of(given);
   const options = withLogging(given, log);
@@ -157,7 +159,7 @@ function launch(
             }),
           ),
         });
-  const onReport = guardedCallback(options.onReport ?? nameConflictWarner(core.name));
+  const onReport = guardedCallback(options.onReport ?? reportWarner(core.name));
   const raise: typeof deliver = gate === undefined ? deliver : (event) => gate.push(event);
   driver = new NodeDriver<SerfEvent, SerfReport | SwimReport>(core, transport, {
     onEvent: raise,

@@ -28,6 +28,7 @@ export const rateLimitedReportKinds: ReadonlySet<SwimReport["kind"]> = new Set([
   "refuting",
   "health-changed",
   "datagram-failed",
+  "broadcast-too-large",
   "broadcast-queue-full",
   "hook-failed",
 ]);

@@ -6,6 +6,7 @@
  *
  * Source: behaviour specification §9.
  */
+import type { Membership } from "../claims/membership.ts";
 import type { CoreContext } from "../core-context.ts";
 import type { Endpoint } from "../endpoint.ts";
 import type { ExchangeFailure } from "../streams/stream-exchange.ts";
@@ -57,6 +58,7 @@ export interface JoinOutcome {
  */
 export function beginJoin(
   context: CoreContext,
+  membership: Pick<Membership, "isLeaving">,
   pushPull: PushPull,
   onIdle: (outcome: JoinOutcome) => void,
 ): (targets: readonly JoinTarget[], nowMs: number) => void {
@@ -74,13 +76,17 @@ export function beginJoin(
     onIdle({ joinedCount, failures, ...(skipped.length > 0 && { skipped }) });
   };
   const contactNext = (atMs: number): void => {
-    const target = sampler.takeNext();
+    let target = sampler.takeNext();
+    for (; target !== undefined && membership.isLeaving; target = sampler.takeNext())
+      failureOf.set(target, { target, message: "this member has left" });
     if (target === undefined) return endWorker();
     const partner = { name: target.name ?? "", endpoint: target.endpoint };
     pushPull.exchange(partner, true, atMs, (failure, settledMs) => {
       if (failure === undefined) {
         joinedCount += 1;
         sampler.noteResponse(target);
+        // The request may have listed this member as alive, and the leave was not sent to this seed.
+        if (membership.isLeaving) pushPull.exchange(partner, false, settledMs, () => {});
       } else failureOf.set(target, failureAt(target, failure));
       contactNext(settledMs);
     });

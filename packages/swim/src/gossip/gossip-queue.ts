@@ -74,6 +74,7 @@ export class GossipQueue {
   readonly aboutSelf: TransmitLimitedQueue;
   readonly aboutOthers: TransmitLimitedQueue;
   readonly userBroadcasts: UserBroadcasts;
+  readonly #updateLimitBytes: number;
   /** The bytes that the delegate has used beyond its share. At most one packet. */
   #delegateDebtBytes = 0;
 
@@ -81,10 +82,11 @@ export class GossipQueue {
     const { options, settings, table } = context;
     this.#context = context;
     const labelBytes = settings.label.length === 0 ? 0 : settings.label.length + 2;
+    this.#updateLimitBytes = options.datagramBytes - LARGEST_ENVELOPE_BYTES - labelBytes;
     const shared = {
       retransmitMultiplier: options.retransmitMultiplier,
       memberCount: () => table.size,
-      maxPayloadBytes: options.datagramBytes - LARGEST_ENVELOPE_BYTES - labelBytes,
+      maxPayloadBytes: this.#updateLimitBytes,
     };
     this.aboutSelf = new TransmitLimitedQueue({ ...shared, limit: SELF_CLAIM_LIMIT });
     this.aboutOthers = new TransmitLimitedQueue({ ...shared, limit: options.broadcastQueueLimit });
@@ -119,7 +121,10 @@ export class GossipQueue {
       ? [this.aboutSelf, this.aboutOthers]
       : [this.aboutOthers, this.aboutSelf];
     other.remove(key);
-    if (!isOwn && queue.size >= options.broadcastQueueLimit && !queue.has(key)) {
+    const limitBytes = this.#updateLimitBytes;
+    if (payload.length > limitBytes) {
+      outbox.report({ kind: "broadcast-too-large", bytes: payload.length, limitBytes, name: key });
+    } else if (!isOwn && queue.size >= options.broadcastQueueLimit && !queue.has(key)) {
       outbox.report({ kind: "broadcast-queue-full", droppedCount: 1 });
     }
     queue.enqueue(finished === undefined ? { payload, key } : { payload, key, finished });

@@ -17,7 +17,7 @@ import { Keyring } from "../keyring.ts";
 import { Swim } from "../swim.ts";
 import type { SwimDelegate } from "../swim-delegate.ts";
 import type { SwimEvent } from "../swim-event.ts";
-import { resolveSwimOptions, swimOptionNames } from "../option-defaults.ts";
+import { parseSwimNumbers, resolveSwimOptions, swimOptionNames } from "../option-defaults.ts";
 import type { SwimOptions, SwimOptionsInput } from "../swim-options.ts";
 import type { SwimReport } from "../swim-report.ts";
 import { whereFound } from "./addresses/advertised-address.ts";
@@ -25,7 +25,6 @@ import { nodeAead } from "./runtime/aes-gcm.ts";
 import { parseBindAddress } from "./addresses/bind-address.ts";
 import { systemClock } from "./runtime/clock.ts";
 import { ReadinessGate } from "./joining/readiness-gate.ts";
-import { EventBuffer } from "./driver/event-buffer.ts";
 import { joinResolver } from "./lookup/join-resolver.ts";
 import { NodeDriver, type DriverListener } from "./driver/node-driver.ts";
 import { logOptionAliases, MemberLog } from "./member-log.ts";
@@ -39,9 +38,12 @@ import {
   retryJoinKinds,
   type RetryJoinOptions,
 } from "./joining/retry-join.ts";
+import { parseStartNumbers } from "./start-numbers.ts";
 import { startSwimRetryJoin } from "./swim-retry-join.ts";
+import { SwimSubscribers } from "./swim-subscribers.ts";
 import { SocketTransport } from "./transport/socket-transport.ts";
 import { endpointText } from "../address.ts";
+import { swimReportText } from "../report-text.ts";
 import type { Transport, TransportReport } from "./transport/transport.ts";
 
 /** The protocol and network options of `startSwim`. All are optional. */
@@ -77,6 +79,13 @@ export interface StartSwimOptions
   /** Hooks through which the application takes part in the protocol. */
   readonly delegate?: SwimDelegate;
   /**
+   * A callback that receives every event in order. The first calls come before `startSwim` returns,
+   * for this member's own join and the members that the `join` option finds. An error thrown by
+   * this callback becomes an uncaught exception. Default: no callback, so events are only available
+   * through `events()`.
+   */
+  readonly onEvent?: (event: SwimEvent) => void;
+  /**
    * A logger such as `console` or pino, which receives diagnostic reports as rate-limited log
    * lines. Debug lines are not sent to `console`, because it has no level filter and would print
    * them all. Default: nothing is logged.
@@ -84,8 +93,8 @@ export interface StartSwimOptions
   readonly log?: Logger;
   /**
    * Receives diagnostic reports. `swimReportLevel` and `swimReportText` return a report's log level
-   * and message. Default: reports are dropped, except that a failing hook or a conflict over this
-   * member's name emits a process warning.
+   * and message. Default: reports are dropped, except that a failing hook, a conflict over this
+   * member's name or metadata that is too large to gossip emits a process warning.
    */
   readonly onReport?: (report: SwimReport) => void;
   /** Receives diagnostic reports about the sockets. */
@@ -95,7 +104,10 @@ export interface StartSwimOptions
    * throw or call the member. Default: samples are dropped.
    */
   readonly onMeasure?: (quantity: SwimQuantity | TrafficQuantity, value: number) => void;
-  /** The maximum number of events buffered for each consumer of `events()`. Default 1,024. */
+  /**
+   * The maximum number of events buffered for each consumer of `events()`. Each buffer is also
+   * limited to 16 MiB. Default 1,024.
+   */
   readonly eventBufferLimit?: number;
   /**
    * The resolver configuration file. `join` queries the first name server in this file. Default
@@ -128,16 +140,15 @@ const BASE64 = /^([a-z\d+/]{4})*([a-z\d+/]{2}==|[a-z\d+/]{3}=)?$/i;
  * await swim.join(["127.0.0.1:7947"]);
  * for await (const event of swim.events()) console.log(event.kind);
  */
-export async function startSwim(given: StartSwimOptions = {}): Promise<RunningSwim> {
+export async function startSwim(input: StartSwimOptions = {}): Promise<RunningSwim> {
+  const given = parseStartNumbers(parseSwimNumbers(input));
   checkStartOptions(given);
   const { encryptKey, join = [], signal: abort } = given;
   const options =
     encryptKey === undefined
       ? given
       : { ...given, keyring: keyringWith(encryptKey, given.keyring) };
-  const events = new EventBuffer<SwimEvent>(
-    options.eventBufferLimit === undefined ? {} : { bufferLimit: options.eventBufferLimit },
-  );
+  const subscribers = new SwimSubscribers(options);
   const transport = options.transport ?? (await bindSockets(options));
   const log = MemberLog.of(options);
   const wait = new ReadinessGate({
@@ -160,7 +171,7 @@ export async function startSwim(given: StartSwimOptions = {}): Promise<RunningSw
       ...(options.onMeasure && { measure: guardedCallback(options.onMeasure) }),
     };
     core = new Swim(completeOptions(options, transport), environment, options.delegate);
-    driver = new NodeDriver(core, transport, listener(options, events, wait, log));
+    driver = new NodeDriver(core, transport, listener(options, subscribers, wait, log));
     driver.call((nowMs) => core.start(nowMs));
   } catch (error) {
     wait.end();
@@ -168,7 +179,7 @@ export async function startSwim(given: StartSwimOptions = {}): Promise<RunningSw
     throw error;
   }
   const resolve = joinResolver(transport, options.dnsConfigPath);
-  const swim = new RunningSwim({ core, driver, events, resolve, wait, log });
+  const swim = new RunningSwim({ core, driver, events: subscribers.buffer, resolve, wait, log });
   startSwimRetryJoin(swim, transport, { ...options, wait, memberLog: log });
   try {
     await swim.join(join, abort === undefined ? {} : { signal: abort });
@@ -252,6 +263,7 @@ const START_KINDS: Readonly<
   encryptKey: { ...text, isSecret: true },
   transport: record,
   delegate: record,
+  onEvent: unchecked,
   log: unchecked,
   onMeasure: callback,
   onReport: callback,
@@ -262,7 +274,10 @@ const START_KINDS: Readonly<
   signal,
 };
 
-const KNOWN_OPTIONS = new Set([...Object.keys(START_KINDS), ...swimOptionNames]);
+const KINDS = {
+  ...Object.fromEntries(swimOptionNames.map((name) => [name, unchecked])),
+  ...START_KINDS,
+};
 
 /**
  * Option names that `startSwim` does not accept but users may try, because they know them from
@@ -290,9 +305,9 @@ const MISPLACED_OPTION_HINTS = new Map([
  */
 function checkStartOptions(options: StartSwimOptions): void {
   checkArgument("options of startSwim", options, record);
-  warnOfExposure("startSwim", options, (name) => KNOWN_OPTIONS.has(name));
+  warnOfExposure("startSwim", options, (name) => Object.hasOwn(KINDS, name));
   warnOfMisplacing("startSwim", options, MISPLACED_OPTION_HINTS);
-  checkOptions("startSwim", options, START_KINDS);
+  checkOptions("startSwim", options, KINDS);
   checkRetryJoin(options);
 }
 
@@ -307,7 +322,7 @@ function protocolOptions(
 
 function listener(
   options: StartSwimOptions,
-  events: EventBuffer<SwimEvent>,
+  subscribers: SwimSubscribers,
   wait: ReadinessGate,
   log: MemberLog | undefined,
 ): DriverListener<SwimEvent, SwimReport> {
@@ -317,7 +332,7 @@ function listener(
     onEvent(event) {
       if (event.kind === "member-joined" && event.member.name !== name) wait.end();
       log?.handleEvent(event);
-      events.push(event);
+      subscribers.push(event);
     },
     onReport(report) {
       log?.handleReport(report);
@@ -333,8 +348,8 @@ function listener(
 
 /**
  * Creates the default report handler. It emits one process warning for each problem that would
- * otherwise go unnoticed: a failing delegate hook, or another member using this member's name. In a
- * name conflict, peers ignore one of the two members.
+ * otherwise go unnoticed: a failing delegate hook, metadata that is too large to gossip, or another
+ * member using this member's name. In a name conflict, peers ignore one of the two members.
  */
 function reportWarner(name: string): (report: SwimReport) => void {
   const warnedOf = new Set<string>();
@@ -349,6 +364,8 @@ function reportWarner(name: string): (report: SwimReport) => void {
     } else if (report.kind === "name-conflict" && report.name === name) {
       const problem = `the member at ${endpointText(report.other)} is also named ${JSON.stringify(name)}`;
       warn(report.kind, `${problem}: give each process a unique name`, "NAME_CONFLICT");
+    } else if (report.kind === "broadcast-too-large" && report.name === name) {
+      warn(report.kind, swimReportText(report), "UPDATE_TOO_LARGE");
     }
   };
 }

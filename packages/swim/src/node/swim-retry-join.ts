@@ -21,8 +21,6 @@ export function startSwimRetryJoin(
   const left = new Map<string, Endpoint>();
   const follow = async (): Promise<void> => {
     for await (const event of swim.events()) {
-      // Stop polling after a leave, because a join would bring this member back into the cluster.
-      if (swim.localMember.state === "left") break;
       if (event.kind !== "member-left" && event.kind !== "member-joined") continue;
       const { endpoint, state } = event.member;
       left.delete(addressKey(endpoint));
@@ -43,5 +41,7 @@ export function startSwimRetryJoin(
   };
   const joinFirst: InitialJoinAttempts["join"] = (list, each) => swim.join(list.addresses, each);
   const poller = startRetryJoin(member, joinFirst, transport, options);
+  // Stop polling at once, because a new join would bring this member back into the cluster.
+  swim.onLeave = () => poller.stop();
   void follow();
 }

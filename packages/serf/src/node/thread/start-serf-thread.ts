@@ -4,6 +4,7 @@ import {
   isLogger,
   MemberLog,
   MemberThread,
+  parseStartNumbers,
   rejectMainThreadOptions,
   runInThread,
   type ThreadOptions,
@@ -40,7 +41,7 @@ export interface StartSerfThreadOptions
  */
 export async function startSerfThread(given: StartSerfThreadOptions = {}): Promise<LocalSerf> {
   checkArgument("options of startSerfThread", given, argumentKinds.record);
-  const { blockedLimitMs = 0, ...all } = given;
+  const { blockedLimitMs = 0, ...all } = parseStartNumbers(given);
   checkStartOptions(all);
   const { transport, vetoMembers, reapTimeoutFor, swim } = all as StartSerfOptions;
   const { disableStreamPingsFor } = swim ?? {};

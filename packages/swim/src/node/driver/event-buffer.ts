@@ -59,7 +59,8 @@ export interface EventBufferOptions<Event> {
 }
 
 const DEFAULT_BUFFER_LIMIT = 1_024;
-const DEFAULT_BYTES_LIMIT = 16 * 1_048_576;
+/** The default of `EventBufferOptions.bytesLimit`. */
+export const DEFAULT_BYTES_LIMIT: number = 16 * 1_048_576;
 
 /**
  * Delivers each event to every consumer, through a separate bounded queue per consumer.
@@ -100,6 +101,11 @@ export class EventBuffer<Event> {
     let droppedCount = 0;
     for (const reader of this.#readers) if (!reader.push(event, bytes)) droppedCount += 1;
     if (droppedCount > 0) this.#onDrop?.(droppedCount);
+  }
+
+  /** Notifies every consumer of events that were dropped before they reached this buffer. */
+  noteDropped(count: number): void {
+    for (const reader of this.#readers) reader.noteDropped(count);
   }
 
   /**
@@ -202,7 +208,8 @@ class Subscription<Event> implements AsyncIterableIterator<Event | Overflow> {
   noteDropped(count: number): void {
     if (this.#queue.waiting.newest !== this.#overflow) {
       this.#overflow = { kind: "overflow", droppedCount: 0 };
-      this.#queue.waiting.add(this.#overflow);
+      // The marker may exceed the limits, and `offer` wakes a consumer that is waiting.
+      if (this.#queue.offer(this.#overflow) !== "queued") this.#queue.waiting.add(this.#overflow);
     }
     this.#overflow.droppedCount += count;
   }

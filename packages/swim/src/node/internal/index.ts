@@ -9,6 +9,7 @@
 // Driving a core.
 export { systemClock } from "../runtime/clock.ts";
 export { guardedCallback, guardedSwimHooks, throwLater } from "../runtime/guarded-callback.ts";
+export { parseStartNumbers } from "../start-numbers.ts";
 export { isCoreError } from "../driver/core-error.ts";
 export { PauseRecovery } from "../driver/pause-recovery.ts";
 export { errorCode, isError, messageOf } from "../runtime/error-inspection.ts";

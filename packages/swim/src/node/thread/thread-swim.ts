@@ -6,9 +6,11 @@ import type { Keyring } from "../../keyring.ts";
 import type { Member } from "../../member.ts";
 import type { SwimEvent } from "../../swim-event.ts";
 import { systemClock } from "../runtime/clock.ts";
-import { EventBuffer, type Overflow } from "../driver/event-buffer.ts";
+import type { EventBuffer } from "../driver/event-buffer.ts";
 import type { RunningSwim } from "../running-swim.ts";
+import { parseStartNumbers } from "../start-numbers.ts";
 import type { StartSwimOptions } from "../start-swim.ts";
+import { SwimSubscribers } from "../swim-subscribers.ts";
 import { MemberThread, type ThreadOptions } from "./member-thread.ts";
 import { rejectMainThreadOptions, runInThread, warnOfFailedThread } from "./run-in-thread.ts";
 
@@ -53,27 +55,24 @@ export async function startSwimThread(given: StartSwimThreadOptions = {}): Promi
   checkArgument("options of startSwimThread", given, argumentKinds.record);
   const { transport, delegate, disableStreamPingsFor } = given as StartSwimOptions;
   rejectMainThreadOptions({ transport, delegate, disableStreamPingsFor });
-  const { blockedLimitMs = 0, keyring, ...options } = given;
-  const { eventBufferLimit: bufferLimit } = options;
-  const events = new EventBuffer<SwimEvent | Overflow>(
-    bufferLimit === undefined ? {} : { bufferLimit },
-  );
+  const { blockedLimitMs = 0, keyring, ...options } = parseStartNumbers(given);
+  const subscribers = new SwimSubscribers(options);
   const closedError = (): Error =>
     new SwimError("shut-down", "this member is closed: start a new member");
   const thread = new MemberThread({ code: threadCode, blockedLimitMs, closedError });
-  const onEvent = (event: SwimEvent | Overflow): void => events.push(event);
+  const onEvent = (event: SwimEvent): void => subscribers.push(event);
   const runOptions = { ...options, keyringKeys: keyring?.keys, onEvent };
   await runInThread(thread, runOptions, {
-    onOverflow: (droppedCount) => onEvent({ kind: "overflow", droppedCount }),
+    onOverflow: (droppedCount) => subscribers.buffer.noteDropped(droppedCount),
     onEnd(error) {
-      events.close();
+      subscribers.buffer.close();
       if (error?.cause !== undefined) warnOfFailedThread(error);
     },
   });
-  return swimProxy(thread, events);
+  return swimProxy(thread, subscribers.buffer);
 }
 
-function swimProxy(thread: MemberThread, events: EventBuffer<SwimEvent | Overflow>): ThreadSwim {
+function swimProxy(thread: MemberThread, events: EventBuffer<SwimEvent>): ThreadSwim {
   const readAll = (): void => CACHED_PROPERTIES.forEach((name) => thread.read(`member.${name}`));
   const allMembers = (): readonly Member[] => thread.read("member.allMembers");
   let closing: Promise<void> | undefined;

@@ -1,20 +1,22 @@
 /**
  * The default `onReport` handler. It emits a process warning if another member has this member's
- * name, which the application would otherwise not notice.
+ * name, or if this member's tags are too large to gossip. Both would otherwise go unnoticed.
  */
-import type { SwimReport } from "@x/swim";
+import { type SwimReport, swimReportText } from "@x/swim";
 import type { SerfReport } from "../serf-report.ts";
 
 /**
- * Returns a report handler that warns when another member has this member's name. Peers normally
- * settle such a conflict by a vote. The handler emits a warning in two cases:
+ * Returns a report handler that warns once about oversized tags, and when another member has this
+ * member's name. Peers normally settle such a conflict by a vote. A conflict causes a warning in two
+ * cases:
  *
  * - This member lost the vote and has shut down.
  * - This member keeps running, but the conflict may be unresolved. This warning is emitted only
  *   once.
  */
-export function nameConflictWarner(name: string): (report: SerfReport | SwimReport) => void {
+export function reportWarner(name: string): (report: SerfReport | SwimReport) => void {
   let hasWarned = false;
+  let hasWarnedOfSize = false;
   const warn = (consequence: string): void =>
     process.emitWarning(
       `${consequence}, because another member is also named ${JSON.stringify(name)}: give each ` +
@@ -27,6 +29,10 @@ export function nameConflictWarner(name: string): (report: SerfReport | SwimRepo
     } else if (!hasWarned && isUndecided(report)) {
       hasWarned = true;
       warn("this member may be missing from its cluster");
+    } else if (report.kind === "broadcast-too-large" && "name" in report && report.name === name) {
+      if (!hasWarnedOfSize)
+        process.emitWarning(swimReportText(report), { code: "UPDATE_TOO_LARGE" });
+      hasWarnedOfSize = true;
     }
   };
 }

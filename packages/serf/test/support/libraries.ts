@@ -1,0 +1,119 @@
+/** Adapts SWIM and Serf members to one interface, for tests of the promises that both make. */
+import type { SwimOptionsInput } from "@x/swim";
+import type { SerfEvent } from "@x/serf";
+import { type LocalSerf, startSerf, type StartSerfOptions } from "@x/serf/node";
+import { createTestNetwork as createSerfNetwork } from "@x/serf/testing";
+import { startSerfThread } from "@x/serf/thread";
+import type { SwimEvent } from "@x/swim";
+import { type Overflow, startSwim, type StartSwimOptions } from "@x/swim/node";
+import { createTestNetwork as createSwimNetwork } from "@x/swim/testing";
+import { startSwimThread, type ThreadSwim } from "@x/swim/thread";
+
+export type AnyEvent = SwimEvent | SerfEvent | Overflow;
+
+/** Startup options. They are untyped, because the tests also pass what only JavaScript can. */
+export type Options = Readonly<Record<string, unknown>>;
+
+/** The calls that both libraries have under the same name. */
+interface SharedCalls {
+  readonly localMember: { readonly endpoint: SwimOptionsInput["advertiseEndpoint"] };
+  join(addresses: string | readonly string[]): Promise<number>;
+  leave(): Promise<void>;
+  close(): Promise<void>;
+  events(): AsyncIterable<AnyEvent>;
+}
+
+/** A member of either library. */
+export interface AnyMember extends AsyncDisposable {
+  readonly api: SharedCalls;
+  readonly address: string;
+  /** Returns a member's state (SWIM) or status (Serf). */
+  stateOf(name: string): string | undefined;
+  /** Sets the metadata (SWIM) or a tag (Serf). */
+  describe(text: string): Promise<void>;
+  /** Makes the member receive an event with this payload, of at most 90 KiB. */
+  receive(payload: Uint8Array): Promise<unknown>;
+}
+
+export interface Library {
+  readonly title: string;
+  /** The code of the error for a call that a member can no longer complete. */
+  readonly goneCode: string;
+  /** Returns the startup options that set these protocol options and this metadata. */
+  readonly optionsFor: (protocol: Options, text?: string) => Options;
+  /** Starts a member on real sockets. */
+  readonly start: (options: Options) => Promise<AnyMember>;
+}
+
+const bind = "127.0.0.1:0";
+
+function sharedParts(api: SharedCalls): Pick<AnyMember, "api" | "address" | keyof AsyncDisposable> {
+  const { address, port } = api.localMember.endpoint;
+  return { api, address: `${address}:${port}`, [Symbol.asyncDispose]: () => api.close() };
+}
+
+function swimMember(swim: ThreadSwim): AnyMember {
+  return {
+    ...sharedParts(swim),
+    stateOf: (name) => swim.member(name)?.state,
+    describe: (text) => swim.updateMeta(text),
+    receive: (payload) => swim.sendReliable(swim.localMember, payload),
+  };
+}
+
+function serfMember(serf: LocalSerf): AnyMember {
+  return {
+    ...sharedParts(serf),
+    stateOf: (name) => serf.member(name)?.status,
+    describe: (text) => serf.setTags({ text }),
+    receive: async (payload) =>
+      serf.query("data", payload, { filterNodes: [serf.localMember.name], timeoutMs: 60_000 }),
+  };
+}
+
+const swimParts = {
+  goneCode: "shut-down",
+  optionsFor: (protocol: Options, meta = "") => ({ ...protocol, meta }),
+};
+const serfParts = {
+  goneCode: "not-alive",
+  optionsFor: (swim: Options, text = "") => ({ swim, tags: { text } }),
+};
+
+/** Both libraries, in process and in a worker thread. The threads need a build. */
+export const libraries: readonly Library[] = [
+  ...[startSwim, startSwimThread].map((start) => ({
+    ...swimParts,
+    title: start.name,
+    start: async (options: Options) => swimMember(await start({ bind, ...options })),
+  })),
+  ...[startSerf, startSerfThread].map((start) => ({
+    ...serfParts,
+    title: start.name,
+    start: async (options: Options) => serfMember(await start({ bind, ...options })),
+  })),
+];
+
+/** Both libraries on a test network, which a worker thread cannot use. */
+export const simulatedLibraries = [
+  {
+    ...swimParts,
+    title: "SWIM",
+    createNetwork: (latencyMs: number) => {
+      const network = createSwimNetwork({ latencyMs });
+      const start = async (name: string, options: StartSwimOptions = {}): Promise<AnyMember> =>
+        swimMember(await network.start({ ...options, name }));
+      return { network, start };
+    },
+  },
+  {
+    ...serfParts,
+    title: "Serf",
+    createNetwork: (latencyMs: number) => {
+      const network = createSerfNetwork({ latencyMs });
+      const start = async (name: string, options: StartSerfOptions = {}): Promise<AnyMember> =>
+        serfMember(await network.start({ ...options, name }));
+      return { network, start };
+    },
+  },
+] as const;
