@@ -36,6 +36,8 @@ const CLIENT_WINDOW_MS = 10_000;
 
 const INTERNAL_PREFIX = "_serf_";
 const PING_QUERY = "_serf_ping";
+/** Enough for every payload within the default size limits of gossiped events and queries. */
+const LOGGED_PAYLOAD_BYTES = 1_024;
 const decoder = new TextDecoder();
 
 /** Executes RPC commands on an agent's member. Error messages are sent to the client. */
@@ -157,10 +159,8 @@ export class AgentBackend {
   }
 
   userEvent(name: string, payload: Uint8Array, options: { readonly coalesce: boolean }): void {
-    this.#log("DEBUG", () => {
-      const shown = goQuote(decoder.decode(payload));
-      return `Requesting user event send: ${nameForLog(name)}. Coalesced: ${options.coalesce}. Payload: ${shown}`;
-    });
+    const request = `user event send: ${nameForLog(name)}. Coalesced: ${options.coalesce}`;
+    this.#logRequest(request, payload);
     try {
       this.#parts.serf.userEvent(name, payload, options);
     } catch (error) {
@@ -180,10 +180,7 @@ export class AgentBackend {
 
   query(query: BackendQuery): RunningQuery {
     const { name, payload, endEarly } = query;
-    this.#log(
-      "DEBUG",
-      `Requesting query send: ${nameForLog(name)}. Payload: ${goQuote(decoder.decode(payload ?? new Uint8Array()))}`,
-    );
+    this.#logRequest(`query send: ${nameForLog(name)}`, payload);
     if (name.startsWith(INTERNAL_PREFIX) && !(name === PING_QUERY && payload === undefined)) {
       throw new AgentError("refused", `Queries cannot contain the '${INTERNAL_PREFIX}' prefix`);
     }
@@ -297,7 +294,16 @@ export class AgentBackend {
     this.#parts.shutdown();
   }
 
-  #log(level: LogLevel, text: string | (() => string), component: LogComponent = "agent"): void {
+  /** Formats the line only if it is read. Until then, the log retains a bounded copy of the payload. */
+  #logRequest(request: string, payload: Uint8Array = new Uint8Array()): void {
+    const shown = new Uint8Array(payload.subarray(0, LOGGED_PAYLOAD_BYTES));
+    const rest = shown.length < payload.length ? `… (${payload.length} bytes)` : "";
+    const text = (): string =>
+      `Requesting ${request}. Payload: ${goQuote(decoder.decode(shown))}${rest}`;
+    this.#parts.log.log("DEBUG", "agent", text);
+  }
+
+  #log(level: LogLevel, text: string, component: LogComponent = "agent"): void {
     this.#parts.log.log(level, component, text);
   }
 }

@@ -93,7 +93,11 @@ export class EventFanout {
     // Log suspicions at DEBUG, because packet loss causes many false positives.
     const isSuspicion = event.kind === "member-suspected" || event.kind === "suspicion-refuted";
     const level = isSuspicion ? "DEBUG" : "INFO";
-    if (this.#mayLog(event)) this.#log(level, () => `Received event: ${eventText(event)}`);
+    if (this.#mayLog(event)) {
+      // The log's ring buffer retains this callback, so it must not refer to the event's payload.
+      const text = `Received event: ${eventText(event)}`;
+      this.#log(level, () => text);
+    }
     for (const handler of this.#handlers) handler(event);
   }
 

@@ -59,5 +59,9 @@ export const LOGGED_NAME_LIMIT = 256;
 
 /** Sanitises and truncates an untrusted event, query or member name for logging. */
 export function nameForLog(name: string): string {
-  return shortened(oneLine(name), LOGGED_NAME_LIMIT);
+  const text = oneLine(name);
+  // Copy a truncated name, because a substring keeps the whole string in memory.
+  return text.length > LOGGED_NAME_LIMIT
+    ? structuredClone(shortened(text, LOGGED_NAME_LIMIT))
+    : text;
 }

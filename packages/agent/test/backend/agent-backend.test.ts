@@ -48,6 +48,16 @@ const query = {
 };
 
 describe("AgentBackend (agent specification §4)", () => {
+  it("logs the start of a large payload from a copy, which frees the request's buffer", () => {
+    const { backend, lines } = start();
+    const payload = Buffer.alloc(9_000, "a");
+
+    backend.userEvent("large", payload, { coalesce: false });
+    payload.fill("b");
+
+    expect(lines()).toEqual([expect.stringMatching(/Payload: "a{1024}"… \(9000 bytes\)$/)]);
+  });
+
   it("logs a join, and lists all failures in HashiCorp Serf's format", async () => {
     const { backend, serf, lines } = start();
     await backend.join(["a", "b"], { ignoreOldEvents: true });

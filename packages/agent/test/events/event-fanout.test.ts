@@ -23,6 +23,16 @@ describe("EventFanout (agent specification §4, §5)", () => {
     expect(heard).toEqual(["a member-join", "b member-join", "b user", "b query"]);
   });
 
+  it("gives the log a line that no longer needs the event and its payload", () => {
+    const texts: (() => string)[] = [];
+    const { proxy, revoke } = Proxy.revocable(query("load", "large", []), {});
+
+    new EventFanout((_, text) => texts.push(text)).handle(proxy);
+    revoke();
+
+    expect(texts.map((text) => text())).toEqual(["Received event: query: load"]);
+  });
+
   it.each(["member-suspected", "suspicion-refuted"] as const)("logs %s only as DEBUG", (kind) => {
     const lines: string[] = [];
     const events = new EventFanout((level, text) => lines.push(`[${level}] ${text()}`));
