@@ -8,6 +8,12 @@ import { Backend } from "./backend.ts";
 import { RetryBudget } from "./retry-budget.ts";
 import { TwoChoices } from "./two-choices.ts";
 
+/**
+ * During an overload, how long retries may pile up on a backend that has answered none of them,
+ * relative to the timeout.
+ */
+const OVERLOAD_PATIENCE_RATIO = 0.1;
+
 /** How an attempt ended. */
 export type AttemptOutcome =
   | "success"
@@ -54,10 +60,11 @@ export class LoadBalancer<Member extends TaggedMember> {
   #backends = new Map<string, Backend<Member>>();
   /**
    * The backends from which a call's first attempt is chosen. The pool is rebuilt when the instance
-   * list changes, and when an ejection starts or ends.
+   * list changes, and when an ejection or a probation starts or ends.
    */
   #pool = new TwoChoices<Backend<Member>>([]);
   #poolExpiresMs = -Infinity;
+  #lastSuccessMs = -Infinity;
 
   constructor(catalogue: CatalogueView<Member>, options: BalancerOptions) {
     this.#catalogue = catalogue;
@@ -90,13 +97,16 @@ export class LoadBalancer<Member extends TaggedMember> {
   finish(attempt: Attempt<Member>, outcome: AttemptOutcome, nowMs: number): boolean {
     const { backend } = attempt;
     attempt.outcome = outcome;
-    backend.inFlight -= 1;
-    if (outcome === "success") backend.recordSuccess(attempt.startMs);
+    backend.recordEnd();
+    if (outcome === "success") {
+      backend.recordSuccess(attempt.startMs, nowMs);
+      this.#lastSuccessMs = nowMs;
+    }
     if (outcome === "success" || outcome === "cancelled") return false;
     if (attempt.previous !== undefined && outcome !== "refused") this.#budget.penalise(nowMs);
     if (outcome === "failed-elsewhere") return false;
     const wasEjected = backend.isEjected(nowMs);
-    backend.recordFailure(outcome === "refused", nowMs);
+    backend.recordFailure(outcome, nowMs);
     const isNewEjection = !wasEjected && backend.isEjected(nowMs);
     if (isNewEjection) this.#poolExpiresMs = -Infinity;
     return isNewEjection;
@@ -155,12 +165,33 @@ export class LoadBalancer<Member extends TaggedMember> {
   #chooseNext(previous: Attempt<Member>, nowMs: number): Backend<Member> | undefined {
     if (previous.retriesLeft < 1) return undefined;
     this.#syncBackends();
-    // If overload caused a timeout, a retry behind an equally long queue would only add to it.
-    const eligible = remainingBackends([...this.#backends.values()], previous).filter(
-      (each) => previous.outcome !== "timeout" || each.isKeepingUp(previous.startMs),
-    );
+    const remaining = remainingBackends([...this.#backends.values()], previous);
+    const eligible =
+      previous.outcome === "timeout" ? this.#keepingUp(remaining, previous, nowMs) : remaining;
     const candidates = preferring(eligible, (each) => !each.isFailing);
     return this.#poolOf(candidates, nowMs).choose(this.#options.random);
+  }
+
+  /**
+   * Returns the backends that would probably have answered an attempt that has timed out. If overload
+   * caused the timeout, a retry behind an equally long queue would only add to the overload.
+   *
+   * A queue that formed after the attempt began may consist of our own retries, and does not count.
+   * If the attempt's backend is visibly overloaded, that exception covers only the latest retries.
+   */
+  #keepingUp(
+    backends: readonly Backend<Member>[],
+    { backend, startMs }: Attempt<Member>,
+    nowMs: number,
+  ): Backend<Member>[] {
+    const sinceMs = backend.wasQueueing(startMs, nowMs)
+      ? nowMs - OVERLOAD_PATIENCE_RATIO * (nowMs - startMs)
+      : startMs;
+    return backends.filter(
+      (each) =>
+        !each.seemsOverloaded(this.#lastSuccessMs, nowMs) &&
+        (each.hasAnsweredSince(startMs) || !each.hasQueueSince(sinceMs)),
+    );
   }
 
   #syncBackends(): void {
@@ -185,23 +216,27 @@ export class LoadBalancer<Member extends TaggedMember> {
   #rebuildPool(nowMs: number): void {
     const backends = [...this.#backends.values()];
     this.#pool = this.#poolOf(backends, nowMs);
-    this.#poolExpiresMs = backends
-      .filter((each) => each.isEjected(nowMs))
-      .reduce((earliest, each) => Math.min(earliest, each.ejectedUntilMs), Infinity);
+    this.#poolExpiresMs = backends.reduce(
+      (earliest, each) => Math.min(earliest, each.nextChangeMs(nowMs)),
+      Infinity,
+    );
   }
 
   /**
-   * Builds a pool of the backends that are not ejected, narrowed to those that match `preferTag` if
-   * any do. If every backend is ejected, the pool contains all of them.
+   * Builds a pool of the backends that are not ejected. If every backend is ejected, the pool
+   * contains all of them.
+   *
+   * The pool is narrowed to the backends that match `preferTag`, unless they are all on probation:
+   * a backend that is still broken would get every call as soon as its short ejection ends. Such a
+   * backend stays in the wider pool, so a mistaken ejection takes no capacity away.
    */
   #poolOf(backends: readonly Backend<Member>[], nowMs: number): TwoChoices<Backend<Member>> {
     const available = backends.filter((each) => !each.isEjected(nowMs));
     if (available.length === 0) return new TwoChoices(backends);
     const wanted = this.#localTagValue;
     if (wanted === undefined) return new TwoChoices(available);
-    return new TwoChoices(
-      preferring(available, ({ instance }) => this.#tagValue(instance.member) === wanted),
-    );
+    const local = available.filter(({ instance }) => this.#tagValue(instance.member) === wanted);
+    return new TwoChoices(local.every((each) => each.isOnProbation(nowMs)) ? available : local);
   }
 
   #tagValue(member: Member | undefined): string | undefined {
@@ -216,7 +251,7 @@ function startAttempt<Member extends TaggedMember>(
   { previous, retriesLeft }: Pick<Attempt<Member>, "previous" | "retriesLeft">,
   nowMs: number,
 ): Attempt<Member> {
-  backend.inFlight += 1;
+  backend.recordStart(nowMs);
   const wasHealthy = backend.isHealthy(nowMs);
   return { backend, previous, retriesLeft, startMs: nowMs, wasHealthy, outcome: undefined };
 }

@@ -18,7 +18,7 @@ function setUp(instances: Listed[], { seed = 1, retries = 3, localTags = {} } = 
   const balancer = new LoadBalancer(catalogue, options);
   /**
    * Starts `count` calls at once, and advances them in turn by one attempt each until all have
-   * finished. Returns the ports that each call tried.
+   * finished. A timeout takes a millisecond, and other outcomes take no time. Returns the ports that each call tried.
    */
   const burst = (count: number, outcomes: Record<number, AttemptOutcome> = {}, nowMs = 0) => {
     const calls = Array.from({ length: count }, () => ({
@@ -31,8 +31,9 @@ function setUp(instances: Listed[], { seed = 1, retries = 3, localTags = {} } = 
         const port = Number(call.attempt.backend.instance.port);
         const outcome = outcomes[port] ?? "success";
         call.ports.push(port);
-        balancer.finish(call.attempt, outcome, nowMs);
-        call.attempt = balancer.retry(call.attempt, nowMs);
+        const endMs = call.attempt.startMs + (outcome === "timeout" ? 1 : 0);
+        balancer.finish(call.attempt, outcome, endMs);
+        call.attempt = balancer.retry(call.attempt, endMs);
       }
     }
     return calls.map(({ ports }) => ports);
@@ -78,12 +79,37 @@ describe("power of two choices", () => {
 describe("preferTag", () => {
   const zones = [{ tags: { zone: "a" } }, { tags: { zone: "b" } }, {}];
 
-  it("leaves the local zone only while its instances are ejected", () => {
+  it("leaves the local zone while its instances are ejected, and returns after a probation", () => {
     const { series } = setUp(zones, { localTags: { zone: "a" } });
     expect(new Set(series(50))).toEqual(new Set([1]));
     series(1, { 1: "refused" });
     expect(new Set(series(50))).toEqual(new Set([2, 3]));
+    expect(new Set(series(50, {}, 200))).toEqual(new Set([1, 2, 3]));
     expect(new Set(series(50, {}, LATER_MS))).toEqual(new Set([1]));
+  });
+
+  it("stays in the local zone while one of its instances has not been ejected", () => {
+    const { series } = setUp([...zones, { tags: { zone: "a" } }], { localTags: { zone: "a" } });
+    series(20, { 1: "refused" });
+    expect(new Set(series(50, {}, 200))).toEqual(new Set([1, 4]));
+  });
+
+  it.each(["error", "refused", "reset", "timeout"] as const)(
+    "fails over from a timeout to instances whose last attempt, long ago, ended in '%s'",
+    (outcome) => {
+      const { burst, series } = setUp(zones, { localTags: { zone: "a" } });
+      series(10, { 1: outcome, 2: outcome, 3: outcome });
+      const attempts = burst(100, { 1: "timeout" }, 2 * LATER_MS);
+      expect(attempts.map((ports) => ports.length)).toEqual(alike(100).map(() => 2));
+    },
+  );
+
+  it("retries a timeout where another request timed out only once the service has answered", () => {
+    const { series } = setUp(zones, { localTags: { zone: "a" } });
+    expect(series(1, { 1: "timeout", 2: "timeout", 3: "timeout" })).toHaveLength(3);
+    expect(series(1, { 1: "timeout" }, 1_000)).toEqual([1]);
+    series(1, {}, 2_000);
+    expect(series(1, { 1: "timeout" }, 3_000)).toHaveLength(2);
   });
 
   it("has no effect until the local member gets the tag", () => {
