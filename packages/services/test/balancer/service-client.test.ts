@@ -1,6 +1,6 @@
 import { getEventListeners, once } from "node:events";
 import type { IncomingMessage } from "node:http";
-import { PassThrough, Readable } from "node:stream";
+import { PassThrough, Readable, Stream } from "node:stream";
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
@@ -170,6 +170,20 @@ describe("reused arguments", () => {
     expect(await Promise.all(calls)).toEqual(calls.map(() => "alice"));
     expect(good.requests).toEqual(calls.map(() => expect.stringContaining("alice")));
     expect(good.requests).toContain("POST / alice");
+  });
+
+  it("passes a stream that calls itself FormData to a custom fetch unchanged", async () => {
+    // This is the shape of a body from the `form-data` package, which node-fetch accepts.
+    const body = Object.assign(new Stream(), { [Symbol.toStringTag]: "FormData" });
+    const sent: unknown[] = [];
+    const client = clientOf([DEAD], {
+      fetch: async (_, init) => new Response(String(sent.push(init.body))),
+    });
+
+    await client.fetch("/", { method: "POST", body: body as never });
+
+    expect(sent).toHaveLength(1);
+    expect(sent[0]).toBe(body);
   });
 
   it("gives a custom fetch plain headers that it can spread", async () => {

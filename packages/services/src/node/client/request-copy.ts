@@ -28,7 +28,8 @@ function copyBody(body: object): object {
   // `instanceof` would miss the `FormData` class of the undici package.
   const tag: unknown = Reflect.get(body, Symbol.toStringTag);
   if (tag === "URLSearchParams") return new URLSearchParams(body as URLSearchParams);
-  if (tag !== "FormData") return body;
+  // The `form-data` package uses the same tag for a stream, which cannot be copied.
+  if (tag !== "FormData" || !(Symbol.iterator in body)) return body;
   const form = new (body.constructor as typeof FormData)();
   for (const [name, value] of body as FormData) form.append(name, value);
   return form;
