@@ -15,6 +15,37 @@ describe("followServices", () => {
     expect([state, serf.clock.nowMs() - startMs]).toEqual(["unknown", expect.closeTo(2_000, -2)]);
   });
 
+  it.each([{}, { waitMs: 2_000 }])(
+    "resolves with %j although no test advances the clock",
+    async (options) => {
+      await using network = createTestNetwork();
+      const serf = await network.start({ name: "app", retryJoin: "seed", onRetryJoin() {} });
+
+      const services = await followServices(serf, options);
+      expect(services.state).toBe("unknown");
+
+      await network.start({ name: "seed", tags: { "service.web": "80:passing" } });
+      await network.until(() => services.state === "complete");
+      expect([...services.serviceNames()]).toEqual(["web"]);
+    },
+  );
+
+  it("waits for a late seed while the test advances the clock", async () => {
+    await using network = createTestNetwork();
+    const serf = await network.start({
+      name: "app",
+      retryJoin: "seed",
+      onRetryJoin() {},
+      retryJoinIntervalMs: 1_000,
+    });
+    const names = followServices(serf).then((services) => [...services.serviceNames()]);
+
+    await network.advance(3_000);
+    await network.start({ name: "seed", tags: { "service.web": "80:passing" } });
+
+    expect(await network.until(names)).toEqual(["web"]);
+  });
+
   it("warns about unknown options", async () => {
     await using network = createTestNetwork();
     const serf = await network.start({ name: "app", retryJoin: undefined });

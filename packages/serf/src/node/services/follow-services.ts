@@ -14,6 +14,7 @@ import { argumentKinds, checkAllOptions } from "../../core/arguments.ts";
 import type { Member } from "../../member.ts";
 import { type HasMember, unwrapMember } from "../unwrap-member.ts";
 import type { LocalSerf, RunningSerf } from "../running-serf.ts";
+import { whileClockRuns } from "./clock-standstill.ts";
 import { documentSourceOf, MemberNewsFeed } from "./member-update-feed.ts";
 
 type Followed = RunningSerf &
@@ -25,7 +26,8 @@ type Followed = RunningSerf &
  *
  * The promise resolves once the member is ready and the service documents of the alive members have
  * been fetched, or after `waitMs`. If you call `join` yourself, do so first, or the catalogue will
- * initially lack the other members' services.
+ * initially lack the other members' services. On a test network, the promise waits for readiness only
+ * while the test advances the clock.
  *
  * `@x/agent/services` exports a `followServices` that also accepts an RPC client.
  *
@@ -73,7 +75,11 @@ export async function followServices(
     },
   });
   const endMs = clock.nowMs() + waitMs;
-  if (!isReady && waitMs > 0) await reader.until(() => isReady, waitMs);
+  if (!isReady && waitMs > 0) {
+    const readiness = reader.until(() => isReady, waitMs);
+    // On a test network, the wait would never end if the caller awaits it without advancing time.
+    await (clock === systemClock ? readiness : whileClockRuns(clock, readiness));
+  }
   await reader.whenAllFetched(Math.max(0, endMs - clock.nowMs()));
   return followed;
 }
