@@ -1,11 +1,40 @@
 import { once } from "node:events";
-import { createServer, type ServerResponse } from "node:http";
+import { createServer, get, type IncomingMessage, type ServerResponse } from "node:http";
 import http2 from "node:http2";
-import type { AddressInfo, Server } from "node:net";
+import https from "node:https";
+import { type AddressInfo, connect, type Server } from "node:net";
+import type { Readable } from "node:stream";
+import { buffer, text } from "node:stream/consumers";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { announceService, withdrawService } from "@x/serf/node";
 import { followServices } from "@x/serf/services/node";
 import { createTestNetwork } from "@x/serf/testing";
+
+/** A body that is larger than the kernel's socket buffers. */
+const LARGE_BYTES = 32 * 2 ** 20;
+const sendLarge = (_: unknown, response: { end(body: Buffer): unknown }) =>
+  void response.end(Buffer.alloc(LARGE_BYTES));
+
+/** TLS with a pre-shared key, which needs no certificate. */
+const psk = Buffer.alloc(32, 1);
+const TLS_SERVER = { ciphers: "PSK+HIGH", pskCallback: () => psk };
+const TLS_CLIENT = {
+  ciphers: "PSK+HIGH",
+  pskCallback: () => ({ psk, identity: "test" }),
+  checkServerIdentity: () => undefined,
+};
+
+const getHttp = (url: string) => new Promise<IncomingMessage>((resolve) => get(url, resolve));
+const getHttps = (url: string) =>
+  new Promise<Readable>((resolve) => https.get(url.replace("http", "https"), TLS_CLIENT, resolve));
+
+async function getHttp2(url: string): Promise<Readable> {
+  const session = http2.connect(url, TLS_CLIENT);
+  onTestFinished(() => session.destroy());
+  const stream = session.request();
+  await once(stream, "response");
+  return stream;
+}
 
 /** Announces the server as the instance `blue`. */
 async function serve(server: Server) {
@@ -55,6 +84,88 @@ describe("stop()", () => {
     const { headers } = await pending;
     expect([headers.get("etag"), headers.get("connection")]).toEqual(["v1", "close"]);
     await network.until(stopped);
+  });
+
+  it.each<[string, (response: ServerResponse) => unknown]>([
+    [
+      "setHeader",
+      (response) => response.setHeader("connection", "keep-alive").setHeader("etag", "v1"),
+    ],
+    ["an object", (response) => response.writeHead(200, { connection: "keep-alive", etag: "v1" })],
+    [
+      "a flat array",
+      (response) => response.writeHead(200, "OK", ["Connection", "keep-alive", "etag", "v1"]),
+    ],
+    [
+      "pairs",
+      (response) =>
+        response.writeHead(200, [
+          ["CONNECTION", "keep-alive"],
+          ["etag", "v1"],
+        ]),
+    ],
+    ["removeHeader", (response) => response.setHeader("etag", "v1").removeHeader("connection")],
+  ])(
+    "ends keep-alive although a proxy sets its upstream's headers with %s",
+    async (_, setHeaders) => {
+      const server = createServer((_request, response) => {
+        setHeaders(response);
+        response.end();
+      });
+      const { network, stop, url } = await serve(server);
+      const stopped = stop();
+
+      const { headers } = (await getHttp(url)).resume();
+
+      expect([headers.etag, headers.connection]).toEqual(["v1", "close"]);
+      await network.until(stopped);
+    },
+  );
+
+  it.each<[string, () => Server, (url: string) => Promise<Readable>]>([
+    ["HTTP", () => createServer(sendLarge), getHttp],
+    ["HTTPS", () => https.createServer(TLS_SERVER, sendLarge), getHttps],
+    ["HTTP/2", () => http2.createServer(sendLarge), getHttp2],
+    [
+      "HTTP/2 with TLS",
+      () => http2.createSecureServer(TLS_SERVER, sendLarge),
+      (url) => getHttp2(url.replace("http", "https")),
+    ],
+    [
+      "HTTPS beside HTTP/2",
+      () => http2.createSecureServer({ ...TLS_SERVER, allowHTTP1: true }, sendLarge),
+      getHttps,
+    ],
+  ])("stops listening, but flushes an ended response over %s", async (_, create, download) => {
+    const server = create();
+    const { network, serf, stop, url } = await serve(server);
+    const body = await download(url);
+
+    const stopped = stop();
+    await network.advance(3_000);
+
+    expect([server.listening, serf.state]).toEqual([false, "alive"]);
+    expect((await buffer(body)).length).toBe(LARGE_BYTES);
+    await network.until(stopped);
+  });
+
+  it("closes idle connections at once, and an unread response after `finishMs`", async () => {
+    const server = createServer((request, response) =>
+      request.url === "/" ? sendLarge(request, response) : response.end(),
+    );
+    server.keepAliveTimeout = 0;
+    const { network, stop, url } = await serve(server);
+    const unread = await getHttp(url);
+    const idle = connect(Number(new URL(url).port), "127.0.0.1");
+    idle.write("GET /small HTTP/1.1\r\nHost: web\r\n\r\n");
+    await once(idle, "readable");
+
+    const stopped = stop();
+    await network.until(() => !server.listening);
+    expect(await text(idle)).toContain("keep-alive");
+    await network.until(stopped);
+
+    await expect(buffer(unread)).rejects.toThrow("aborted");
   });
 
   it("sends GOAWAY, and lets an open HTTP/2 stream finish", async () => {

@@ -5,6 +5,8 @@ import type { Http2Session } from "node:http2";
 import type { Server, Socket } from "node:net";
 import { isLoopback, unmappedAddress } from "@x/swim/address/internal";
 import type { Clock } from "@x/swim/node";
+import { endKeepAlive } from "./end-keep-alive.ts";
+import { spareSockets } from "./spare-sockets.ts";
 
 /** How often idle connections are closed while a server finishes its requests. */
 const IDLE_CHECK_MS = 100;
@@ -44,6 +46,7 @@ export class GracefulServer {
   private constructor(server: Server) {
     this.#server = server;
     server.on("connection", (socket) => keepUntilClosed(this.#sockets, socket));
+    server.on("secureConnection", (socket: Socket) => keepUntilClosed(this.#sockets, socket));
     server.on("session", (session: Http2Session) => keepUntilClosed(this.#sessions, session));
     // The first `request` listener would turn on the compatibility API of an HTTP/2 server.
     if ("updateSettings" in server && server.listenerCount("request") === 0) return;
@@ -119,7 +122,7 @@ export class GracefulServer {
   }
 
   /**
-   * Closes the server, giving requests up to `limitMs` to finish.
+   * Closes the server, giving requests up to `limitMs` to finish and to flush their responses.
    *
    * `server.close` closes only the keep-alive connections that are idle at that moment. A
    * connection that becomes idle later would stay open and delay the shutdown, so this method keeps
@@ -129,32 +132,44 @@ export class GracefulServer {
    */
   async finish(clock: Clock, limitMs: number): Promise<void> {
     const server = this.#server;
-    let isClosed = false;
-    const closed = new Promise((resolve) => server.close(resolve)).then(() => (isClosed = true));
     const endMs = clock.nowMs() + limitMs;
+    while (this.#wouldBunTruncate() && clock.nowMs() < endMs) await delay(clock, IDLE_CHECK_MS);
+    let isClosed = false;
+    const closed = new Promise((resolve) => this.#spareUnflushed(() => server.close(resolve))).then(
+      () => (isClosed = true),
+    );
     while (!isClosed && clock.nowMs() < endMs) {
       for (const session of this.#sessions) session.close();
       await Promise.race([closed, delay(clock, IDLE_CHECK_MS)]);
-      server.closeIdleConnections?.();
+      if (!this.#wouldBunTruncate()) this.#spareUnflushed(() => server.closeIdleConnections?.());
     }
     server.closeAllConnections?.();
     for (const socket of this.#sockets) socket.destroy();
     // The application may listen again.
     this.endDrain();
   }
+
+  /** Bun closes idle connections in native code, which cannot spare an unflushed response. */
+  #wouldBunTruncate(): boolean {
+    if (!("Bun" in globalThis)) return false;
+    return [...this.#responses.values()].some(
+      (each) => each.writableEnded && each.writableLength > 0,
+    );
+  }
+
+  #spareUnflushed(closeIdle: () => void): void {
+    // A connection that is older than this wrapper is known only from its requests.
+    const sockets = [...this.#sockets, ...this.#responses.keys()];
+    spareSockets(
+      sockets.filter(({ writableLength }) => writableLength > 0),
+      closeIdle,
+    );
+  }
 }
 
 function keepUntilClosed<Item extends EventEmitter>(open: Set<Item>, item: Item): void {
   open.add(item);
   item.on("close", () => open.delete(item));
-}
-
-function endKeepAlive(response: ServerResponse): void {
-  if (response.headersSent) return;
-  // On Node, any `setHeader` call makes a later `writeHead` reject an array of header pairs.
-  const isNode = !("Bun" in globalThis || "Deno" in globalThis);
-  if (isNode && !response.hasHeader("Connection")) response.shouldKeepAlive = false;
-  else response.setHeader("Connection", "close");
 }
 
 /** Resolves after `delayMs` on the given clock. */

@@ -9,3 +9,4 @@ export { TagAnnouncer } from "./tag-announcer.ts";
 export { checkFollowOptions } from "./follow-services.ts";
 export { agentLists, type ServiceList, STOP_REASON } from "./service-list.ts";
 export { documentSourceOf, MemberNewsFeed } from "./member-update-feed.ts";
+export { spareSockets } from "./spare-sockets.ts";
