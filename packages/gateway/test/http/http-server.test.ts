@@ -1,5 +1,7 @@
 import { subscribe, unsubscribe } from "node:diagnostics_channel";
-import { setTimeout as delay } from "node:timers/promises";
+import { once } from "node:events";
+import type { ServerResponse } from "node:http";
+import { setTimeout as delay, setImmediate as nextTurn } from "node:timers/promises";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { startHttpServer } from "../../src/http/server/http-server.ts";
 import { parseListenAddress } from "../../src/listen-address.ts";
@@ -216,6 +218,68 @@ describe("connections", () => {
 
     await expect.poll(() => work.length, soon).toBe(12);
     expect(work.join()).not.toContain("request,request,request");
+  });
+});
+
+describe("close", () => {
+  function freezeTime(): void {
+    vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout", "performance"] });
+    onTestFinished(() => void vi.useRealTimers());
+  }
+
+  /** Requests a body that is larger than the kernel's socket buffers, and does not read it. */
+  async function stalledDownload() {
+    const { agent, server, talk } = await serve();
+    agent.stats = () => Promise.resolve({ big: { text: "x".repeat(16 * 2 ** 20) } });
+    const client = talk("GET /v1/agent HTTP/1.1\r\nConnection: close\r\n\r\n");
+    await client.firstText;
+    client.socket.pause();
+    freezeTime();
+    return { client, closed: server.close(), talk };
+  }
+
+  it("stops listening at once, but lets a download finish", async () => {
+    const { client, closed, talk } = await stalledDownload();
+    expect(await talk(HEALTH).firstText).toBe("");
+
+    vi.advanceTimersByTime(1_000);
+    await Promise.all([closed, once(client.socket.resume(), "close")]);
+
+    expect(client.text().trimEnd().at(-1)).toBe("}");
+  });
+
+  // Bun closes idle connections in native code, which cannot spare this one.
+  it.runIf(process.versions["bun"] === undefined)(
+    "flushes a response that has already been ended",
+    async () => {
+      const { agent, server, talk } = await serve();
+      agent.stats = () => Promise.resolve({ big: { text: "x".repeat(16_000) } });
+      const responses: ServerResponse[] = [];
+      const note = (message: unknown) =>
+        responses.push((message as { response: ServerResponse }).response);
+      subscribe("http.server.request.start", note);
+      onTestFinished(() => void unsubscribe("http.server.request.start", note));
+      const client = talk("");
+      client.socket.pause().setNoDelay();
+      // Fill the kernel's socket buffers with responses that are small enough to be ended at once.
+      for (let count = 0; !responses.at(-1)?.writableLength; count += 1) {
+        client.socket.write("GET /v1/agent HTTP/1.1\r\n\r\n");
+        while (responses[count]?.writableEnded !== true) await nextTurn();
+      }
+
+      freezeTime();
+      await Promise.all([server.close(), once(client.socket.resume().end(), "close")]);
+
+      expect(client.text().split('x"').length - 1).toBe(responses.length);
+    },
+  );
+
+  it("does not wait for ever for a client that does not read", async () => {
+    const { closed } = await stalledDownload();
+
+    vi.advanceTimersByTime(5_000);
+
+    await expect(closed).resolves.toBeUndefined();
   });
 });
 

@@ -5,6 +5,7 @@
  * everyone out by holding idle connections. Instead, we make room by closing the oldest
  * unauthenticated connection. We also reserve capacity for clients with the full-access token.
  */
+import type { ServerResponse } from "node:http";
 import type { Socket } from "node:net";
 import { type HttpClient, isLimited, type Role } from "../request-response.ts";
 import { type HttpLimits, readersShare } from "../http-limits.ts";
@@ -26,10 +27,10 @@ export class Connection implements HttpClient {
   readonly address: string;
   readonly gone: AbortSignal;
   /**
-   * Whether a response is being sent. While it is, a protocol error must not be written to the
+   * The response that is being sent. While there is one, a protocol error must not be written to the
    * socket, because that would corrupt the response.
    */
-  isAnswering = false;
+  response: ServerResponse | undefined;
   readonly #socket: Socket;
   readonly #limits: ConnectionLimits;
   readonly #shared: Shared;
@@ -54,6 +55,11 @@ export class Connection implements HttpClient {
 
   get role(): Role | undefined {
     return this.#role;
+  }
+
+  /** Whether a part of the response is waiting for the client to read earlier parts. */
+  get isFlushing(): boolean {
+    return (this.response?.writableLength ?? 0) > 0;
   }
 
   takeRole(role: Role): boolean {

@@ -1,5 +1,6 @@
 /** Starts an HTTP or HTTPS server with limits for its clients. */
 import { joinHostPort } from "@x/agent/formats";
+import { spareSockets } from "@x/serf/services/internal";
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
 import { type AddressInfo, isIP, type Server as Listener, type Socket } from "node:net";
 import type { Server as TlsServer } from "node:tls";
@@ -168,9 +169,7 @@ export async function serveHttp(
     },
     close() {
       certificate?.close();
-      const closed = closeListener(listener, connections);
-      server.closeIdleConnections();
-      return closed;
+      return closeServer(server, listener, connections);
     },
   };
 }
@@ -263,7 +262,12 @@ function serve(
   server.on("clientError", (error: NodeJS.ErrnoException, socket: Socket) => {
     const connection = connections.of(socket);
     const problem = connectionProblem(error, limits);
-    if (problem === undefined || connection?.isAnswering !== false || !socket.writable) {
+    if (
+      problem === undefined ||
+      connection === undefined ||
+      connection.response !== undefined ||
+      !socket.writable
+    ) {
       socket.destroy();
       return;
     }
@@ -305,17 +309,30 @@ function connectionProblem(
   return code.startsWith("HPE_") ? new HttpProblem(400, "Malformed HTTP request") : undefined;
 }
 
-/** The grace period for in-flight responses after `close`. */
+/** The grace period for in-flight requests after `close`. */
 const CLOSE_GRACE_MS = 500;
+/** The grace period for a response that the client is still downloading. */
+const FLUSH_GRACE_MS = 3_000;
+const FLUSH_CHECK_MS = 50;
 
-function closeListener(listener: Listener, connections: Connections): Promise<void> {
+/** Stops listening at once, and resolves when every connection has closed. */
+function closeServer(server: Server, listener: Listener, connections: Connections): Promise<void> {
+  const endMs = performance.now() + FLUSH_GRACE_MS;
+  const sweep = (): void => {
+    const isLate = performance.now() >= endMs;
+    for (const connection of connections)
+      if (isLate || !connection.isFlushing) connection.destroy();
+    timer = setTimeout(sweep, FLUSH_CHECK_MS);
+  };
+  let timer = setTimeout(sweep, CLOSE_GRACE_MS);
+  const answering = [...connections].flatMap(({ response }) => response?.req.socket ?? []);
   return new Promise((resolve) => {
-    const timer = setTimeout(() => {
-      for (const connection of connections) connection.destroy();
-    }, CLOSE_GRACE_MS);
-    listener.close(() => {
-      clearTimeout(timer);
-      resolve();
+    spareSockets(answering, () => {
+      listener.close(() => {
+        clearTimeout(timer);
+        resolve();
+      });
+      server.closeIdleConnections();
     });
   });
 }

@@ -42,7 +42,7 @@ export function sendResponse(
   connection: Connection,
   limits: Pick<HttpLimits, "idleMs" | "keepAliveMs">,
 ): Promise<void> {
-  connection.isAnswering = true;
+  connection.response = response;
   const end = (): Promise<void> => finish(response, connection, limits.idleMs);
   if (typeof body !== "string" && !(body instanceof Uint8Array)) {
     response.writeHead(status, { ...COMMON_HEADERS, ...headers }).flushHeaders();
@@ -96,7 +96,7 @@ async function finish(
     await until("finish", response, connection.gone);
     cancelTimeout();
   }
-  connection.isAnswering = false;
+  connection.response = undefined;
   const { req: request } = response;
   request.resume();
   if (!request.complete) request.once("end", connection.destroyAfter(LINGER_MS));
