@@ -100,6 +100,21 @@ describe("hedging", () => {
     expect(attempts).toHaveLength(2);
   });
 
+  it("hedges exactly the calls that are still waiting, whichever have ended", async () => {
+    const client = clientOf([{ port: 1 }, { port: 2 }]);
+    const answers: ((port: number) => void)[] = [];
+    const calls = Array.from({ length: 6 }, () =>
+      client.call(
+        ({ port }) => (port === 1 ? new Promise((resolve) => answers.push(resolve)) : port),
+        { idempotent: true },
+      ),
+    );
+    for (const index of [0, 5, 2]) answers[index]?.(1);
+    await nextTurn();
+    client.setStatus("web-1", "failed");
+    expect(await Promise.all(calls)).toEqual([1, 2, 1, 2, 2, 1]);
+  });
+
   it("hedges an idempotent function, and then stops watching the catalogue", async () => {
     const client = clientOf([{ port: 1 }, { port: 2 }]);
     const call = client.call(({ port }) => (port === 1 ? new Promise<number>(() => {}) : port), {

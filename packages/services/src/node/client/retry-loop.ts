@@ -11,6 +11,7 @@ import {
   type TaggedMember,
 } from "../../internal.ts";
 import type { FollowedServices } from "../followed-services.ts";
+import { ChangeFanout } from "./change-fanout.ts";
 import { ServiceClientError } from "./client-error.ts";
 import { type AttemptEnd, type Exchange, type Limits, RunningAttempt } from "./running-attempt.ts";
 
@@ -68,7 +69,9 @@ export class RetryLoop<Member extends TaggedMember> {
     const running = new Map<RunningAttempt<Result>, Attempt<Member>>();
     let wake: ((end: undefined) => void) | undefined;
     const unsubscribe = operation.mayHedge
-      ? this.#services.subscribe(() => balancer.isStranded(latest) && wake?.(undefined))
+      ? ChangeFanout.of(this.#services).subscribe(
+          () => balancer.isStranded(latest) && wake?.(undefined),
+        )
       : undefined;
     try {
       for (;;) {
