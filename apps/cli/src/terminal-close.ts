@@ -9,18 +9,21 @@ const POLL_MS = 1_000;
 const WINDOW_MS = 2_500;
 
 /** Calls `listener` once if the terminal closes and hangs up on this process. */
-export function onTerminalClose(listener: () => void): void {
+export function onTerminalClose(listener: () => void, hasTerminal = hasControllingTerminal): void {
   const { isatty } = process.getBuiltinModule("node:tty");
   // `nohup` redirects these descriptors. Outside Linux, it leaves standard input alone.
   const descriptors = process.platform === "linux" ? [0, 1, 2] : [1, 2];
-  if (!descriptors.some((descriptor) => isatty(descriptor)) || !hasControllingTerminal()) return;
+  if (!descriptors.some((descriptor) => isatty(descriptor)) || !hasTerminal()) return;
   let hangUpMs = -Infinity;
+  // The terminal closed between these two times, which are far apart if the process was suspended.
   let seenMs = performance.now();
+  let missedMs: number | undefined;
   const look = (): void => {
     const nowMs = performance.now();
-    if (hasControllingTerminal()) return void (seenMs = nowMs);
+    if (hasTerminal()) return void (seenMs = nowMs);
+    missedMs ??= nowMs;
     const hasHungUp = hangUpMs > seenMs - WINDOW_MS;
-    if (!hasHungUp && nowMs < seenMs + WINDOW_MS) return;
+    if (!hasHungUp && nowMs < missedMs + WINDOW_MS) return;
     clearInterval(timer);
     process.off("SIGHUP", onHangUp);
     if (hasHungUp) listener();
