@@ -9,6 +9,9 @@ export const TOKEN_VARIABLE = "SERF_SELF_RPC_AUTH";
 const SEPARATOR_LIMIT = 64;
 /** The length of the longest escape sequence for one byte, `'"'"'`. */
 const ESCAPE_LIMIT = 5;
+/** The characters that a shell or a JSON encoder inserts when it quotes a value. */
+const ESCAPE_BYTES = Buffer.from(`\\'"`);
+const NAME_PATTERN = new RegExp(`${TOKEN_VARIABLE}(\\W{1,${SEPARATOR_LIMIT}})`, "g");
 
 /** Returns the most bytes that the variable's name and value can occupy in the output. */
 export function maskSpan(token: string): number {
@@ -21,17 +24,25 @@ export function maskSpan(token: string): number {
  */
 export function maskToken(output: Buffer, token: string): Buffer {
   if (token === "" || !output.includes(TOKEN_VARIABLE)) return output;
-  // Latin-1 maps each byte to one character, so binary output survives.
-  const value = Buffer.from(token).toString("latin1").replaceAll(/\W/g, escapedForms);
-  const pattern = new RegExp(`(${TOKEN_VARIABLE}\\W{1,${SEPARATOR_LIMIT}})${value}`, "g");
-  const masked = output
-    .toString("latin1")
-    .replaceAll(pattern, (whole, name: string) => name.padEnd(whole.length, "*"));
-  return Buffer.from(masked, "latin1");
+  const [masked, value] = [Buffer.from(output), Buffer.from(token)];
+  // Latin-1 maps each byte to one character, so the offsets also hold for binary output.
+  for (const { index, 1: separator = "" } of output.toString("latin1").matchAll(NAME_PATTERN)) {
+    // The token may itself begin with punctuation, so try every length of the separator.
+    for (let length = 1; length <= separator.length; length += 1) {
+      const start = index + TOKEN_VARIABLE.length + length;
+      masked.fill("*", start, start + printedLength(output.subarray(start), value));
+    }
+  }
+  return masked;
 }
 
-/** Returns a pattern for a special character, as `env`, `set` or a JSON encoder prints it. */
-function escapedForms(character: string): string {
-  if (character === "'") return String.raw`(?:'"'"'?|'\\''?|\\?')`;
-  return `\\\\?\\x${Buffer.from(character, "latin1").toString("hex")}`;
+/** Returns how many bytes `value` occupies at the start of `output`, or 0 if it is not there. */
+function printedLength(output: Buffer, value: Buffer): number {
+  let matched = 0;
+  for (const [index, byte] of output.entries()) {
+    if (byte === value[matched]) matched += 1;
+    else if (matched === 0 || !ESCAPE_BYTES.includes(byte)) break;
+    if (matched === value.length) return index + 1;
+  }
+  return 0;
 }

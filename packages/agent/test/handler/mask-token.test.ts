@@ -8,6 +8,7 @@ it.each([
   ["a$b", '="a\\$b"', '="****"'],
   ["a'b", `='a'"'"'b'`, "='*******'"],
   ["a'b", "='a'\\''b'", "='******'"],
+  ["$a", '="\\$a"', '="\\**"'],
   ["1", "=1\nload=1", "=*\nload=1"],
   ["", "=\n", "=\n"],
 ])("masks the token %j in %j, and keeps all other bytes", (token, printed, masked) => {
@@ -15,4 +16,12 @@ it.each([
     Buffer.concat([Buffer.of(0xff), Buffer.from(`SERF_SELF_RPC_AUTH${text}`)]);
 
   expect(maskToken(output(printed), token)).toEqual(output(masked));
+});
+
+it("handles a very long token, and one that consists of escape characters", () => {
+  const long = "a/+".repeat(20_000);
+  const nearMiss = Buffer.from(`SERF_SELF_RPC_AUTH=${"\\".repeat(100)}`);
+
+  expect(maskToken(Buffer.from(`SERF_SELF_RPC_AUTH=${long}`), long).includes("a")).toBe(false);
+  expect(maskToken(nearMiss, `${"\\".repeat(50)}x`)).toEqual(nearMiss);
 });
