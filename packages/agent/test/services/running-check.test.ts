@@ -343,8 +343,15 @@ describe.runIf(process.platform === "linux")("a script check", () => {
     expect(await firstResult({ script })).toBe(result);
   });
 
-  it("leaves no shell between the agent and the program of `args`", async () => {
-    expect(await firstResult({ args: ["sh", "-c", "echo $PPID"] })).toBe(`passing: ${process.pid}`);
+  it.each(["sh", "/bin/sh"])("leaves no shell between the agent and `args` %s", async (program) => {
+    const args = [program, "-c", "echo $PPID"];
+
+    expect(await firstResult({ args })).toBe(`passing: ${process.pid}`);
+  });
+
+  it("runs a shell builtin in `args`, with the agent's PATH", async () => {
+    expect(await firstResult({ args: ["command", "-v", "sh"] })).toMatch(/^passing: \/.*sh$/);
+    expect(await firstResult({ args: ["exit", "1"] })).toBe("warning: exit status 1");
   });
 
   it("runs `args` without shell interpretation", async () => {

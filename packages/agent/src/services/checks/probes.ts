@@ -68,12 +68,22 @@ async function resultOf(probe: Probe, run: ProbeRun): Promise<CheckResult> {
     case "tcp":
       (await connectHost(probe, run.signal)).destroy();
       return { state: "passing", output: truncateOutput(`${probeText(probe)}: connected`) };
-    case "script": {
-      // The program replaces the shell, which `pgrep -f` would otherwise find by its arguments.
-      const isDirect = typeof probe.script !== "string" && process.platform !== "win32";
-      return probeScript(`${isDirect ? "exec " : ""}${commandOf(probe)}`, run);
-    }
+    case "script":
+      return probeScript(shellCodeOf(probe), run);
   }
+}
+
+/**
+ * The program of an `args` check replaces the shell, which `pgrep -f` would otherwise find by its
+ * arguments. A builtin such as `kill` runs in the shell, because it may have no executable.
+ */
+function shellCodeOf(probe: Extract<Probe, { readonly kind: "script" }>): string {
+  const command = commandOf(probe);
+  if (typeof probe.script === "string" || process.platform === "win32") return command;
+  const [program = ""] = probe.script;
+  if (program.includes("/")) return `exec ${command}`;
+  const isBuiltin = `PATH=/dev/null command -v ${shellWord(program)} >/dev/null`;
+  return `if ${isBuiltin}; then ${command}; else exec ${command}; fi`;
 }
 
 async function probeScript(script: string, run: ProbeRun): Promise<CheckResult> {
