@@ -655,6 +655,12 @@ describe("a seed that advertises another address than the one that was joined", 
     ]);
   });
 
+  it("is not said to respond there unless it has acked", () => {
+    expect(find({ ...joined, paths: [path(b, silent)] })[0]?.evidence).toContain(
+      "may simply be down",
+    );
+  });
+
   it("is not confused with another member that is down", () => {
     const paths = onlyB(silent);
 

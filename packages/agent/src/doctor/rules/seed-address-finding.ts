@@ -27,7 +27,10 @@ export function seedAddressFinding(examination: Examination, path: Path): Findin
         : "private-address",
     member,
     problem: `${names} advertises an address that this agent cannot reach: ${at(path.member)}.`,
-    evidence: `That address does not respond, but the member responds at the seed address ${seed}.`,
+    evidence:
+      path.seedAddress === undefined
+        ? `That address does not respond, but the seed address ${seed} accepts connections. If that seed is a load balancer, ${names} may simply be down.`
+        : `That address does not respond, but the member responds at the seed address ${seed}.`,
     fix: remedy(restartWith(`-advertise=${seed}`), `on ${names}, after running 'serf leave' there`),
   };
 }
