@@ -152,6 +152,7 @@ export class Agent {
       readiness: this.#readiness,
       found,
       log: agentLines(log),
+      ownDocument: (hash) => localServices.announcedDocument(hash),
     });
     this.backend = new AgentBackend({
       serf,

@@ -12,7 +12,7 @@ import {
   readCatalogueFile,
   type SavedCatalogue,
 } from "../services/reader/catalogue-file.ts";
-import { LocalCatalogue } from "../services/reader/local-catalogue.ts";
+import { LocalCatalogue, type LocalCataloguePorts } from "../services/reader/local-catalogue.ts";
 
 /** A diagnostic report from the Serf or SWIM layer. */
 export type MemberReport = SerfReport | SwimReport;
@@ -38,7 +38,9 @@ export async function loadSavedCatalogue(
 }
 
 /** The agent components that the catalogue depends on. */
-export interface PersistentCatalogueParts {
+export interface PersistentCatalogueParts extends Required<
+  Pick<LocalCataloguePorts, "ownDocument">
+> {
   readonly serf: LocalSerf;
   readonly config: CompleteAgentConfig;
   readonly readiness: ReadinessTracker;
@@ -51,12 +53,13 @@ export class PersistentCatalogue {
   readonly catalogue: LocalCatalogue;
   readonly #file: CatalogueFile | undefined;
 
-  constructor({ serf, config, readiness, found, log }: PersistentCatalogueParts) {
+  constructor({ serf, config, readiness, found, log, ownDocument }: PersistentCatalogueParts) {
     const { readyTimeoutMs, reconnectTimeoutMs } = config;
     const catalogue = new LocalCatalogue({
       serf,
       knowledge: () => readiness.knowledge,
       warn: (text) => log("WARN", text),
+      ownDocument,
       readyTimeoutMs,
       reconnectTimeoutMs,
     });

@@ -75,5 +75,10 @@ it.each([
       expect(await get(balancer, "status")).toContain('"remembered"');
       expect(await get(balancer, "services/web?usable=true")).toContain(`${port}`);
     }
+
+    await using idle = await start({ ...config, httpAddress: "" });
+    const firstRead = idle.agent.backend.catalogue?.read();
+    expect(firstRead?.state).toBe("remembered");
+    expect(firstRead?.catalogue.service("render")?.instances).toHaveLength(1);
   },
 );

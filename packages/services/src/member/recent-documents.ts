@@ -33,6 +33,11 @@ export class RecentDocuments {
     return this.#documents.has(hash);
   }
 
+  /** Returns the encoded document with this hash, if the member recently announced it. @internal */
+  bytesOf(hash: string): Uint8Array | undefined {
+    return this.#documents.get(hash)?.bytes;
+  }
+
   /** Builds the response to a page request, or returns `undefined` if the document is unknown. */
   answer(request: Uint8Array, byteLimit: number): Uint8Array | undefined {
     const document = this.#documents.get(requestedHash(request));

@@ -140,6 +140,11 @@ export class AgentServices {
     };
   }
 
+  /** Returns the encoded service document with this hash, if the agent recently announced it. */
+  announcedDocument(hash: string): Uint8Array | undefined {
+    return this.#running?.announcer.documents.bytesOf(hash);
+  }
+
   /** Starts announcing and persisting every state change. */
   async attach(serf: RunningSerf): Promise<void> {
     await this.#store.setAside({ hasSkipped: this.#hasSkipped });

@@ -16,6 +16,7 @@ import {
   mayBeRemembered,
   type MemberNews,
   type Memories,
+  readDocumentTag,
   type TaggedMember,
 } from "@x/services/internal";
 import { CatalogueReader, type ReaderOptions, tryTcp } from "@x/services/node/internal";
@@ -48,6 +49,8 @@ export interface LocalCataloguePorts extends Partial<
   /** Returns the agent's readiness. If it returns `undefined`, the agent is assumed to be ready. */
   readonly knowledge: () => AgentKnowledge | undefined;
   readonly warn: (text: string) => void;
+  /** Looks up a service document that the agent itself has announced. */
+  readonly ownDocument?: (hash: string) => Uint8Array | undefined;
   readonly readyTimeoutMs?: number;
   readonly reconnectTimeoutMs?: number;
 }
@@ -103,7 +106,9 @@ export class LocalCatalogue {
    */
   read(): CatalogueReader<RpcMember> {
     const reader = this.#reader ?? this.#start(undefined);
-    if (!this.#hasReaders) reader.setDuties({ fetches: true, isRead: true });
+    if (this.#hasReaders) return reader;
+    this.#addOwnDocument(reader);
+    reader.setDuties({ fetches: true, isRead: true });
     this.#hasReaders = true;
     return reader;
   }
@@ -250,6 +255,17 @@ export class LocalCatalogue {
     for (const name of reader.core.inherited) inherited.add(name);
     this.#feed = new MemberNewsFeed(serf, this.#clock, (update) => this.#observe(update));
     return reader;
+  }
+
+  /**
+   * A remembered list is served at once, but the local member's instances are never saved. If their
+   * document had to be fetched, the first consumer would conclude that they do not exist.
+   */
+  #addOwnDocument({ core }: CatalogueReader<RpcMember>): void {
+    this.#feed?.flush();
+    const hash = readDocumentTag(core.member(core.self)?.tags ?? {})?.hash ?? "";
+    const bytes = this.#ports.ownDocument?.(hash);
+    if (bytes !== undefined) core.addDocument(hash, bytes, this.#clock.nowMs());
   }
 
   #observe(update: MemberNews<Member>): void {

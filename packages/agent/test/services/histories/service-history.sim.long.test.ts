@@ -3,6 +3,7 @@
  * Also injects bugs, to show that the invariant checks detect them.
  */
 import { Catalogue } from "@x/services";
+import { RecentDocuments } from "@x/services/internal";
 import { CatalogueReader } from "@x/services/node/internal";
 import { Campaign } from "@x/simulator";
 import { afterEach, expect, it, vi } from "vitest";
@@ -60,5 +61,11 @@ it("detects members that expire before the first push/pull", { timeout: 300_000 
 it("detects a list that is reported as complete too early", { timeout: 300_000 }, async () => {
   vi.spyOn(CatalogueReader.prototype, "state", "get").mockReturnValue("complete");
 
-  await expect(runAllHistories()).rejects.toThrow(/has an empty list/);
+  await expect(runAllHistories()).rejects.toThrow(/has a complete list before/);
+});
+
+it("detects a remembered list without the local instances", { timeout: 300_000 }, async () => {
+  vi.spyOn(RecentDocuments.prototype, "bytesOf").mockReturnValue(undefined);
+
+  await expect(runAllHistories()).rejects.toThrow(/anchor has an empty list/);
 });

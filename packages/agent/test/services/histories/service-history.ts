@@ -15,6 +15,7 @@
  * 2. The service `web` is not empty, because the machine `anchor` always has a usable instance of
  *    it.
  * 3. The service `db`, which runs only on `anchor`, is not empty.
+ * 4. The list is not `complete` before the consumer has seen another member alive.
  *
  * Invariants 2 and 3 apply once a consumer has been able to reach `anchor` for long enough, unless
  * its list state is `unknown`. Invariant 3 also applies during partitions, if the consumer has seen
@@ -87,6 +88,8 @@ class History {
   readonly #aliveMs = new Map<Machine, number>();
   /** The machines whose most recent start used an image of another machine's disk. */
   readonly #clones = new Set<Machine>();
+  /** The consumers that have seen another member alive since they started. */
+  readonly #joined = new Set<Machine>();
   readonly #checkedRevisions = new WeakMap<object, number>();
   readonly #catalogueClock: SkippingClock;
   #image: SavedFile | undefined;
@@ -267,6 +270,7 @@ class History {
   #crash(machine: Machine): void {
     this.#checkInvariants(machine);
     this.#aliveMs.delete(machine);
+    this.#joined.delete(machine);
     this.#record("crash", machine.name);
     // The catalogue is saved every 3 s. If the machine first saw `db` more recently than that, its
     // file may lack `db`, so it is not required to remember `db` after the restart.
@@ -308,6 +312,10 @@ class History {
     if (this.#checkedRevisions.get(catalogue) !== catalogue.revision) this.#checkOrigins(machine);
     this.#checkedRevisions.set(catalogue, catalogue.revision);
     this.#noteAnchor(machine);
+    if (catalogue.members().some(({ name, status }) => name !== machine.name && status === "alive"))
+      this.#joined.add(machine);
+    if (state === "complete" && !this.#joined.has(machine))
+      this.#fail(`${machine.name} has a complete list before it has joined`);
     if (state === "unknown") return;
     if (state === "complete" && (this.#lostMs.get(machine) ?? 0) >= FORGET_MS)
       this.#sawDbMs.delete(machine);

@@ -143,6 +143,7 @@ export class Machine {
       clock: this.#catalogueClock,
       knowledge: () => watch.knowledge,
       warn() {},
+      ownDocument: (hash) => announcer.documents.bytesOf(hash),
       tryConnection: async (host) => host !== RETIRED.address,
     });
     readiness = watch;
