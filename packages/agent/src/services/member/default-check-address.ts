@@ -2,7 +2,7 @@
 import { isIPv6 } from "node:net";
 import { networkInterfaces } from "node:os";
 import { SwimError } from "@x/swim";
-import { advertisedAddress } from "@x/swim/internal";
+import { advertisedAddress, configuredAddresses } from "@x/swim/internal";
 import type { AgentNetwork } from "../../config/agent-network.ts";
 
 /**
@@ -20,10 +20,11 @@ export function ownAddress(advertised: string): string {
 
 function isOnThisMachine(wanted: string): boolean {
   const plain = (address: string): string => (isIPv6(address) ? urlHost(address) : address);
+  const isWanted = ({ address }: { address: string }): boolean => plain(address) === plain(wanted);
   try {
-    return Object.values(networkInterfaces())
-      .flatMap((addresses) => addresses ?? [])
-      .some(({ address }) => plain(address) === plain(wanted));
+    const active = Object.values(networkInterfaces()).flatMap((addresses) => addresses ?? []);
+    // Node omits interfaces that have no carrier yet.
+    return active.some(isWanted) || configuredAddresses().some(isWanted);
   } catch {
     // Listing the interfaces fails in some sandboxes, or without a free file descriptor. Assume the
     // common case, a local address.
