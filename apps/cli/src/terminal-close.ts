@@ -9,7 +9,10 @@ const POLL_MS = 1_000;
 const WINDOW_MS = 2_500;
 
 /** Calls `listener` once if the terminal closes and hangs up on this process. */
-export function onTerminalClose(listener: () => void, hasTerminal = hasControllingTerminal): void {
+export function onTerminalClose(
+  listener: () => void,
+  hasTerminal: () => boolean = hasControllingTerminal,
+): void {
   const { isatty } = process.getBuiltinModule("node:tty");
   // `nohup` redirects these descriptors. Outside Linux, it leaves standard input alone.
   const descriptors = process.platform === "linux" ? [0, 1, 2] : [1, 2];
