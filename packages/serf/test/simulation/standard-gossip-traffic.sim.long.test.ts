@@ -13,11 +13,13 @@ const STANDARD_GOSSIP = {
 };
 
 // `limitPerSecond` is the number of datagrams per second that a standard-gossip peer received in
-// this scenario with release c1e7e54, plus 3% for random variation.
+// this scenario with release c1e7e54, plus 3% for random variation. In the last row, the only eager
+// member exhausts its rate limit of 1,000 datagrams per second, plus a burst of 1,000. That allows
+// 83.3 per peer, and periodic gossip adds 15.
 it.each([
   { memberCount: 4, plainCount: 2, perSecond: 4_000, limitPerSecond: 424 },
   { memberCount: 16, plainCount: 8, perSecond: 1_000, limitPerSecond: 122 },
-  { memberCount: 16, plainCount: 15, perSecond: 1_000, limitPerSecond: 98 },
+  { memberCount: 16, plainCount: 15, perSecond: 1_000, limitPerSecond: 99 },
 ])(
   "traffic to standard-gossip peers stays within the baseline, and eager peers get all events: %j",
   (row) => {
