@@ -1,8 +1,9 @@
 /**
  * Per-sender FIFO delivery of user events, with loss detection.
  *
- * An event waits only for earlier events of the same session. A missing event is skipped when a
- * peer reports it as evicted, or at the latest after `EVENT_RETENTION_MS`.
+ * Outside a catch-up (`catch-up.ts`), an event waits only for earlier events of the same session. A
+ * missing event is skipped when a peer reports it as evicted, or at the latest after
+ * `EVENT_RETENTION_MS`.
  *
  * Deviation: HashiCorp Serf delivers events in arrival order, which is newest first within a burst,
  * and does not detect losses.
@@ -18,9 +19,9 @@ import {
   type StartOffset,
 } from "./start-offset/choose-start-offset.ts";
 import { isInheritedHistory } from "./start-offset/inherited-history.ts";
+import { CatchUp } from "./catch-up.ts";
 import type { DeliveryPipeline } from "./delivery-pipeline.ts";
 import { messageOf, type LoggedEvent } from "./event-log.ts";
-import { inLamportOrder } from "./lamport-order.ts";
 import { SenderSession } from "./sender-session.ts";
 import {
   shouldAdoptLastEvent,
@@ -60,9 +61,10 @@ export class FifoDelivery {
   readonly #joinTimes: JoinTimes;
   /** Events that are in order and ready for delivery. */
   readonly #ready = new BoundedQueue<LoggedEvent>({});
-  /** The events released so far within `batch`. */
-  #batch: LoggedEvent[] | undefined;
-  /** The sessions that have skipped a gap since their position was saved. */
+  /** The catch-up in progress, which collects all released events. */
+  #catchUp: CatchUp | undefined;
+  #isMerging = false;
+  /** The sessions whose position has advanced without a delivery, and is not saved yet. */
   readonly #skippedSessions = new Set<SenderSession>();
   #slice = { endMs: -Infinity, count: 0, isNextPlanned: false };
   #loss: { count: number; mayBeMore: boolean } | undefined;
@@ -100,19 +102,36 @@ export class FifoDelivery {
   }
 
   /**
-   * Runs `merge`, and then delivers the events that it has released in Lamport order. A member that
-   * catches up on several senders at once thus ends on the newest event.
+   * Runs `merge` within a catch-up, so that the events that it releases are delivered in Lamport
+   * order.
    */
   batch(nowMs: number, merge: () => void): void {
-    if (this.#batch !== undefined) return merge();
-    const released: LoggedEvent[] = (this.#batch = []);
+    if (this.#isMerging) return merge();
+    const isNew = this.#catchUp === undefined;
+    const catchUp = (this.#catchUp ??= new CatchUp(nowMs));
+    this.#isMerging = true;
     try {
       merge();
     } finally {
-      this.#batch = undefined;
-      for (const event of inLamportOrder(released)) this.#ready.add(event, event.bytes);
-      this.#deliverSlice(nowMs);
+      this.#isMerging = false;
+      if (catchUp.isComplete(nowMs)) this.#endCatchUp(nowMs);
+      else if (isNew) {
+        this.#context.timers.set(catchUp.endMs, (dueMs) => {
+          if (this.#catchUp === catchUp) this.#endCatchUp(dueMs);
+        });
+      }
     }
+  }
+
+  /** Within `batch`, makes the other events wait briefly if this event cannot be released yet. */
+  waitFor({ serial }: LoggedEvent): void {
+    const session = serial && this.#sessions.find(serial.run);
+    if (serial && session) this.#catchUp?.waitFor(session, serial.number);
+  }
+
+  /** Reports that an unknown number of events was lost. */
+  reportUncountedLoss(nowMs: number): void {
+    this.#countLoss("uncounted", nowMs);
   }
 
   /**
@@ -210,8 +229,9 @@ export class FifoDelivery {
     session.evict(serial.number, { isGone });
   }
 
-  /** Delivers the ready events on shutdown. Events behind a gap are left for the next start. */
+  /** Delivers the released events on shutdown. Events behind a gap are left for the next start. */
   flush(nowMs: number): void {
+    this.#endCatchUp(nowMs);
     for (let event; (event = this.#ready.take());) this.#deliver(event, nowMs);
     this.#reportLoss(nowMs);
   }
@@ -242,7 +262,8 @@ export class FifoDelivery {
     // was skipped as missing, this member has therefore lost at least one new event.
     if (session.goneBelow === end) this.#countLoss("uncounted", nowMs);
     session.markFollowing();
-    this.#savePosition(session, next);
+    this.#skippedSessions.add(session);
+    this.#saveSkippedPositions();
   }
 
   /**
@@ -267,8 +288,18 @@ export class FifoDelivery {
   }
 
   #release(event: LoggedEvent, nowMs: number): void {
-    if (this.#batch !== undefined) return void this.#batch.push(event);
-    this.#ready.add(event, event.bytes);
+    const catchUp = this.#catchUp;
+    if (catchUp === undefined) {
+      this.#ready.add(event, event.bytes);
+      return this.#deliverSlice(nowMs);
+    }
+    catchUp.add(event);
+    if (catchUp.bytes > this.#context.options.eventBufferBytesLimit) this.#endCatchUp(nowMs);
+  }
+
+  #endCatchUp(nowMs: number): void {
+    for (const event of this.#catchUp?.sorted() ?? []) this.#ready.add(event, event.bytes);
+    this.#catchUp = undefined;
     this.#deliverSlice(nowMs);
   }
 
@@ -295,7 +326,7 @@ export class FifoDelivery {
    * Otherwise, a restart would skip the queued events.
    */
   #saveSkippedPositions(): void {
-    if (this.#skippedSessions.size === 0 || this.#ready.length > 0 || this.#batch !== undefined)
+    if (this.#skippedSessions.size === 0 || this.#ready.length > 0 || this.#catchUp !== undefined)
       return;
     for (const session of this.#skippedSessions) this.#savePosition(session, session.window.next);
     this.#skippedSessions.clear();

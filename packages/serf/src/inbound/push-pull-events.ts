@@ -46,6 +46,8 @@ import { ID_SPAN, type EventSyncState } from "../wire/session-codec.ts";
 export const STATE_BYTES_LIMIT: number = 8 * 1_048_576;
 /** Events are merged in slices of this size, so that the member can handle packets in between. */
 export const SLICE_BYTES = 262_144;
+/** An event that is older than this when it arrives was missed, and is no longer in flight. */
+const MISSED_AGE_MS = 5_000;
 /**
  * The `OldEventPolicy` values that are chosen when this member has called `join` to enter another
  * cluster.
@@ -139,6 +141,8 @@ export class PushPullEvents {
       return;
     }
     const isReplay = oldEvents === "replay" && !isReturn;
+    if (this.#hasUnlistedLoss(standing, messages, nowMs))
+      events.delivery.reportUncountedLoss(nowMs);
     events.delivery.batch(nowMs, () => {
       // The session reports in a join response say where a new member starts delivering each
       // sender's events. After a cluster merge, they apply only to a replay.
@@ -160,12 +164,33 @@ export class PushPullEvents {
 
   /**
    * Whether a returning member takes an event from a join's state, which can also contain events
-   * from before its first join. In case of doubt, anti-entropy fetches the event later.
+   * from before its first join. In case of doubt, anti-entropy fetches the event later. Early
+   * releases list no ages here, but their repair responses do.
    */
-  #mayHaveMissed({ ageMs = 0, lamportTime, serial }: StateEvent, nowMs: number): boolean {
+  #mayHaveMissed({ ageMs, lamportTime, serial }: StateEvent, nowMs: number): boolean {
+    if (ageMs === undefined) return false;
     const { joinTimes, runs } = this.#events;
     const isKnown = serial !== undefined && runs.find(serial.run) !== undefined;
     return isKnown || joinTimes.isAfterJoin(nowMs - ageMs, lamportTime);
+  }
+
+  /**
+   * Whether this member may have missed retired sessions that the state neither reports nor
+   * supplies. That is so if it missed the oldest report of a truncated list, unless the state's
+   * events reach back to where this member left off.
+   */
+  #hasUnlistedLoss(
+    { retired: [oldest] }: EventSyncState,
+    [first]: readonly StateEvent[],
+    nowMs: number,
+  ): boolean {
+    const { joinTimes, log, runs } = this.#events;
+    if (oldest?.hasUncountedLoss !== true || runs.find(oldest.id) !== undefined) return false;
+    if (!showsMissedEvents(oldest, undefined, joinTimes, nowMs)) return false;
+    if (first === undefined) return true;
+    const bridgesGap = ({ lamportTime }: LoggedEvent): boolean =>
+      lamportTime + 1n >= first.lamportTime && lamportTime < oldest.lastTime;
+    return first.lamportTime > joinTimes.firstNewTime && !log.events.some(bridgesGap);
   }
 
   /**
@@ -183,7 +208,10 @@ export class PushPullEvents {
     for (const report of reports) {
       const begin = impliedStartOffset(report, joinTimes, nowMs);
       // Only a repair response shows which events are really gone (see `retiredReports`).
-      delivery.applySessionReport({ ...report, begin, goneBelow: 1 }, nowMs);
+      delivery.applySessionReport(
+        { ...report, begin, goneBelow: 1, hasUncountedLoss: false },
+        nowMs,
+      );
     }
   }
 
@@ -256,16 +284,20 @@ export class PushPullEvents {
   }
 
   #mergeSlice(nowMs: number): void {
+    const { delivery } = this.#events;
     const restBytes = this.#waitingBytes - SLICE_BYTES;
-    for (const [message, origin] of this.#waiting) {
-      if (this.#waitingBytes <= restBytes) {
-        this.#context.timers.set(nowMs, (dueMs) => this.#mergeSlice(dueMs));
-        return;
+    delivery.batch(nowMs, () => {
+      for (const [message, origin] of this.#waiting) {
+        if (this.#waitingBytes <= restBytes) {
+          this.#context.timers.set(nowMs, (dueMs) => this.#mergeSlice(dueMs));
+          return;
+        }
+        this.#waiting.delete(message);
+        this.#waitingBytes -= eventBytes(message);
+        const event = this.#events.admit(message, origin, nowMs);
+        if (event?.loggedMs === nowMs && origin.ageMs > MISSED_AGE_MS) delivery.waitFor(event);
       }
-      this.#waiting.delete(message);
-      this.#waitingBytes -= eventBytes(message);
-      this.#events.admit(message, origin, nowMs);
-    }
+    });
   }
 
   /**

@@ -2,11 +2,19 @@
 import { describe, expect, it } from "vitest";
 import { QuietCluster } from "../support/quiet-cluster.ts";
 
-const trio = (): QuietCluster => new QuietCluster().startAll("a", "b", "c");
+const trio = (eventBufferSlots = 512): QuietCluster =>
+  new QuietCluster({ options: { eventBufferSlots } }).startAll("a", "b", "c");
+
+/** More sessions than a push/pull reports on, if each event is followed by an idle hour. */
+const HOURLY = Array.from({ length: 20 }, (_, index) => `v${index}`);
+
+function deployHourly(cluster: QuietCluster, sender = "a"): QuietCluster {
+  for (const version of HOURLY) cluster.deploy(sender, version).idle(62);
+  return cluster;
+}
 
 describe.each(["stopped", "partitioned"])("a member that was %s", (cause) => {
-  function afterAbsence(meanwhile: (cluster: QuietCluster) => void): string {
-    const cluster = trio();
+  function afterAbsence(meanwhile: (cluster: QuietCluster) => void, cluster = trio()): string {
     const outage = cluster.simulation.isolate("c");
     if (cause === "stopped") cluster.stop("c");
     meanwhile(cluster.wait(60));
@@ -16,13 +24,20 @@ describe.each(["stopped", "partitioned"])("a member that was %s", (cause) => {
   }
 
   it("catches up on a day of hourly events, in order", () => {
-    const versions = Array.from({ length: 20 }, (_, index) => `v${index}`);
+    expect(afterAbsence(deployHourly)).toBe(HOURLY.join(" "));
+  });
 
+  it("reports a loss if its peers no longer hold the oldest of those events", () => {
+    expect(afterAbsence(deployHourly, trio(18))).toBe([...HOURLY.slice(2), "lost"].join(" "));
+  });
+
+  it.each([2, 120])("ends on the newest event if the oldest expired %i minutes ago", (minutes) => {
     const ran = afterAbsence((cluster) => {
-      for (const version of versions) cluster.deploy("a", version).idle(62);
-    });
+      for (const version of ["v1", "v2", "v3"]) cluster.deploy("a", version);
+      cluster.deploy("b", "v4").wait(70).idle(minutes);
+    }, trio(3));
 
-    expect(ran).toBe(versions.join(" "));
+    expect(ran).toBe("v2 v3 v4 lost");
   });
 
   it("catches up on several senders in Lamport order", () => {
@@ -50,6 +65,40 @@ describe("a restarted member", () => {
     cluster.start("c", { seeds: ["y", "x"] }).wait(80);
 
     expect(cluster.ran("c")).toBe("new");
+  });
+
+  it("catches up in order on a cluster that merged with its own during the downtime", () => {
+    const cluster = trio().deploy("a", "own").startAll("x", "y").deploy("x", "old").stop("c");
+    deployHourly(cluster.joinSeeds("a", ["x"]).wait(70), "x");
+
+    expect(cluster.start("c").wait(70).ran("c")).toBe(["own", ...HOURLY].join(" "));
+  });
+
+  describe("whose seed lacks the first event of one sender", () => {
+    function afterJoin(): QuietCluster {
+      const cluster = trio().stop("c").deploy("b", "v1").stop("a").start("a").wait(5);
+      cluster.deploy("b", "v2").deploy("a", "v3").stop("b").wait(30);
+      return cluster.start("c", { seeds: ["a"] }).wait(0.5);
+    }
+
+    it("holds back the other senders' events only briefly", () => {
+      const cluster = afterJoin();
+
+      expect([cluster.ran("c"), cluster.wait(3).ran("c")]).toEqual(["", "v3"]);
+    });
+
+    it("delivers those events if it stops meanwhile", () => {
+      expect(afterJoin().stop("c").ran("c")).toBe("v3");
+    });
+  });
+
+  it("runs no missed event if its snapshot was deleted", () => {
+    const cluster = trio().stop("c").deploy("a", "v1").idle(200);
+    cluster.snapshots.delete("c");
+
+    cluster.start("c").wait(200).deploy("a", "v2");
+
+    expect(cluster.ran("c")).toBe("v2");
   });
 
   it.each(["sender", "holder"])("finds an event that only the %s still has", (survivor) => {

@@ -7,7 +7,7 @@ export type Step =
   | { readonly kind: "add" | "restart"; readonly name: string; readonly flags: StartFlags }
   | { readonly kind: "stop" | "leave" | "isolate"; readonly name: string }
   | { readonly kind: "heal" }
-  | { readonly kind: "merge"; readonly name: string; readonly seed: string }
+  | { readonly kind: "merge" | "rejoin"; readonly name: string; readonly seed: string }
   | { readonly kind: "idle"; readonly minutes: number }
   | {
       readonly kind: "deploy";
@@ -18,6 +18,8 @@ export type Step =
 
 export interface History {
   readonly datagramLossRatio: number;
+  /** A small buffer stands for an absence in which the cluster sends more than 512 events. */
+  readonly eventBufferSlots: number;
   readonly steps: readonly Step[];
 }
 
@@ -92,9 +94,20 @@ export function drawHistory(seed: number): History {
     for (let left = random.below(4); left > 0; left -= 1)
       random.pick([deploy, deploy, idle, idle, idle, idle, restart, restart, add, merge])();
   }
+  /** Produces more retired sender sessions than a push/pull reports on. */
+  function weekend(): void {
+    for (let hour = 0; hour < 19; hour += 1) {
+      deploy();
+      if (hour === 0 && random.chance(0.5)) merge();
+      steps.push({ kind: "idle", minutes: 62 });
+    }
+  }
   const downtime = (): void => restart(routine);
 
   for (let episode = 0; episode < EPISODE_COUNT; episode += 1)
     random.pick([downtime, downtime, partition, routine, restart, add])();
-  return { datagramLossRatio: random.pick([0, 0, 0.05, 0.15]), steps };
+  const datagramLossRatio = random.pick([0, 0, 0.05, 0.15]);
+  if (random.chance(0.3)) restart(weekend);
+  if (random.chance(0.5)) steps.push({ kind: "rejoin", name: anyone(), seed: anyone() });
+  return { datagramLossRatio, eventBufferSlots: random.pick([512, 512, 512, 18, 4]), steps };
 }

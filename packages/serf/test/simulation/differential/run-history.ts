@@ -28,10 +28,12 @@ export class HistoryRun {
   readonly expectations: Map<string, Expectation> = new Map();
   #isolated: { readonly name: string; readonly outage: Outage } | undefined;
 
-  constructor({ datagramLossRatio, steps }: History, seed: number, eagerGossip: boolean) {
+  constructor(history: History, seed: number, eagerGossip: boolean) {
+    const { datagramLossRatio, eventBufferSlots, steps } = history;
     this.cluster = new QuietCluster({
       seed,
       network: { datagramLossRatio },
+      options: { eventBufferSlots },
       swim: { eagerGossip },
     });
     for (const [index, step] of steps.entries()) this.#take(step, String(index));
@@ -69,6 +71,8 @@ export class HistoryRun {
       case "merge":
         for (const one of this.expectations.values()) one.cluster = this.#of(step.name).cluster;
         return cluster.joinSeeds(step.name, [step.seed]).wait(SETTLE_SECONDS);
+      case "rejoin":
+        return cluster.joinSeeds(step.name, [step.seed]).wait(10);
       case "idle":
         return cluster.idle(step.minutes);
       case "deploy":

@@ -1,0 +1,62 @@
+/**
+ * Collects the events that a peer supplies together, so that they are delivered in Lamport order. A
+ * member that catches up on several senders at once thus ends on the newest event.
+ */
+import type { LamportTime } from "../serf-event.ts";
+import type { LoggedEvent } from "./event-log.ts";
+import type { SenderSession } from "./sender-session.ts";
+
+/**
+ * How long a catch-up waits for a supplied event whose session has a gap or an unknown start offset.
+ * One repair request normally resolves either, and this allows for ten.
+ */
+export const CATCH_UP_WAIT_MS = 2_000;
+
+export class CatchUp {
+  /** When the catch-up stops waiting. */
+  readonly endMs: number;
+  /** The total size of the collected events. */
+  bytes = 0;
+  readonly #events: LoggedEvent[] = [];
+  /** The highest sequence number to wait for in each session. */
+  readonly #awaited = new Map<SenderSession, number>();
+
+  constructor(nowMs: number) {
+    this.endMs = nowMs + CATCH_UP_WAIT_MS;
+  }
+
+  /** Collects an event that its session has released. */
+  add(event: LoggedEvent): void {
+    this.#events.push(event);
+    this.bytes += event.bytes;
+  }
+
+  /** Keeps the catch-up open until the session has released or skipped this sequence number. */
+  waitFor(session: SenderSession, number: number): void {
+    this.#awaited.set(session, Math.max(number, this.#awaited.get(session) ?? 0));
+  }
+
+  isComplete(nowMs: number): boolean {
+    for (const [session, number] of this.#awaited) {
+      if (session.window.next <= number) return nowMs >= this.endMs;
+      this.#awaited.delete(session);
+    }
+    return true;
+  }
+
+  /**
+   * Returns the events sorted by Lamport time. The events of one session keep their order, even if
+   * a faulty sender gave them decreasing times.
+   */
+  sorted(): readonly LoggedEvent[] {
+    const latestTimes = new Map<number, LamportTime>();
+    const timed = this.#events.map((event) => {
+      const { lamportTime, serial } = event;
+      const latest = (serial && latestTimes.get(serial.run)) ?? 0n;
+      const time = latest > lamportTime ? latest : lamportTime;
+      if (serial !== undefined) latestTimes.set(serial.run, time);
+      return { event, time };
+    });
+    return timed.sort((a, b) => Number(a.time - b.time)).map(({ event }) => event);
+  }
+}
