@@ -1,9 +1,10 @@
 /** User events in clusters that are idle for hours. `differential/` combines these cases at random. */
 import { describe, expect, it } from "vitest";
+import type { ClusterSetup } from "../support/cluster.ts";
 import { QuietCluster } from "../support/quiet-cluster.ts";
 
-const trio = (eventBufferSlots = 512): QuietCluster =>
-  new QuietCluster({ options: { eventBufferSlots } }).startAll("a", "b", "c");
+const trio = (options: ClusterSetup["options"] = {}): QuietCluster =>
+  new QuietCluster({ options }).startAll("a", "b", "c");
 
 /** More sessions than a push/pull reports on, if each event is followed by an idle hour. */
 const HOURLY = Array.from({ length: 20 }, (_, index) => `v${index}`);
@@ -28,14 +29,19 @@ describe.each(["stopped", "partitioned"])("a member that was %s", (cause) => {
   });
 
   it("reports a loss if its peers no longer hold the oldest of those events", () => {
-    expect(afterAbsence(deployHourly, trio(18))).toBe([...HOURLY.slice(2), "lost"].join(" "));
+    expect(afterAbsence(deployHourly, trio({ eventBufferSlots: 18 }))).toBe(
+      [...HOURLY.slice(2), "lost"].join(" "),
+    );
   });
 
   it.each([2, 120])("ends on the newest event if the oldest expired %i minutes ago", (minutes) => {
-    const ran = afterAbsence((cluster) => {
-      for (const version of ["v1", "v2", "v3"]) cluster.deploy("a", version);
-      cluster.deploy("b", "v4").wait(70).idle(minutes);
-    }, trio(3));
+    const ran = afterAbsence(
+      (cluster) => {
+        for (const version of ["v1", "v2", "v3"]) cluster.deploy("a", version);
+        cluster.deploy("b", "v4").wait(70).idle(minutes);
+      },
+      trio({ eventBufferSlots: 3 }),
+    );
 
     expect(ran).toBe("v2 v3 v4 lost");
   });
@@ -75,8 +81,8 @@ describe("a restarted member", () => {
   });
 
   describe("whose seed lacks the first event of one sender", () => {
-    function afterJoin(): QuietCluster {
-      const cluster = trio().stop("c").deploy("b", "v1").stop("a").start("a").wait(5);
+    function afterJoin(cluster = trio()): QuietCluster {
+      cluster.stop("c").deploy("b", "v1").stop("a").start("a").wait(5);
       cluster.deploy("b", "v2").deploy("a", "v3").stop("b").wait(30);
       return cluster.start("c", { seeds: ["a"] }).wait(0.5);
     }
@@ -85,6 +91,19 @@ describe("a restarted member", () => {
       const cluster = afterJoin();
 
       expect([cluster.ran("c"), cluster.wait(3).ran("c")]).toEqual(["", "v3"]);
+    });
+
+    it("holds back no more events than its byte limit allows", () => {
+      const cluster = afterJoin(trio({ eventBufferBytesLimit: 8_192 }));
+
+      for (const version of ["v4", "v5", "v6"]) {
+        const payload = version.padEnd(3_000);
+        cluster.call("c", (core, nowMs) =>
+          core.userEvent("deploy", payload, { coalesce: false }, nowMs),
+        );
+      }
+
+      expect(cluster.wait(0.5).ran("c")).toContain("v3 v4 v5 v6");
     });
 
     it("delivers those events if it stops meanwhile", () => {
