@@ -47,6 +47,7 @@ import {
   type SessionReport,
 } from "../wire/session-codec.ts";
 import type { PeerInfo, JoinTimes } from "./start-offset/join-times.ts";
+import { encodeEventState } from "./event-state.ts";
 import type { FifoDelivery } from "./fifo-delivery.ts";
 import { PendingRepairRequests } from "./pending-repair-requests.ts";
 import type { LocalSession } from "./local-session.ts";
@@ -260,14 +261,27 @@ export class EventRepair {
     if (message.kind !== "answer" && !this.#readTokens.take(nowMs)) return;
     this.#partners.delete(partner.name);
     setBounded(this.#partners, partner.name, true, PARTNER_LIMIT);
-    if (message.kind === "summary") return partner;
-    const sinceMs = this.#context.registry.find(partner.name)?.firstSeenMs ?? nowMs;
-    this.mergePeerLineage(
-      message.lineage,
-      { name: partner.name, sinceMs, listsSessions: false },
-      nowMs,
-    );
+    if (message.kind !== "summary") {
+      const sinceMs = this.#context.registry.find(partner.name)?.firstSeenMs ?? nowMs;
+      this.mergePeerLineage(
+        message.lineage,
+        { name: partner.name, sinceMs, listsSessions: false },
+        nowMs,
+      );
+    }
+    if (message.kind !== "answer") this.#shareClock(partner, cluster, nowMs);
     return partner;
+  }
+
+  /**
+   * Sends the event clock to a peer that is about to adopt this member's cluster ID after a merge.
+   * Once the peer has saved that ID, only its saved clock keeps it from running this cluster's
+   * earlier events after a restart, and a push/pull may not bring the clock in time.
+   */
+  #shareClock(partner: SwimMember, cluster: number, nowMs: number): void {
+    const { clocks, lineage, swim } = this.#context;
+    if (cluster <= lineage.cluster || !lineage.has(cluster) || clocks.event.time <= 1n) return;
+    swim.sendState(partner, encodeEventState(clocks.event.time), nowMs, () => {});
   }
 
   #applyReports({ from, runs, stamp }: RepairResponse, nowMs: number): void {

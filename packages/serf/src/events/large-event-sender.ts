@@ -21,7 +21,7 @@
 import { TokenBucket } from "@x/swim/core/internal";
 import type { SerfContext } from "../serf-context.ts";
 import type { RecentUserEvents, UserEventMessage } from "../wire/message.ts";
-import { encodeSerfMessage } from "../wire/message-codec.ts";
+import { encodeEventState } from "./event-state.ts";
 
 /** How many members are contacted at the same time. */
 const PARALLEL_LIMIT = 16;
@@ -122,16 +122,7 @@ export class LargeEventSender {
 
   #startRound(nowMs: number): void {
     const { clocks, name, registry } = this.#context;
-    const state = encodeSerfMessage({
-      kind: "push-pull",
-      // A Lamport time of 0 leaves the receiver's clock unchanged.
-      lamportTime: 0n,
-      statusTimes: new Map(),
-      leftMembers: [],
-      eventLamportTime: clocks.event.time,
-      events: this.#events,
-      queryLamportTime: 0n,
-    });
+    const state = encodeEventState(clocks.event.time, this.#events);
     const eventCount = this.#events.length;
     this.#events = [];
     this.#waitingBytes = 0;

@@ -203,6 +203,19 @@ describe("a member that starts from another member's snapshot", () => {
   });
 });
 
+it.each([1, 2])("a member that learns of a merge second-hand runs no history (seed %i)", (seed) => {
+  // Push/pull is as rare as in a large cluster, so it does not spread the event clock in time.
+  const cluster = new QuietCluster({ seed, swim: { pushPullIntervalMs: 300_000 } });
+  const others = Array.from({ length: 8 }, (_, index) => `x${index}`);
+  cluster.startAll("a", "b").startAll(...others);
+  cluster.deploy("a", "old").deploy("b", "old").idle(120).joinSeeds("a", ["x0"]).wait(400);
+
+  for (const name of others) cluster.joinSeeds(name, ["a"]).wait(1);
+  for (const name of others) cluster.stop(name).start(name, { seeds: ["a"] });
+
+  expect(others.map((name) => cluster.wait(5).ran(name)).join("")).toBe("");
+});
+
 describe("a replay", () => {
   it.each([1, 54, 600])("delivers events that are %i minutes old, once", (minutes) => {
     const cluster = trio().deploy("a", "v1").deploy("b", "v2").deploy("a", "v3").idle(minutes);

@@ -49,11 +49,15 @@ export interface StartOffset {
  * `undefined`.
  */
 export function startOffsetFromEvent(
-  event: { readonly lamportTime: LamportTime; readonly serial: EventId | undefined },
+  event: {
+    readonly lamportTime: LamportTime;
+    readonly receivedMs: number;
+    readonly serial: EventId | undefined;
+  },
   joinTimes: JoinTimes,
   { lineage, registry }: SerfContext,
 ): StartOffset | undefined {
-  const { lamportTime, serial } = event;
+  const { lamportTime, receivedMs, serial } = event;
   const isAlone = registry.size <= 1;
   if (serial?.number !== 1 || isAlone || lamportTime < joinTimes.firstNewTime) return undefined;
   // The session may have started in another cluster, so check its cluster ID. If either the sender
@@ -62,9 +66,10 @@ export function startOffsetFromEvent(
   if (serial.originCluster !== undefined && !lineage.isNew) {
     const mergedMs = lineage.sinceMs(serial.originCluster);
     // Each cluster has its own Lamport clock, so a time from another cluster does not prove that
-    // the event is new. Trust the time only if that cluster has merged with this one, and this
-    // member has finished learning its sessions (`isSettled`).
-    if (mergedMs === undefined || (mergedMs > -Infinity && !joinTimes.isSettled)) return undefined;
+    // the event is new. Trust the time only if that cluster had merged with this one before the
+    // event, and this member has finished learning its sessions (`isSettled`).
+    if (mergedMs === undefined || receivedMs < mergedMs) return undefined;
+    if (mergedMs > -Infinity && !joinTimes.isSettled) return undefined;
   }
   return { state: "following", number: 1 };
 }
