@@ -1,12 +1,21 @@
 /** User events in clusters that are idle for hours. `differential/` combines these cases at random. */
 import { describe, expect, it } from "vitest";
+import type { ClusterSetup } from "../support/cluster.ts";
 import { QuietCluster } from "../support/quiet-cluster.ts";
 
-const trio = (): QuietCluster => new QuietCluster().startAll("a", "b", "c");
+const trio = (options: ClusterSetup["options"] = {}): QuietCluster =>
+  new QuietCluster({ options }).startAll("a", "b", "c");
+
+/** More sessions than a push/pull reports on, if each event is followed by an idle hour. */
+const HOURLY = Array.from({ length: 20 }, (_, index) => `v${index}`);
+
+function deployHourly(cluster: QuietCluster, sender = "a"): QuietCluster {
+  for (const version of HOURLY) cluster.deploy(sender, version).idle(62);
+  return cluster;
+}
 
 describe.each(["stopped", "partitioned"])("a member that was %s", (cause) => {
-  function afterAbsence(meanwhile: (cluster: QuietCluster) => void): string {
-    const cluster = trio();
+  function afterAbsence(meanwhile: (cluster: QuietCluster) => void, cluster = trio()): string {
     const outage = cluster.simulation.isolate("c");
     if (cause === "stopped") cluster.stop("c");
     meanwhile(cluster.wait(60));
@@ -16,13 +25,25 @@ describe.each(["stopped", "partitioned"])("a member that was %s", (cause) => {
   }
 
   it("catches up on a day of hourly events, in order", () => {
-    const versions = Array.from({ length: 20 }, (_, index) => `v${index}`);
+    expect(afterAbsence(deployHourly)).toBe(HOURLY.join(" "));
+  });
 
-    const ran = afterAbsence((cluster) => {
-      for (const version of versions) cluster.deploy("a", version).idle(62);
-    });
+  it("reports a loss if its peers no longer hold the oldest of those events", () => {
+    expect(afterAbsence(deployHourly, trio({ eventBufferSlots: 18 }))).toBe(
+      [...HOURLY.slice(2), "lost"].join(" "),
+    );
+  });
 
-    expect(ran).toBe(versions.join(" "));
+  it.each([2, 120])("ends on the newest event if the oldest expired %i minutes ago", (minutes) => {
+    const ran = afterAbsence(
+      (cluster) => {
+        for (const version of ["v1", "v2", "v3"]) cluster.deploy("a", version);
+        cluster.deploy("b", "v4").wait(70).idle(minutes);
+      },
+      trio({ eventBufferSlots: 3 }),
+    );
+
+    expect(ran).toBe("v2 v3 v4 lost");
   });
 
   it("catches up on several senders in Lamport order", () => {
@@ -50,6 +71,53 @@ describe("a restarted member", () => {
     cluster.start("c", { seeds: ["y", "x"] }).wait(80);
 
     expect(cluster.ran("c")).toBe("new");
+  });
+
+  it("catches up in order on a cluster that merged with its own during the downtime", () => {
+    const cluster = trio().deploy("a", "own").startAll("x", "y").deploy("x", "old").stop("c");
+    deployHourly(cluster.joinSeeds("a", ["x"]).wait(70), "x");
+
+    expect(cluster.start("c").wait(70).ran("c")).toBe(["own", ...HOURLY].join(" "));
+  });
+
+  describe("whose seed lacks the first event of one sender", () => {
+    function afterJoin(cluster = trio()): QuietCluster {
+      cluster.stop("c").deploy("b", "v1").stop("a").start("a").wait(5);
+      cluster.deploy("b", "v2").deploy("a", "v3").stop("b").wait(30);
+      return cluster.start("c", { seeds: ["a"] }).wait(0.5);
+    }
+
+    it("holds back the other senders' events only briefly", () => {
+      const cluster = afterJoin();
+
+      expect([cluster.ran("c"), cluster.wait(3).ran("c")]).toEqual(["", "v3"]);
+    });
+
+    it("holds back no more events than its byte limit allows", () => {
+      const cluster = afterJoin(trio({ eventBufferBytesLimit: 8_192 }));
+
+      for (const version of ["v4", "v5", "v6"]) {
+        const payload = version.padEnd(3_000);
+        cluster.call("c", (core, nowMs) =>
+          core.userEvent("deploy", payload, { coalesce: false }, nowMs),
+        );
+      }
+
+      expect(cluster.wait(0.5).ran("c")).toContain("v3 v4 v5 v6");
+    });
+
+    it("delivers those events if it stops meanwhile", () => {
+      expect(afterJoin().stop("c").ran("c")).toBe("v3");
+    });
+  });
+
+  it("runs no missed event if its snapshot was deleted", () => {
+    const cluster = trio().stop("c").deploy("a", "v1").idle(200);
+    cluster.snapshots.delete("c");
+
+    cluster.start("c").wait(200).deploy("a", "v2");
+
+    expect(cluster.ran("c")).toBe("v2");
   });
 
   it.each(["sender", "holder"])("finds an event that only the %s still has", (survivor) => {
@@ -133,6 +201,19 @@ describe("a member that starts from another member's snapshot", () => {
 
     expect(cluster.start("clone").wait(10).ran("clone")).toBe("v2 lost");
   });
+});
+
+it.each([1, 2])("a member that learns of a merge second-hand runs no history (seed %i)", (seed) => {
+  // Push/pull is as rare as in a large cluster, so it does not spread the event clock in time.
+  const cluster = new QuietCluster({ seed, swim: { pushPullIntervalMs: 300_000 } });
+  const others = Array.from({ length: 8 }, (_, index) => `x${index}`);
+  cluster.startAll("a", "b").startAll(...others);
+  cluster.deploy("a", "old").deploy("b", "old").idle(120).joinSeeds("a", ["x0"]).wait(400);
+
+  for (const name of others) cluster.joinSeeds(name, ["a"]).wait(1);
+  for (const name of others) cluster.stop(name).start(name, { seeds: ["a"] });
+
+  expect(others.map((name) => cluster.wait(5).ran(name)).join("")).toBe("");
 });
 
 describe("a replay", () => {
