@@ -65,9 +65,8 @@ type Settled = (failure: ExchangeFailure | undefined, nowMs: number) => void;
  * The result of validating a peer's push/pull state. Accepted state comes with a predicate that
  * says which records to skip. Rejected state comes with the reason.
  */
-type CheckedState =
-  | Extract<VersionCompatibility, { kind: "agreed" }>
-  | ({ readonly kind: "refused" } & ExchangeFailure);
+type CheckedState = AcceptedState | ({ readonly kind: "refused" } & ExchangeFailure);
+type AcceptedState = Extract<VersionCompatibility, { kind: "agreed" }>;
 
 /** The member to exchange state with. */
 export interface ExchangePartner {
@@ -141,11 +140,9 @@ export class PushPull {
     const { delegate } = this.#context;
     if (delegate.vetoMerge === undefined && delegate.mergeRemoteState === undefined)
       return this.#exchange(partner, "reconnect", nowMs, settled);
-    this.#exchange(partner, "preview", nowMs, (failure, previewedMs, previewedState) => {
-      const previewed = { ...partner, previewedState };
-      if (failure === undefined) this.#exchange(previewed, "reconnect", previewedMs, settled);
-      else settled(failure, previewedMs);
-    });
+    this.#request(partner, "preview", nowMs, settled, ({ userState }, _checked, previewedMs) =>
+      this.#exchange(partner, "reconnect", previewedMs, settled, userState),
+    );
   }
 
   /** Runs a push/pull that lets a suspect refute. Returns false if the rate limit prevents it. */
@@ -162,20 +159,46 @@ export class PushPull {
     if (partner !== undefined) this.#exchange(partner, "regular", nowMs, settled);
   }
 
+  /** @param previewedState - the delegate state to merge in place of the response's. */
   #exchange(
-    partner: ExchangePartner & { readonly previewedState?: Uint8Array | undefined },
+    partner: ExchangePartner,
     purpose: ExchangePurpose,
     nowMs: number,
-    settled: (
-      failure: ExchangeFailure | undefined,
-      nowMs: number,
-      previewedState?: Uint8Array,
-    ) => void,
+    settled: Settled,
+    previewedState?: Uint8Array,
   ): void {
-    const { options, outbox, table } = this.#context;
-    const { endpoint, name, previewedState } = partner;
-    const isJoin = purpose === "join" || purpose === "reconnect" || purpose === "preview";
+    const { options, table } = this.#context;
+    const { endpoint } = partner;
     const isFirstJoin = purpose === "join" && table.size === 1;
+    this.#request(partner, purpose, nowMs, settled, (reply, checked, repliedMs) => {
+      adoptIpv4Encoding(this.#context, this.#membership, reply.nodes, repliedMs);
+      const isKnown = (node: PushPullNode): boolean => table.find(node.name) !== undefined;
+      const unknown = purpose === "catch-up" ? reply.nodes.filter((node) => !isKnown(node)) : [];
+      const merged = (mergedMs: number): void => {
+        this.#context.measure("push-pull-ms", mergedMs - nowMs);
+        if (purpose === "join") this.catchUp.noteJoined(nowMs, mergedMs);
+        // Count only members that the merge added. A rejected member would look new every time.
+        if (purpose === "catch-up") this.catchUp.noteMerged(unknown.some(isKnown), mergedMs);
+        settled(undefined, mergedMs);
+      };
+      const skipGossipCount =
+        isFirstJoin && options.eagerGossip ? reply.nodes.length - REBROADCAST_RECORD_LIMIT : 0;
+      let message = purpose === "catch-up" ? withoutSuspects(reply, options.name) : reply;
+      if (previewedState) message = { ...reply, isJoin: false, userState: previewedState };
+      this.#merges.add({ message, endpoint, ...checked, skipGossipCount, merged }, repliedMs);
+    });
+  }
+
+  /** Sends a request and validates the response. Calls either `onFailure` or `onAccepted`. */
+  #request(
+    { endpoint, name }: ExchangePartner,
+    purpose: ExchangePurpose,
+    nowMs: number,
+    onFailure: Settled,
+    onAccepted: (reply: PushPullMessage, checked: AcceptedState, nowMs: number) => void,
+  ): void {
+    const { options, outbox } = this.#context;
+    const isJoin = purpose === "join" || purpose === "reconnect" || purpose === "preview";
     const isExtra = purpose === "catch-up" || purpose === "repair";
     outbox.report({
       kind: "push-pull-started",
@@ -188,7 +211,7 @@ export class PushPull {
       this.#context.measure("push-pull-ms", failedMs - nowMs);
       const { code, message } = failure;
       outbox.report({ kind: "push-pull-failed", name, endpoint, isJoin, code, message });
-      settled(failure, failedMs);
+      onFailure(failure, failedMs);
     };
     if (options.requireNames && name === "") {
       return failed(
@@ -212,22 +235,7 @@ export class PushPull {
         }
         const checked = this.#check(purpose === "preview" ? { ...reply, isJoin } : reply, endpoint);
         if (checked.kind === "refused") return failed(checked, repliedMs);
-        if (purpose === "preview") return settled(undefined, repliedMs, reply.userState);
-        adoptIpv4Encoding(this.#context, this.#membership, reply.nodes, repliedMs);
-        const isKnown = (node: PushPullNode): boolean => table.find(node.name) !== undefined;
-        const unknown = purpose === "catch-up" ? reply.nodes.filter((node) => !isKnown(node)) : [];
-        const merged = (mergedMs: number): void => {
-          this.#context.measure("push-pull-ms", mergedMs - nowMs);
-          if (purpose === "join") this.catchUp.noteJoined(nowMs, mergedMs);
-          // Count only members that the merge added. A rejected member would look new every time.
-          if (purpose === "catch-up") this.catchUp.noteMerged(unknown.some(isKnown), mergedMs);
-          settled(undefined, mergedMs);
-        };
-        const skipGossipCount =
-          isFirstJoin && options.eagerGossip ? reply.nodes.length - REBROADCAST_RECORD_LIMIT : 0;
-        let message = purpose === "catch-up" ? withoutSuspects(reply, options.name) : reply;
-        if (previewedState) message = { ...reply, isJoin: false, userState: previewedState };
-        this.#merges.add({ message, endpoint, ...checked, skipGossipCount, merged }, repliedMs);
+        onAccepted(reply, checked, repliedMs);
       },
     };
     void new StreamExchange(this.#context, this.#streams, request, nowMs);
