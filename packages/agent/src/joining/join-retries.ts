@@ -105,6 +105,8 @@ export class JoinRetries {
   #start(first: readonly string[]): void {
     const { join, log, member, onExhausted, ready } = this.#options;
     const { replayOnJoin, retryIntervalMs, retryJoin, retryJoinOnce } = this.#config;
+    const keepsPolling = retryJoin.length > 0 && !retryJoinOnce;
+    const delaysPolling = keepsPolling && first.length < retryJoin.length;
     const attempts: InitialJoinAttempts = {
       readList: (signal, lookUp) => readJoinList(first, { signal, lookUp }),
       onSlow: (slow) =>
@@ -124,10 +126,12 @@ export class JoinRetries {
       onStep(step) {
         log(...attemptLine(step, replayOnJoin));
         if (step.kind === "exhausted" && !step.hasCompany) onExhausted();
+        // The other entries are not polled during these attempts, so end them when backoff begins.
+        if (delaysPolling && "waitMs" in step && step.waitMs > retryIntervalMs)
+          poller.endAttempts();
       },
     };
-    const keepsPolling = retryJoin.length > 0 && !retryJoinOnce;
-    this.#poller = new SeedPoller({
+    const poller = new SeedPoller({
       member,
       ready,
       attempts: first.length > 0 ? attempts : undefined,
@@ -141,6 +145,7 @@ export class JoinRetries {
       wait: longDelay,
       random: Math.random,
     });
+    this.#poller = poller;
   }
 
   /**

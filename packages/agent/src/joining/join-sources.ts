@@ -45,7 +45,7 @@ export interface JoinSourceOptions {
   readonly resolveSrv?: (
     name: string,
   ) => Promise<readonly { readonly name: string; readonly port: number }[]>;
-  /** When aborted, kills any `exec:` command that is still running. */
+  /** When aborted, cancels SRV lookups and kills any `exec:` command that is still running. */
   readonly signal?: AbortSignal;
   /** Returns numbers in [0, 1). Defaults to `Math.random`. */
   readonly random?: () => number;
@@ -108,7 +108,7 @@ async function addressesOf(entry: string, options: JoinSourceOptions): Promise<r
     return addressesIn(await commandOutput(target, { ...limits, signal: options.signal }));
   }
   if (!entry.startsWith("_")) return [entry];
-  const records = await (options.resolveSrv ?? lookupSrv)(entry);
+  const records = await (options.resolveSrv?.(entry) ?? lookupSrv(entry, {}, options.signal));
   return records.map(({ name, port }) => joinHostPort(name, port));
 }
 

@@ -33,6 +33,14 @@ describe("readJoinList", () => {
     expect(await find(["_serf._tcp.example"])).toEqual(["a.example:7946", "b.example:1234"]);
   });
 
+  it("cancels an SRV lookup when the signal aborts", async () => {
+    const signal = AbortSignal.abort(new Error("stopped"));
+
+    const { unresolved } = await readJoinList(["_serf._tcp.example.invalid."], { signal });
+
+    expect(unresolved).toMatchObject([{ message: "stopped" }]);
+  });
+
   it("records which addresses come from one SRV name, so that a join can sample them", async () => {
     const { origins = [] } = await read(["10.0.0.1", "_serf._tcp.example"]);
 

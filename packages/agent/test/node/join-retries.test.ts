@@ -111,6 +111,20 @@ describe("retry_join", () => {
     expect(tried).toEqual([...retryJoin, right.address, added.address]);
   });
 
+  it("keeps polling the other seeds if a reload adds one that never responds", async () => {
+    const [old, rebuilt] = await Promise.all([agents.start("old"), agents.start("rebuilt")]);
+    const seeds = seedFile("rebuilt", old);
+    const member = await agents.start("member", { retryJoin: [seeds], retryIntervalMs: 10 });
+    await until("the join", () => count(member, "Join completed") === 1);
+    const retryJoin = [seeds, `127.0.0.1:${await freePort()}`];
+    await member.agent.reload({ ...member.agent.config, retryJoin });
+
+    seedFile("rebuilt", rebuilt);
+
+    await until("the rebuilt seed", () => member.alive().includes("rebuilt"));
+    expect(count(member, "Join completed")).toBe(1);
+  });
+
   it("honours a one-month interval instead of overflowing the timer", async () => {
     const retryJoin = [`127.0.0.1:${await freePort()}`];
     const member = await agents.start("member", { retryJoin, retryIntervalMs: 30 * 24 * HOUR_MS });

@@ -21,23 +21,34 @@ interface Lookup {
 
 export class AttemptLookups {
   readonly #lookups = new Map<string, Lookup>();
+  /** The previous result of each lookup that is being repeated. */
+  readonly #stale = new Map<string, Promise<unknown>>();
   readonly #wait: RetryTiming["wait"];
+  readonly #onLateResult: () => void;
 
-  constructor(wait: RetryTiming["wait"]) {
+  /** @param onLateResult - called when a slow lookup has succeeded. */
+  constructor(wait: RetryTiming["wait"], onLateResult: () => void) {
     this.#wait = wait;
+    this.#onLateResult = onLateResult;
   }
 
-  /** Returns the seeds that are still being looked up, and marks their lookups as slow. */
+  /** The seeds that are still being looked up. */
+  get pending(): readonly string[] {
+    return [...this.#lookups].filter(([, { isPending }]) => isPending).map(([text]) => text);
+  }
+
+  /** Marks the pending lookups as slow, and returns their seeds. */
   markSlow(): readonly string[] {
-    const pending = [...this.#lookups].filter(([, { isPending }]) => isPending);
-    for (const [, lookup] of pending) lookup.isSlow = true;
-    return pending.map(([text]) => text);
+    for (const lookup of this.#lookups.values()) lookup.isSlow ||= lookup.isPending;
+    return this.pending;
   }
 
-  /** Discards the results of the fast lookups, which each retry repeats. */
+  /** Expires the results of the fast lookups, which each retry repeats. */
   expireFast(): void {
-    for (const [text, { isPending, isSlow }] of this.#lookups) {
-      if (!isPending && !isSlow) this.#lookups.delete(text);
+    for (const [text, { isPending, isSlow, result }] of this.#lookups) {
+      if (isPending || isSlow) continue;
+      this.#lookups.delete(text);
+      this.#stale.set(text, result);
     }
   }
 
@@ -45,7 +56,7 @@ export class AttemptLookups {
   readonly complete: LookUp = (text, start) =>
     this.#share(text, start).result as ReturnType<typeof start>;
 
-  /** Rejects with `unresolved-address` instead of waiting for a slow lookup. */
+  /** Does not wait for a slow lookup. Uses its previous result, or rejects if there is none. */
   readonly unlessSlow: LookUp = async (text, start) => {
     const lookup = this.#share(text, start);
     if (lookup.isPending && !lookup.isSlow) {
@@ -53,14 +64,20 @@ export class AttemptLookups {
       const expired = this.#wait(LOOKUP_GRACE_MS, grace.signal);
       await Promise.race([lookup.result, expired]).finally(() => grace.abort());
     }
-    if (!lookup.isPending) return lookup.result as ReturnType<typeof start>;
-    lookup.isSlow = true;
+    lookup.isSlow ||= lookup.isPending;
+    const result = lookup.isPending ? this.#stale.get(text) : lookup.result;
+    if (result !== undefined) return result as ReturnType<typeof start>;
     throw new SwimError("unresolved-address", "the lookup has not finished yet");
   };
 
   #share(text: string, start: () => Promise<unknown>): Lookup {
     const lookup: Lookup = this.#lookups.get(text) ?? {
-      result: start().finally(() => (lookup.isPending = false)),
+      result: start()
+        .finally(() => (lookup.isPending = false))
+        .then((result) => {
+          if (lookup.isSlow) this.#onLateResult();
+          return result;
+        }),
       isPending: true,
       isSlow: false,
     };

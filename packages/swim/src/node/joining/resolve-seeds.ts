@@ -8,7 +8,7 @@ import { type AddressOutcome, unresolvedOutcome } from "./address-outcome.ts";
 import type { SeedListInfo } from "./seed-groups.ts";
 
 /** The maximum number of concurrent host name lookups for one seed list. */
-const LOOKUP_LIMIT = 16;
+export const LOOKUP_LIMIT = 16;
 
 /** The results of the lookups, in the order of the seed list. */
 export interface ResolvedSeeds {

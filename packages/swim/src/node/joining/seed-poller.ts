@@ -10,8 +10,8 @@
  * randomly chosen rounds, and contacts at most one address (`seed-tracker.ts`). Across the cluster,
  * about two members poll per round, so the load on the seeds does not grow with cluster size.
  *
- * An attempt or round ends only when all its lookups have ended. While it waits for a slow lookup,
- * the seeds that have resolved are retried on schedule (`attempt-lookups.ts`).
+ * While an attempt or round waits for a slow lookup, the seeds that have resolved are retried on
+ * schedule (`seed-round.ts`).
  *
  * Deviation: HashiCorp Serf never uses the seed list again after it has joined.
  */
@@ -22,15 +22,21 @@ import { SwimError } from "../../errors.ts";
 import { messageOf } from "../runtime/error-inspection.ts";
 import { addressKey } from "../../exchange/address-key.ts";
 import type { AddressOutcome } from "./address-outcome.ts";
-import { AttemptLookups, LOOKUP_GRACE_MS, type LookUp } from "./attempt-lookups.ts";
+import type { LookUp } from "./attempt-lookups.ts";
 import {
   type AttemptStep,
   type RetryTiming,
   JoinBackoff,
   joinWithBackoff,
 } from "./join-backoff.ts";
-import { lookupController, type ResolvedSeeds, resolveSeeds } from "./resolve-seeds.ts";
+import {
+  LOOKUP_LIMIT,
+  lookupController,
+  type ResolvedSeeds,
+  resolveSeeds,
+} from "./resolve-seeds.ts";
 import type { SeedListInfo } from "./seed-groups.ts";
+import { SeedRound } from "./seed-round.ts";
 import { SeedTracker } from "./seed-tracker.ts";
 
 type Outcomes = readonly AddressOutcome[];
@@ -129,25 +135,6 @@ export interface SeedPollerOptions extends RetryTiming {
   readonly onRound?: (outcomes: Outcomes) => void;
 }
 
-/** One initial attempt or polling round. */
-interface Round {
-  /** `undefined` in a polling round. */
-  readonly attempts: InitialJoinAttempts | undefined;
-  readonly readList: ReadSeedList;
-  readonly seeds: SeedTracker;
-  /** The lookups that produce the seed list, such as those of SRV names. */
-  readonly sources: AttemptLookups;
-  /** The lookups of the seeds in that list. */
-  readonly hosts: AttemptLookups;
-  readonly signal: AbortSignal;
-  /** Stops the retries that run beside the round's slow lookups. */
-  readonly retrying: AbortController;
-  isSlow: boolean;
-}
-
-/** After this delay, the seeds that have resolved no longer wait for a round's other lookups. */
-const SLOW_LOOKUP_MS = 1_000;
-
 /** The average number of members in a cluster that poll the seeds in each round. */
 const POLLERS_PER_ROUND = 2;
 
@@ -159,7 +146,7 @@ export class SeedPoller {
   /** Cancels the initial join attempts. It is `undefined` once they have finished. */
   #attempting: AbortController | undefined;
   #outcomes: Outcomes;
-  #round: Round | undefined;
+  #round: SeedRound | undefined;
 
   constructor(options: SeedPollerOptions) {
     this.#options = options;
@@ -183,13 +170,18 @@ export class SeedPoller {
    * has a peer.
    */
   noteJoined(): void {
-    if (this.#hasPeers()) this.#attempting?.abort();
+    if (this.#hasPeers()) this.endAttempts();
+  }
+
+  /** Cancels the initial attempts. Periodic polling takes over. */
+  endAttempts(): void {
+    this.#attempting?.abort();
   }
 
   stop(): void {
-    this.#attempting?.abort();
+    this.endAttempts();
     this.#running.abort();
-    this.#round?.retrying.abort();
+    this.#round?.stopRetries();
   }
 
   async #run(): Promise<void> {
@@ -202,20 +194,17 @@ export class SeedPoller {
       if (this.#hasPeers()) this.#backoff.reset();
       await this.#backoff.wait(this.#backoff.nextDelayMs(), signal);
       if (signal.aborted) return;
-      if (!this.#isChosenToPoll()) continue;
-      await this.#runRound({ attempts: undefined, readList, seeds, signal }, (round) =>
-        this.#poll(round),
-      );
+      if (this.#isChosenToPoll())
+        await this.#runRound(seeds, undefined, (round) => this.#poll(round, seeds, readList));
     }
   }
 
   /** Runs the initial join attempts, and returns false if they ran out without finding a peer. */
   async #makeAttempts(attempts: InitialJoinAttempts): Promise<boolean> {
     const { signal } = (this.#attempting = lookupController());
-    const { member, wait } = this.#options;
-    const { readList } = attempts;
-    const attempt = async ({ hosts, retrying, sources }: Round): Promise<number> => {
-      const list = await readList(signal, sources.complete);
+    const { member } = this.#options;
+    const attempt = async ({ grace, hosts, sources }: SeedRound): Promise<number> => {
+      const list = await attempts.readList(signal, sources.complete);
       // While the seed list was being fetched, another join may have succeeded or the poller may
       // have been stopped. Both abort the signal.
       signal.throwIfAborted();
@@ -224,92 +213,84 @@ export class SeedPoller {
       // `join` does not call `onOutcomes` for an empty list. Call it here, so that the lookup
       // failures in `list.unresolved` are still published.
       if (list.addresses.length === 0) onOutcomes([]);
-      const listed = {
-        origins: list.origins,
-        isPolled: this.#isPolled,
-        lookUp: hosts.complete,
-        grace: () => wait(LOOKUP_GRACE_MS, retrying.signal),
-      };
+      const { origins } = list;
+      const listed = { origins, isPolled: this.#isPolled, lookUp: hosts.complete, grace };
       return attempts.join(list, { signal, listed, onOutcomes });
     };
     const join = (): Promise<number> =>
-      this.#runRound(
-        { attempts, readList, seeds: new SeedTracker(member.endpoint, []), signal },
-        attempt,
-      );
+      this.#runRound(new SeedTracker(member.endpoint, []), attempts, attempt);
     const hasCompany = (): boolean => this.#hasPeers();
     const hasJoined = await joinWithBackoff(
       { ...this.#options, ...attempts, join, hasCompany, signal },
       this.#backoff,
     );
     this.#attempting = undefined;
-    this.#round?.retrying.abort();
+    this.#round?.stopRetries();
     return hasJoined || signal.aborted;
   }
 
+  /** @param attempts - `undefined` in a polling round. */
   async #runRound<Result>(
-    setup: Pick<Round, "attempts" | "readList" | "seeds" | "signal">,
-    run: (round: Round) => Promise<Result>,
+    seeds: SeedTracker,
+    attempts: InitialJoinAttempts | undefined,
+    run: (round: SeedRound) => Promise<Result>,
   ): Promise<Result> {
-    const { wait } = this.#options;
-    const [sources, hosts] = [new AttemptLookups(wait), new AttemptLookups(wait)];
-    const round = { ...setup, sources, hosts, retrying: lookupController(), isSlow: false };
-    this.#round?.retrying.abort();
-    this.#round = round;
-    void this.#retryIfSlow(round);
+    this.#round?.stopRetries();
+    const round: SeedRound = (this.#round = new SeedRound({
+      wait: this.#options.wait,
+      delayMs: () => this.#backoff.delayMs,
+      onSlow: attempts?.onSlow,
+      // An initial attempt contacts each seed as it resolves, unless the attempt is still waiting
+      // for its seed list or for a free lookup slot.
+      isBlocked: ({ hosts, sources }) =>
+        attempts === undefined ||
+        sources.pending.length > 0 ||
+        (hosts.pending.length >= LOOKUP_LIMIT && !this.#hasPeers()),
+      retry: async (isFirst) => {
+        if (!isFirst) seeds.nextRound();
+        if (isFirst || !this.#hasPeers()) await this.#retry(round, seeds, attempts);
+        else if (this.#isChosenToPoll()) await this.#retry(round, seeds, undefined);
+      },
+    }));
     try {
       return await run(round);
     } finally {
       // A slow round also postpones the next, so a member without peers keeps retrying until then.
-      if (!round.isSlow || this.#hasPeers()) round.retrying.abort();
+      if (!round.isSlow || this.#hasPeers()) round.stopRetries();
     }
   }
 
-  /** Retries the resolved seeds of a slow round. The retries do not count towards `maxAttempts`. */
-  async #retryIfSlow(round: Round): Promise<void> {
-    const { attempts, hosts, retrying, seeds, sources } = round;
-    const sleep = async (ms: number): Promise<boolean> => {
-      await this.#options.wait(ms, retrying.signal);
-      return !isOver(round);
-    };
-    if (!(await sleep(SLOW_LOOKUP_MS))) return;
-    const slowSources = sources.markSlow();
-    const slow = [...slowSources, ...hosts.markSlow()];
-    if (slow.length === 0) return;
-    round.isSlow = true;
-    attempts?.onSlow?.(slow);
-    // An attempt that has its seed list is already contacting each seed as it resolves.
-    if (attempts === undefined || slowSources.length > 0) await this.#retry(round, attempts);
-    while (await sleep(this.#backoff.delayMs)) {
-      const hasPeers = this.#hasPeers();
-      seeds.nextRound();
-      if (hasPeers && !(this.#isPolled && this.#isChosenToPoll())) continue;
-      sources.expireFast();
-      hosts.expireFast();
-      await this.#retry(round, hasPeers ? undefined : attempts);
-    }
-  }
-
-  /** Contacts the resolved seeds, as an initial attempt does if `attempts` is given. */
-  async #retry(round: Round, attempts: InitialJoinAttempts | undefined): Promise<void> {
+  /**
+   * Contacts the resolved seeds of a slow round, as an initial attempt does if `attempts` is given.
+   * A retry does not count towards `maxAttempts`.
+   */
+  async #retry(
+    round: SeedRound,
+    seeds: SeedTracker,
+    attempts: InitialJoinAttempts | undefined,
+  ): Promise<void> {
     const { member, onRound } = this.#options;
-    const { seeds } = round;
-    const { list, targets, unresolved } = await this.#resolve(round, "unlessSlow");
-    if (isOver(round)) return;
+    const { readList } = attempts ?? this.#options;
+    if (readList === undefined) return;
+    const { list, targets, unresolved } = await this.#resolve(round, readList, "unlessSlow");
+    if (round.isStopped) return;
     const candidates = seeds.refreshCandidates(targets, member.endpoints(), true);
     const chosen = attempts === undefined ? this.#choose(candidates, seeds) : candidates;
     if (chosen.length === 0) return;
+    const publishedBefore = this.#outcomes;
     const contacted = await this.#contact(chosen, list, attempts);
+    // If the round has ended in the meantime, its outcomes are newer and complete.
+    if (this.#outcomes !== publishedBefore || this.#running.signal.aborted) return;
     for (const outcome of contacted) seeds.note(outcome);
-    if (attempts === undefined && !isOver(round)) onRound?.(contacted);
-    if (round === this.#round) this.#publishOutcomes([...unresolved, ...seeds.outcomes]);
+    if (attempts === undefined) onRound?.(contacted);
+    this.#publishOutcomes([...unresolved, ...seeds.outcomes]);
   }
 
-  async #poll(round: Round): Promise<void> {
+  async #poll(round: SeedRound, seeds: SeedTracker, readList: ReadSeedList): Promise<void> {
     const { member, onRound } = this.#options;
-    const { seeds, signal } = round;
-    const { list, targets, unresolved } = await this.#resolve(round, "complete");
-    round.retrying.abort();
+    const { signal } = this.#running;
+    const { list, targets, unresolved } = await this.#resolve(round, readList, "complete");
+    round.stopRetries();
     if (signal.aborted) return;
     const candidates = seeds.refreshCandidates(targets, member.endpoints());
     const contacted = await this.#contact(this.#choose(candidates, seeds), list);
@@ -320,18 +301,19 @@ export class SeedPoller {
   }
 
   async #resolve(
-    { hosts, readList, signal, sources }: Round,
+    { hosts, sources }: SeedRound,
+    readList: ReadSeedList,
     mode: "complete" | "unlessSlow",
   ): Promise<ResolvedSeeds & { readonly list: SeedList }> {
     const { member } = this.#options;
+    const { signal } = this.#running;
     const list = await readList(signal, sources[mode]);
     // No caller could receive an error from here, so any error is a failed lookup.
     const fail = (cause: unknown): never => {
       throw new SwimError("unresolved-address", messageOf(cause), { cause });
     };
     const { targets, unresolved } = await resolveSeeds(list.addresses, {
-      resolve: (text) =>
-        hosts[mode](text, () => member.resolve(text, this.#running.signal)).catch(fail),
+      resolve: (text) => hosts[mode](text, () => member.resolve(text, signal)).catch(fail),
     });
     return { list, targets, unresolved: [...list.unresolved, ...unresolved] };
   }
@@ -390,8 +372,4 @@ export class SeedPoller {
   #hasPeers(): boolean {
     return this.#options.member.liveCount() > 1;
   }
-}
-
-function isOver({ retrying, signal }: Round): boolean {
-  return retrying.signal.aborted || signal.aborted;
 }
