@@ -11,7 +11,7 @@ import {
   type SwimReport,
 } from "@x/swim";
 import { Application, clusterOf, REJECTED_NAME } from "./application.ts";
-import type { ClusterName, History, Load, Step } from "./history.ts";
+import type { ChangedOptions, ClusterName, History, Load, Step } from "./history.ts";
 
 const MINUTE_MS = 60_000;
 const FOREIGN_SEED = "foreign-seed";
@@ -107,7 +107,7 @@ export class HistoryRunner {
         return this.#join(subject, peer);
       }
       case "restart":
-        this.#start(subject, "home", this.#crash(subject, step.durationMs));
+        this.#start(subject, "home", this.#crash(subject, step.durationMs), step.changed);
         return this.#join(subject, peer);
       case "merge":
         return this.#join(this.#startCluster(step.count), subject);
@@ -153,13 +153,14 @@ export class HistoryRunner {
     return seed;
   }
 
-  #start(name: string, cluster: ClusterName, reused?: Endpoint): void {
+  #start(name: string, cluster: ClusterName, reused?: Endpoint, changed?: ChangedOptions): void {
     this.#startCount += 1;
     const endpoint = reused ?? { address: `10.0.0.${this.#startCount}`, port: 7_946 };
     const meta = Buffer.from(`${cluster} ${this.#startCount}`);
     const application = new Application(
       resolveSwimOptions({
         ...this.#options,
+        ...changed,
         name,
         meta,
         advertiseEndpoint: endpoint,

@@ -1,5 +1,15 @@
 /** Generates random operator histories. A history does not depend on how the cluster reacts to it. */
 import { SeededRandom } from "@x/simulator";
+import type { SwimOptionsInput } from "@x/swim";
+
+export type ChangedOptions = Partial<SwimOptionsInput>;
+
+const OPTION_CHANGES: readonly ChangedOptions[] = [
+  {},
+  { eagerGossip: false },
+  { pushPullIntervalMs: 0 },
+  { datagramBytes: 4_096 },
+];
 
 /** A stream of application broadcasts, which the members take turns to originate. */
 export interface Load {
@@ -12,7 +22,9 @@ type Action =
   | { readonly kind: "broadcast"; readonly load: Load }
   /** Every member changes its metadata just before the broadcasts begin. */
   | { readonly kind: "churn"; readonly load: Load }
-  | { readonly kind: "restart" | "partition" | "idle"; readonly durationMs: number }
+  /** A member crashes, and comes back with changed options. */
+  | { readonly kind: "restart"; readonly durationMs: number; readonly changed: ChangedOptions }
+  | { readonly kind: "partition" | "idle"; readonly durationMs: number }
   /** A separate cluster of `count` members forms and then joins. */
   | { readonly kind: "merge"; readonly count: number }
   /** A member leaves, but its process keeps running. */
@@ -50,7 +62,11 @@ export function randomHistory(seed: number): History {
     { kind: "broadcast", load: load(40, [1, 5, 15], [16, 300, 1_000]) },
     { kind: "broadcast", load: load(300, [25, 50, 200], [16, 60]) },
     { kind: "churn", load: load(20, [5, 50], [16, 300, 1_000]) },
-    { kind: "restart", durationMs: random.pick([100, 10_000, 120_000]) },
+    {
+      kind: "restart",
+      durationMs: random.pick([100, 10_000, 120_000]),
+      changed: random.pick(OPTION_CHANGES),
+    },
     { kind: "partition", durationMs: random.pick([3_000, 20_000, 120_000]) },
     { kind: "idle", durationMs: random.pick([60_000, 300_000, 600_000, 3_600_000]) },
     { kind: "merge", count: 1 + random.below(4) },
