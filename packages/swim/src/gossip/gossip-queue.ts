@@ -151,10 +151,14 @@ export class GossipQueue {
 
     const creditBytes = options.userBroadcastShare * sharedBytes - this.#delegateDebtBytes;
     const isDelegateFirst = creditBytes > 0 || prefersDelegate === true;
+    const updateCount = this.aboutOthers.size;
     let updates = isDelegateFirst ? [] : takeUpdates(sharedBytes);
     const messages = this.userBroadcasts.take(sharedBytes - sizeOf(updates));
     let usedBytes = sizeOf(messages);
-    if (isDelegateFirst && this.aboutOthers.size > 0) {
+    // The space that a backlog of updates leaves over is free. Otherwise, small broadcasts could use
+    // up the share there, and a large one would never get a turn.
+    if (!isDelegateFirst && updates.length < updateCount) usedBytes = 0;
+    if (isDelegateFirst && updateCount > 0) {
       updates = takeUpdates(sharedBytes - usedBytes);
       // Charge the whole packet if no update fits beside the delegate's messages. Otherwise, a
       // delegate that stays within its share could starve a large update.

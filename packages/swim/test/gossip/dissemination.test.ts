@@ -202,9 +202,11 @@ describe("delegate broadcasts", () => {
   });
 
   /** Returns the messages of 20 acks, with backlogs of large updates and delegate broadcasts. */
-  function contendedMessages(userBroadcastShare: number, payloadBytes: number) {
-    const takeBroadcasts = (overheadBytes: number, limitBytes: number): Uint8Array[] =>
-      limitBytes >= payloadBytes + overheadBytes ? [new Uint8Array(payloadBytes)] : [];
+  function contendedMessages(userBroadcastShare: number, ...sizes: readonly number[]) {
+    const takeBroadcasts = (overheadBytes: number, limitBytes: number): Uint8Array[] => {
+      const bytes = sizes.find((size) => size + overheadBytes <= limitBytes);
+      return bytes === undefined ? [] : [new Uint8Array(bytes)];
+    };
     const core = new CoreHarness({ delegate: { takeBroadcasts }, userBroadcastShare });
     drainBroadcasts(core);
     for (let number = 2; number < 30; number += 1)
@@ -226,6 +228,14 @@ describe("delegate broadcasts", () => {
 
     expect(kinds.filter((kind) => kind === "user")).toHaveLength(20 * share);
     expect(kinds.filter((kind) => kind === "alive")).toHaveLength(20 * (1 - share));
+  });
+
+  it("get their share although smaller ones fill the space beside each update", () => {
+    const large = contendedMessages(0.25, 1_000, 400).filter(
+      (message) => message.kind === "user" && message.payload.length === 1_000,
+    );
+
+    expect(large).toHaveLength(5);
   });
 
   it("go before a backlog of membership updates in the final round", () => {
