@@ -2,34 +2,41 @@
  * Masks the RPC token in a script's output. A script that prints its environment would otherwise
  * send the token to the log, and to any member that sends a query.
  */
+import type { Environment } from "./rpc-environment.ts";
 
-/** The environment variable that holds the token. */
-export const TOKEN_VARIABLE = "SERF_SELF_RPC_AUTH";
+/** The agent sets the first variable, and passes on the second if it was started with it. */
+const TOKEN_VARIABLES = ["SERF_SELF_RPC_AUTH", "SERF_RPC_AUTH"];
 /** The maximum length of the punctuation and padding between the variable's name and its value. */
 const SEPARATOR_LIMIT = 64;
 /** The length of the longest escape sequence for one byte, `'"'"'`. */
 const ESCAPE_LIMIT = 5;
 /** The characters that a shell or a JSON encoder inserts when it quotes a value. */
 const ESCAPE_BYTES = Buffer.from(`\\'"`);
-const NAME_PATTERN = new RegExp(`${TOKEN_VARIABLE}(\\W{1,${SEPARATOR_LIMIT}})`, "g");
 
-/** Returns the most bytes that the variable's name and value can occupy in the output. */
-export function maskSpan(token: string): number {
-  return TOKEN_VARIABLE.length + SEPARATOR_LIMIT + ESCAPE_LIMIT * Buffer.byteLength(token);
+/** Returns the most bytes that a variable's name and value can occupy in the output. */
+export function maskSpan(env: Environment): number {
+  const spanOf = (name: string): number =>
+    name.length + SEPARATOR_LIMIT + ESCAPE_LIMIT * Buffer.byteLength(env[name] ?? "");
+  return Math.max(...TOKEN_VARIABLES.map(spanOf));
 }
 
 /**
- * Overwrites the token with asterisks where it follows the variable's name. Other occurrences stay,
- * because a short token may also be part of legitimate output.
+ * Overwrites each token with asterisks where it follows its variable's name. Other occurrences
+ * stay, because a short token may also be part of legitimate output.
  */
-export function maskToken(output: Buffer, token: string): Buffer {
-  if (token === "" || !output.includes(TOKEN_VARIABLE)) return output;
+export function maskTokens(output: Buffer, env: Environment): Buffer {
+  return TOKEN_VARIABLES.reduce((text, name) => maskVariable(text, name, env[name] ?? ""), output);
+}
+
+function maskVariable(output: Buffer, name: string, token: string): Buffer {
+  if (token === "" || !output.includes(name)) return output;
   const [masked, value] = [Buffer.from(output), Buffer.from(token)];
+  const pattern = new RegExp(`${name}(\\W{1,${SEPARATOR_LIMIT}})`, "g");
   // Latin-1 maps each byte to one character, so the offsets also hold for binary output.
-  for (const { index, 1: separator = "" } of output.toString("latin1").matchAll(NAME_PATTERN)) {
+  for (const { index, 1: separator = "" } of output.toString("latin1").matchAll(pattern)) {
     // The token may itself begin with punctuation, so try every length of the separator.
     for (let length = 1; length <= separator.length; length += 1) {
-      const start = index + TOKEN_VARIABLE.length + length;
+      const start = index + name.length + length;
       masked.fill("*", start, start + printedLength(output.subarray(start), value));
     }
   }

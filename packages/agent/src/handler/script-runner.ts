@@ -4,7 +4,7 @@
  * Source: agent specification §6.
  */
 import { runShell, type ShellOutcome, type ShellRun } from "../shell/shell.ts";
-import { maskSpan, maskToken, TOKEN_VARIABLE } from "./mask-token.ts";
+import { maskSpan, maskTokens } from "./mask-token.ts";
 import type { Environment } from "./rpc-environment.ts";
 
 /** The number of bytes that are kept from the end of a script's output. */
@@ -36,13 +36,13 @@ export interface ScriptRun extends Pick<ShellRun, "input" | "leftovers" | "signa
  * but its output is discarded.
  */
 export async function runScript(script: string, run: ScriptRun): Promise<ShellOutcome> {
-  const token = run.environment[TOKEN_VARIABLE] ?? "";
+  const env = { ...process.env, ...run.environment };
   const outcome = await runShell(script, {
     ...run,
-    env: { ...process.env, ...run.environment },
+    env,
     mergesOutput: true,
     // Truncate only after masking, so that the cut cannot separate the token from its name.
-    limitBytes: SCRIPT_OUTPUT_LIMIT + maskSpan(token),
+    limitBytes: SCRIPT_OUTPUT_LIMIT + maskSpan(env),
     whenFull: "keep-last",
     timeoutText: `killed after ${run.timeoutMs} ms (handler_timeout)`,
     exitText: ({ exitCode, signalCode }) =>
@@ -50,5 +50,5 @@ export async function runScript(script: string, run: ScriptRun): Promise<ShellOu
         ? `exit status ${exitCode}`
         : `signal: ${SIGNAL_DESCRIPTIONS[signalCode] ?? signalCode}`,
   });
-  return { ...outcome, output: maskToken(outcome.output, token).subarray(-SCRIPT_OUTPUT_LIMIT) };
+  return { ...outcome, output: maskTokens(outcome.output, env).subarray(-SCRIPT_OUTPUT_LIMIT) };
 }

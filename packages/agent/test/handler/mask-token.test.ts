@@ -1,5 +1,8 @@
 import { expect, it } from "vitest";
-import { maskToken } from "../../src/handler/mask-token.ts";
+import { maskTokens } from "../../src/handler/mask-token.ts";
+
+const maskToken = (output: Buffer, token: string): Buffer =>
+  maskTokens(output, { SERF_SELF_RPC_AUTH: token });
 
 it.each([
   ["abc", "=abc\n", "=***\n"],
@@ -24,4 +27,12 @@ it("handles a very long token, and one that consists of escape characters", () =
 
   expect(maskToken(Buffer.from(`SERF_SELF_RPC_AUTH=${long}`), long).includes("a")).toBe(false);
   expect(maskToken(nearMiss, `${"\\".repeat(50)}x`)).toEqual(nearMiss);
+});
+
+it("also masks a token that the agent inherited in SERF_RPC_AUTH", () => {
+  const env = { SERF_RPC_AUTH: "other", SERF_SELF_RPC_AUTH: "own" };
+
+  const masked = maskTokens(Buffer.from("SERF_RPC_AUTH=other\nSERF_SELF_RPC_AUTH=own\n"), env);
+
+  expect(masked.toString()).toBe("SERF_RPC_AUTH=*****\nSERF_SELF_RPC_AUTH=***\n");
 });
