@@ -109,10 +109,14 @@ const TEXTS: ReportTexts<SerfReport> = {
     `The ${clock} clock jumped from ${from} to ${to}: a member sent an invalid Lamport time`,
   "event-numbers-jumped": ({ from, to }) =>
     `A sender's event sequence number jumped from ${from} to ${to}: a member probably sent an invalid number`,
-  "events-lost": ({ cause, count, mayBeMore }) =>
-    cause === "missed"
-      ? `Lost user events: ${mayBeMore ? "an unknown number" : count} did not arrive, and other members no longer have them`
-      : `Lost user events: ${count} had not been acknowledged by any other member when this member stopped`,
+  "events-lost": ({ cause, count, isInherited, mayBeMore }) => {
+    const lost = `Lost user events: ${mayBeMore ? "an unknown number" : count}`;
+    if (cause === "unsent")
+      return `${lost} had not been acknowledged by any other member when this member stopped`;
+    return isInherited
+      ? `${lost} were skipped as too old, because this member started from a snapshot that does not list its name`
+      : `${lost} did not arrive, and other members no longer have them`;
+  },
   "state-events-dropped": ({ droppedCount }) =>
     `Ignored the oldest ${droppedCount} user events of a push/pull: the merge queue is full`,
   "queue-deep": (report) => `${QUEUE_WORDS[report.queue]} queue depth: ${report.depth}`,

@@ -344,7 +344,11 @@ export class SerfContext {
   }
 
   /** Counts and reports user events that are lost, unless `count` is 0. */
-  reportLostEvents(cause: LossCause, count: number, detail: { mayBeMore?: boolean } = {}): void {
+  reportLostEvents(
+    cause: LossCause,
+    count: number,
+    detail: { mayBeMore?: boolean; isInherited?: boolean } = {},
+  ): void {
     if (count === 0) return;
     this.measure("events-lost", count);
     this.report({ kind: "events-lost", cause, count, ...detail });

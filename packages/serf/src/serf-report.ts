@@ -195,8 +195,17 @@ export type SerfReport = Readonly<
   | { kind: "name-rival-silent"; other: Endpoint }
   /** The name conflict vote has finished. If this member lost, it shuts down. */
   | { kind: "name-conflict-voted"; agreeingCount: number; voteCount: number; hasWon: boolean }
-  /** User events were lost. If `mayBeMore` is set, `count` is only a lower bound. */
-  | { kind: "events-lost"; cause: LossCause; count: number; mayBeMore?: boolean }
+  /**
+   * User events were lost. If `mayBeMore` is set, `count` is only a lower bound. `isInherited` is set
+   * if the member skipped old events, because it started from another member's snapshot.
+   */
+  | {
+      kind: "events-lost";
+      cause: LossCause;
+      count: number;
+      mayBeMore?: boolean;
+      isInherited?: boolean;
+    }
   /**
    * A push/pull contained more user events than this member could queue for merging, so the oldest
    * events were skipped.

@@ -67,7 +67,7 @@ export class FifoDelivery {
   /** The sessions whose position has advanced without a delivery, and is not saved yet. */
   readonly #skippedSessions = new Set<SenderSession>();
   #slice = { endMs: -Infinity, count: 0, isNextPlanned: false };
-  #loss: { count: number; mayBeMore: boolean } | undefined;
+  #loss: { count: number; mayBeMore?: true; isInherited?: true } | undefined;
   #reportedMs = -Infinity;
 
   constructor(
@@ -339,7 +339,7 @@ export class FifoDelivery {
     if (!event.shouldDeliver) return;
     const isCatchUp = serial !== undefined && event.replayedId === undefined;
     if (isCatchUp && isInheritedHistory(event, this.#joinTimes.restartedMs, this.#context))
-      return this.#countLoss(1, nowMs);
+      return this.#countLoss("inherited", nowMs);
     this.#context.measure("user-event", 1, name);
     this.#pipeline.raise({ kind: "user", lamportTime, name, payload, coalesce }, nowMs);
   }
@@ -359,22 +359,23 @@ export class FifoDelivery {
     });
   }
 
-  #countLoss(count: number | "uncounted", nowMs: number): void {
+  #countLoss(count: number | "uncounted" | "inherited", nowMs: number): void {
     if (this.#loss === undefined) {
       const dueMs = Math.max(nowMs, this.#reportedMs + REPORT_INTERVAL_MS);
       this.#context.timers.set(dueMs, (atMs) => this.#reportLoss(atMs));
     }
-    this.#loss ??= { count: 0, mayBeMore: false };
+    this.#loss ??= { count: 0 };
+    if (count === "inherited") this.#loss.isInherited = true;
     if (count === "uncounted") this.#loss.mayBeMore = true;
-    else this.#loss.count += count;
+    else this.#loss.count += count === "inherited" ? 1 : count;
   }
 
   #reportLoss(nowMs: number): void {
     if (this.#loss === undefined) return;
-    const { count, mayBeMore } = this.#loss;
+    const { count, ...detail } = this.#loss;
     this.#loss = undefined;
     this.#reportedMs = nowMs;
     // A loss of unknown size is reported as a count of 1 with `mayBeMore` set.
-    this.#context.reportLostEvents("missed", Math.max(1, count), mayBeMore ? { mayBeMore } : {});
+    this.#context.reportLostEvents("missed", Math.max(1, count), detail);
   }
 }

@@ -1,6 +1,7 @@
 /** User events in clusters that are idle for hours. `differential/` combines these cases at random. */
 import { describe, expect, it } from "vitest";
 import type { ClusterSetup } from "../support/cluster.ts";
+import { serfReportText } from "../../src/report-text.ts";
 import { QuietCluster } from "../support/quiet-cluster.ts";
 
 const trio = (options: ClusterSetup["options"] = {}): QuietCluster =>
@@ -159,6 +160,16 @@ describe("a member that starts from another member's snapshot", () => {
     cluster.start("clone").wait(10).deploy("a", "v3");
 
     expect(cluster.ran("clone")).toBe("v2 v3 lost");
+  });
+
+  it("logs the snapshot as the reason for the skipped events", () => {
+    const { reports } = withImage().start("clone").wait(10);
+
+    const losses = reports.flatMap(({ report }) => (report.kind === "events-lost" ? report : []));
+
+    expect(losses.map(serfReportText)).toEqual([
+      expect.stringMatching(/: 2 were skipped .* snapshot that does not list its name/),
+    ]);
   });
 
   it("runs no old event if it restarts before it has reached a peer", () => {
