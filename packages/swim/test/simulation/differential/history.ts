@@ -65,7 +65,7 @@ export function randomHistory(seed: number): History {
     {
       kind: "restart",
       durationMs: random.pick([100, 10_000, 120_000]),
-      changed: random.pick(OPTION_CHANGES),
+      changed: new SeededRandom(seed).fork("options").pick(OPTION_CHANGES),
     },
     { kind: "partition", durationMs: random.pick([3_000, 20_000, 120_000]) },
     { kind: "idle", durationMs: random.pick([60_000, 300_000, 600_000, 3_600_000]) },
