@@ -274,10 +274,10 @@ describe("close", () => {
     },
   );
 
-  it("does not wait for ever for a client that does not read", async () => {
+  it("gives up on a client that does not read, well before a forced stop kills the agent", async () => {
     const { closed } = await stalledDownload();
 
-    vi.advanceTimersByTime(5_000);
+    vi.advanceTimersByTime(2_000);
 
     await expect(closed).resolves.toBeUndefined();
   });

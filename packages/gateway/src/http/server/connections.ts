@@ -27,8 +27,8 @@ export class Connection implements HttpClient {
   readonly address: string;
   readonly gone: AbortSignal;
   /**
-   * The response that is being sent. While there is one, a protocol error must not be written to the
-   * socket, because that would corrupt the response.
+   * The response that is being sent. While there is one, a protocol error must not be written to
+   * the socket, because that would corrupt the response.
    */
   response: ServerResponse | undefined;
   readonly #socket: Socket;

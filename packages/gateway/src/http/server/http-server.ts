@@ -311,8 +311,11 @@ function connectionProblem(
 
 /** The grace period for in-flight requests after `close`. */
 const CLOSE_GRACE_MS = 500;
-/** The grace period for a response that the client is still downloading. */
-const FLUSH_GRACE_MS = 3_000;
+/**
+ * The grace period for a response that the client is still downloading. An agent saves its files
+ * and releases its other ports only afterwards, and a forced stop allows 3 s for all of that.
+ */
+const FLUSH_GRACE_MS = 1_500;
 const FLUSH_CHECK_MS = 50;
 
 /** Stops listening at once, and resolves when every connection has closed. */
@@ -322,7 +325,7 @@ function closeServer(server: Server, listener: Listener, connections: Connection
     const isLate = performance.now() >= endMs;
     for (const connection of connections)
       if (isLate || !connection.isFlushing) connection.destroy();
-    timer = setTimeout(sweep, FLUSH_CHECK_MS);
+    if (!isLate) timer = setTimeout(sweep, FLUSH_CHECK_MS);
   };
   let timer = setTimeout(sweep, CLOSE_GRACE_MS);
   const answering = [...connections].flatMap(({ response }) => response?.req.socket ?? []);
