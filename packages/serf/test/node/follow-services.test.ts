@@ -41,6 +41,11 @@ describe("followServices", () => {
     const names = followServices(serf).then((services) => [...services.serviceNames()]);
 
     await network.advance(3_000);
+    // On a slow machine, steps that take no virtual time still take real time.
+    for (let step = 0; step < 120; step += 1) {
+      await network.advance(0);
+      for (const endMs = performance.now() + 1.5; performance.now() < endMs;);
+    }
     await network.start({ name: "seed", tags: { "service.web": "80:passing" } });
 
     expect(await network.until(names)).toEqual(["web"]);

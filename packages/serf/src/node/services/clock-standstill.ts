@@ -3,13 +3,14 @@ import * as timers from "node:timers";
 import type { Clock } from "@x/swim/node";
 
 /** Captured at import time, so that a test runner's fake timers have no effect. */
-const { setTimeout } = timers;
+const { setImmediate, setTimeout } = timers;
 
 /**
  * A clock that is being advanced takes a step in every turn of the event loop, except during file
- * I/O. Counting turns instead of real time makes the result independent of the machine's load.
+ * I/O. Many steps may share one virtual instant, as when a test starts a large cluster. Counting
+ * turns instead of real time makes the result independent of the machine's load.
  */
-const STANDSTILL_TURNS = 100;
+const STANDSTILL_TURNS = 10_000;
 
 /** Waits for `wait`, but only for as long as the clock's time keeps passing. */
 export async function whileClockRuns(clock: Clock, wait: Promise<unknown>): Promise<void> {
@@ -17,7 +18,10 @@ export async function whileClockRuns(clock: Clock, wait: Promise<unknown>): Prom
   const watch = async (): Promise<void> => {
     for (let turns = 0; turns < STANDSTILL_TURNS && !isDone;) {
       const beforeMs = clock.nowMs();
-      await new Promise((resolve) => setTimeout(resolve, 1));
+      // There is nothing to count while time passes, so do not spin.
+      await new Promise((resolve) =>
+        turns === 0 ? setTimeout(resolve, 1) : setImmediate(resolve),
+      );
       turns = clock.nowMs() > beforeMs || isUsingFiles() ? 0 : turns + 1;
     }
   };
@@ -26,5 +30,5 @@ export async function whileClockRuns(clock: Clock, wait: Promise<unknown>): Prom
 
 function isUsingFiles(): boolean {
   const resources = (process as Partial<NodeJS.Process>).getActiveResourcesInfo?.() ?? [];
-  return resources.some((resource) => resource.startsWith("FSReq"));
+  return resources.some((resource) => /^(FSReq|CloseReq)/.test(resource));
 }
