@@ -11,7 +11,7 @@ import { followServices } from "@x/serf/services/node";
 import { createTestNetwork } from "@x/serf/testing";
 
 /** A body that is larger than the kernel's socket buffers. */
-const LARGE_BYTES = 32 * 2 ** 20;
+const LARGE_BYTES = 16 * 2 ** 20;
 const sendLarge = (_: unknown, response: { end(body: Buffer): unknown }) =>
   void response.end(Buffer.alloc(LARGE_BYTES));
 

@@ -18,7 +18,8 @@ function setUp(instances: Listed[], { seed = 1, retries = 3, localTags = {} } = 
   const balancer = new LoadBalancer(catalogue, options);
   /**
    * Starts `count` calls at once, and advances them in turn by one attempt each until all have
-   * finished. A timeout takes a millisecond, and other outcomes take no time. Returns the ports that each call tried.
+   * finished. A timeout takes a millisecond, and other outcomes take no time. Returns the ports
+   * that each call tried.
    */
   const burst = (count: number, outcomes: Record<number, AttemptOutcome> = {}, nowMs = 0) => {
     const calls = Array.from({ length: count }, () => ({
