@@ -12,7 +12,6 @@ import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSyn
 import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
 import { bunExecutable } from "./bun.mjs";
-import { addPrograms, programChecks, runUsersTest } from "./node-program.mjs";
 import { manifestIn, packInto, withOurs } from "./pack.mjs";
 import { prepare, root } from "./prepare.mjs";
 
@@ -26,6 +25,8 @@ const stepTimeoutMs = 300_000;
 const readyTimeoutMs = 30_000;
 
 await prepare();
+// In a fresh checkout, this module's dependencies exist only after `prepare`.
+const { addPrograms, programChecks, runUsersTest } = await import("./node-program.mjs");
 const { packageManager } = JSON.parse(readFileSync(join(root, "package.json"), "utf8"));
 const tempDirectory = mkdtempSync(join(tmpdir(), "serf-install-"));
 const registry = command(root, "npm", "config", "get", "registry").trim();

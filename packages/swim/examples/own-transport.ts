@@ -6,7 +6,7 @@ const network: MemoryNetwork = new Map();
 
 function start(name: string, port: number): Promise<RunningSwim> {
   const transport = new MemoryTransport(network, { address: "10.0.0.1", port });
-  return startSwim({ name, transport, profile: "local" });
+  return startSwim({ name, transport });
 }
 
 const ann = await start("ann", 1);
