@@ -26,7 +26,7 @@ export function resolveLinks(markdown, { directory, isPacked, sourceUrl }) {
     const path = resolved.replace(/#.*/, "");
     if (isPacked(path)) return match;
     if (sourceUrl !== undefined) return `[${text}](${sourceUrl}/${resolved})`;
-    return `${text} (\`${path}\` in the repository)`;
+    return `${text} (\`${resolved}\`)`;
   });
 }
 

@@ -9,7 +9,7 @@ import { once } from "node:events";
 import { copyFileSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { freePort } from "@x/test-support";
+import { freePort } from "../test-support/src/index.mjs";
 import { installExtra, toolScript } from "./prepare.mjs";
 import { manifestOf, npmCommand, root } from "./workspace.mjs";
 

@@ -15,7 +15,7 @@ it("links to the repository for a target outside the package", () => {
 
 it("names the target's path if the repository has no URL", () => {
   expect(resolveLinks(markdown, { ...page, sourceUrl: undefined })).toBe(
-    "See `serf`\nand more (`docs/tour.md` in the repository), or [Swim](src/swim.ts#L1).",
+    "See `serf`\nand more (`docs/tour.md#events`), or [Swim](src/swim.ts#L1).",
   );
 });
 
