@@ -2,16 +2,9 @@
 
 type Binary = Uint8Array | DataView | ArrayBufferLike;
 
-/**
- * Returns the size of a payload in bytes.
- *
- * @throws {TypeError} if the payload has no size, because it would never fit in a packet.
- */
+/** Returns the size of a payload in bytes, or NaN for a value that has no size. */
 export function payloadSize(payload: Uint8Array): number {
-  const size: unknown = payload.byteLength ?? payload.length;
-  if (typeof size === "number") return size;
-  const type = Object.prototype.toString.call(payload).slice("[object ".length, -1);
-  throw new TypeError(`payload must be a Uint8Array, got a value of type ${type}: encode it first`);
+  return typeof payload.byteLength === "number" ? payload.byteLength : Number(payload.length);
 }
 
 /** Returns a byte view of an `ArrayBuffer` or a `DataView`, and any other payload unchanged. */

@@ -117,7 +117,7 @@ export class TransmitLimitedQueue {
    * Takes O(log n) time. A broadcast that uses `invalidates` also needs one call for each queued
    * broadcast that it could replace.
    *
-   * @throws {TypeError} if the payload is missing or is not binary data.
+   * @throws {TypeError} if the payload is missing.
    * @throws any error that an `invalidates` or `finished` callback throws. The queue stays
    *   consistent.
    */
@@ -125,7 +125,8 @@ export class TransmitLimitedQueue {
     if (broadcast?.payload === undefined) {
       throw new TypeError("the broadcast has no payload: call enqueue({ payload })");
     }
-    if (payloadSize(broadcast.payload) > this.#maxPayloadBytes) {
+    // The negated comparison also rejects a payload without a size, which no packet would take.
+    if (!(payloadSize(broadcast.payload) <= this.#maxPayloadBytes)) {
       broadcast.finished?.("too-large");
       return;
     }

@@ -27,14 +27,22 @@ describe("a payload", () => {
     expect(queueWith(new ArrayBuffer(5), new Uint16Array(3)).size).toBe(0);
   });
 
-  it.each([Buffer.of(1), "text", [1, 2], Uint16Array.of(1)])("is returned as is: %s", (payload) => {
-    expect(queueWith(payload).take(2, 1400)[0]).toBe(payload);
-  });
+  it.each([Buffer.of(1), "text", [1, 2], Uint16Array.of(1), { length: 1, byteLength: () => 1 }])(
+    "is returned as is: %s",
+    (payload) => {
+      expect(queueWith(payload).take(2, 1400)[0]).toBe(payload);
+    },
+  );
 
   it.each([{ door: "shut" }, 7, new Blob(["x"])])(
-    "is rejected if it has no size: %s",
+    "is rejected without an exception if it has no size: %s",
     (payload) => {
-      expect(() => queueWith(payload)).toThrow("payload must be a Uint8Array");
+      const queue = queueWith(Uint8Array.of(1));
+      const reasons: string[] = [];
+
+      queue.enqueue({ payload: payload as never, finished: (reason) => reasons.push(reason) });
+
+      expect([reasons, queue.size]).toEqual([["too-large"], 1]);
     },
   );
 });
