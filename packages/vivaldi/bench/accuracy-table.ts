@@ -1,7 +1,8 @@
 /**
- * Prints the README's tables. The first compares ways to choose a server. The multi-region table shows the median relative error, and
- * the extra latency from choosing a server by its estimated RTT. The PlanetLab table shows the
- * median and 90th percentile relative error over all pairs, averaged over three seeds.
+ * Prints the README's tables. The first compares ways to choose a server. The multi-region table
+ * shows the median relative error, and the extra latency from choosing a server by its estimated
+ * RTT. The PlanetLab table shows the median and 90th percentile relative error over all pairs,
+ * averaged over three seeds.
  *
  *     npx tsx --conditions=@x/source packages/vivaldi/bench/accuracy-table.ts
  */
