@@ -6,7 +6,7 @@ import type { Endpoint } from "./endpoint.ts";
 
 /** A machine-readable error code. Match on the code rather than the message. */
 export type SwimErrorCode =
-  /** A method such as `updateMeta` was called after `shutdown`, or `leave` cancelled a `join`. */
+  /** A method such as `leave` or `updateMeta` was called after `shutdown`. */
   | "shut-down"
   /** A method was called before `start`, or `start` was called twice. */
   | "not-started"

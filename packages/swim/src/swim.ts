@@ -136,7 +136,7 @@ export class Swim implements ProtocolCore<SwimEvent, SwimReport> {
     settled: (outcome: JoinOutcome) => void,
   ): void {
     this.undoLeave(nowMs);
-    this.beginJoin(nowMs, settled)(targets, nowMs);
+    this.beginJoin(settled)(targets, nowMs);
   }
 
   /** Announces that the local member is alive again, if it has left. @internal */
@@ -147,14 +147,12 @@ export class Swim implements ProtocolCore<SwimEvent, SwimReport> {
 
   /**
    * Like `join`, for targets that become known over time. Returns a function that adds targets,
-   * which must not be called after `shutdown`. It never undoes a `leave`: while the member has left,
-   * targets fail without being contacted.
+   * which must not be called after `shutdown`. It never undoes a `leave`.
    *
    * @param onIdle - called with the outcome so far, whenever all added targets have been dealt with.
    * @internal
    */
   beginJoin(
-    _nowMs: number,
     onIdle: (outcome: JoinOutcome) => void,
   ): (targets: readonly JoinTarget[], nowMs: number) => void {
     this.#requireRunning();

@@ -183,13 +183,10 @@ export class InProcessSerf implements LocalSerf {
     const { localMember, memberCount } = this.#core.swim;
     const self = { endpoint: localMember.endpoint, hasCompany: memberCount > 1 };
     const outcomes = [...unresolved, ...addressOutcomes(targets, outcome, self)];
-    // Leaving or closing cancels the member's joins, which says nothing about the seeds.
-    if (this.state === "alive") memberLogs.get(this)?.handleJoin(outcomes);
+    // Closing the member aborts its joins, which says nothing about the seeds.
+    if (this.state !== "shutdown") memberLogs.get(this)?.handleJoin(outcomes);
     options.onOutcomes?.(outcomes);
     if (outcome.joinedCount > 0) return outcome.joinedCount;
-    if (this.state === "leaving" || this.state === "left") {
-      throw new SerfError("not-alive", "the join was cancelled by a later leave");
-    }
     const failures = unresolved.map(({ text, message }) => `Failed to resolve ${text}: ${message}`);
     for (const { target, message } of outcome.failures) {
       failures.push(`Failed to join ${endpointText(target.endpoint)}: ${message}`);

@@ -117,19 +117,20 @@ describe.each(libraries)("$title", (library) => {
     await expect.poll(() => seed.stateOf("self")).not.toBe("alive");
   });
 
-  it("contacts no further seed after it has left", async () => {
+  it("completes a pending join after it has left, and stays left", async () => {
     using silent = await silentSeed();
     await using seed = await start({ name: "seed" });
     const options = optionsFor({ joinParallelism: 1, streamTimeoutMs: 600_000 });
     await using member = await start({ name: "self", ...options });
-    const joining = member.api.join([silent.address, seed.address]).catch((error) => error);
+    const joining = member.api.join([silent.address, seed.address]);
     const [socket] = await silent.connected;
 
     await member.api.leave();
     socket.destroy();
 
-    expect(await joining).toMatchObject({ code: goneCode });
-    expect([member.stateOf("self"), member.stateOf("seed")]).toEqual(["left", undefined]);
+    expect(await joining).toBe(1);
+    expect(member.stateOf("self")).toBe("left");
+    expect(["left", undefined]).toContain(seed.stateOf("self"));
   });
 
   it("reports metadata that does not fit in a datagram", async () => {
@@ -224,9 +225,12 @@ describe.each(simulatedLibraries)("$title in virtual time", ({ createNetwork, op
       const joining = Promise.allSettled(joins.map((addresses) => member.api.join(addresses)));
       if (delayMs !== undefined) await network.advance(delayMs);
       await network.until(member.api.leave());
-      await network.until(joining);
+      const lastJoin = (await network.until(joining)).at(-1);
       await network.advance(1_000);
 
+      // An application may not await its join, so a leave must not make a running join reject.
+      if (lastJoin !== undefined && delayMs !== undefined)
+        expect(lastJoin).toMatchObject({ value: 1 });
       expect(member.stateOf("self")).toBe("left");
       expect(peer.stateOf("self")).toBe(hasCluster ? "left" : undefined);
       expect(["left", undefined]).toContain(seed.stateOf("self"));

@@ -76,9 +76,7 @@ export function beginJoin(
     onIdle({ joinedCount, failures, ...(skipped.length > 0 && { skipped }) });
   };
   const contactNext = (atMs: number): void => {
-    let target = sampler.takeNext();
-    for (; target !== undefined && membership.isLeaving; target = sampler.takeNext())
-      failureOf.set(target, { target, message: "this member has left" });
+    const target = sampler.takeNext();
     if (target === undefined) return endWorker();
     const partner = { name: target.name ?? "", endpoint: target.endpoint };
     pushPull.exchange(partner, true, atMs, (failure, settledMs) => {

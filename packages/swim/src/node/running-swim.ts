@@ -195,13 +195,13 @@ export class RunningSwim implements AsyncDisposable {
    * Joins a cluster by running a push/pull with each address. If a host name resolves to several
    * addresses, all of them are contacted. The port defaults to this member's own port.
    *
-   * A join after `leave` brings this member back. A `leave` during a join cancels the join, which
-   * contacts no further addresses.
+   * A join after `leave` brings this member back. A join that is still pending when `leave` is
+   * called runs to its end, but this member stays left.
    *
    * @param given - one or more addresses, as `[name/]host[:port]`.
    * @returns the number of addresses that responded, which is 0 only if the list was empty.
-   * @throws {SwimError} `no-seed-answered` with the reason for each address in `failures`, or
-   *   `shut-down` if the member is closed or leaves before any address has responded.
+   * @throws {SwimError} `shut-down`, or `no-seed-answered` with the reason for each address in
+   *   `failures`.
    */
   async join(given: string | readonly string[], options: JoinOptions = {}): Promise<number> {
     checkArgument("addresses of join", given, argumentKinds.textOrTexts);
@@ -213,22 +213,19 @@ export class RunningSwim implements AsyncDisposable {
     const addresses = typeof given === "string" ? [given] : given;
     if (addresses.length === 0) return 0;
     this.#checkOpen();
-    const leaveCount = this.#leaveCount;
-    const isCancelled = (): boolean => this.#leaveCount !== leaveCount;
     const { outcome, targets, unresolved } = await joinSeeds(addresses, {
       resolve: this.#resolve,
       pending: this.#pending,
       listed: options.listed,
       signal: options.signal,
-      contact: this.#joinInBatches(isCancelled),
+      contact: this.#joinInBatches(),
       canJoin: () => !this.isClosed,
     });
     const self = { endpoint: this.localMember.endpoint, hasCompany: this.#core.memberCount > 1 };
     const outcomes = [...unresolved, ...addressOutcomes(targets, outcome, self)];
-    if (!isCancelled()) this.#log?.handleJoin(outcomes);
+    this.#log?.handleJoin(outcomes);
     options.onOutcomes?.(outcomes);
     if (outcome.joinedCount > 0) return outcome.joinedCount;
-    if (isCancelled()) throw new SwimError("shut-down", "the join was cancelled by a later leave");
     const failures = unresolved.map(({ text, message }): SeedFailure => ({
       kind: "unresolved",
       text,
@@ -367,15 +364,17 @@ export class RunningSwim implements AsyncDisposable {
   }
 
   /** Returns a function that adds each batch of targets to the same join. */
-  #joinInBatches(isCancelled: () => boolean): SeedJoin["contact"] {
+  #joinInBatches(): SeedJoin["contact"] {
+    const leaveCount = this.#leaveCount;
     let add: ReturnType<Swim["beginJoin"]> | undefined;
     let isComplete = false;
     return (targets, hasMore, settled) => {
       this.#checkOpen();
       isComplete = !hasMore;
       this.#driver.call((nowMs) => {
-        if (!isCancelled()) this.#core.undoLeave(nowMs);
-        add ??= this.#core.beginJoin(nowMs, (outcome) => {
+        // Undo only a leave that was called before this join.
+        if (this.#leaveCount === leaveCount) this.#core.undoLeave(nowMs);
+        add ??= this.#core.beginJoin((outcome) => {
           if (isComplete) settled(outcome);
         });
         add(targets, nowMs);

@@ -20,6 +20,16 @@ describe("join and leave", () => {
     expect(await states(b.leave(), b.join("a"), b.leave())).toEqual(["left", "left"]);
     expect(await states(b.join("a"), b.leave(), b.join("a"))).toEqual(["alive", "alive"]);
   });
+
+  it("do not make a join reject, which would crash a program that does not await it", async () => {
+    await using network = createTestNetwork({ latencyMs: 1 });
+    const [a, b] = [await network.start({ name: "a" }), await network.start({ name: "b" })];
+
+    const [count] = await network.until(Promise.all([b.join("a"), b.leave()]));
+    await network.advance(10_000);
+
+    expect([count, b.localMember.state, a.members.length]).toEqual([1, "left", 1]);
+  });
 });
 
 describe("events()", () => {
