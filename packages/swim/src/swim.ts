@@ -136,7 +136,7 @@ export class Swim implements ProtocolCore<SwimEvent, SwimReport> {
     settled: (outcome: JoinOutcome) => void,
   ): void {
     this.undoLeave(nowMs);
-    this.beginJoin(settled)(targets, nowMs);
+    this.beginJoin(nowMs, settled)(targets, nowMs);
   }
 
   /** Announces that the local member is alive again, if it has left. @internal */
@@ -153,6 +153,7 @@ export class Swim implements ProtocolCore<SwimEvent, SwimReport> {
    * @internal
    */
   beginJoin(
+    _nowMs: number,
     onIdle: (outcome: JoinOutcome) => void,
   ): (targets: readonly JoinTarget[], nowMs: number) => void {
     this.#requireRunning();

@@ -171,7 +171,7 @@ export class JoinQueue {
     if (join.add === undefined) this.targetCluster.noteTargets(targets);
     else this.targetCluster.noteLateTargets(targets, nowMs);
     if (join.request.hasMore !== true) this.targetCluster.noteAllTargets(join.targets);
-    join.add ??= this.#context.swim.beginJoin((outcome) => this.#endTurn(join, outcome));
+    join.add ??= this.#context.swim.beginJoin(nowMs, (outcome) => this.#endTurn(join, outcome));
     join.add(targets, nowMs);
   }
 

@@ -95,7 +95,7 @@ export class ScriptedSwim {
     this.joins.push({ targets, settled });
   }
 
-  beginJoin(onIdle: (outcome: JoinOutcome) => void): ReturnType<Swim["beginJoin"]> {
+  beginJoin(_nowMs: number, onIdle: (outcome: JoinOutcome) => void): ReturnType<Swim["beginJoin"]> {
     return (targets, nowMs) => this.join(targets, nowMs, onIdle);
   }
 

@@ -374,7 +374,7 @@ export class RunningSwim implements AsyncDisposable {
       this.#driver.call((nowMs) => {
         // Undo only a leave that was called before this join.
         if (this.#leaveCount === leaveCount) this.#core.undoLeave(nowMs);
-        add ??= this.#core.beginJoin((outcome) => {
+        add ??= this.#core.beginJoin(nowMs, (outcome) => {
           if (isComplete) settled(outcome);
         });
         add(targets, nowMs);
