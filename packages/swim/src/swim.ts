@@ -147,8 +147,7 @@ export class Swim implements ProtocolCore<SwimEvent, SwimReport> {
 
   /**
    * Like `join`, for targets that become known over time. Returns a function that adds targets,
-   * which must not be called after `shutdown`. It never undoes a `leave`: while the member has left,
-   * targets fail without being contacted.
+   * which must not be called after `shutdown`. It never undoes a `leave`.
    *
    * @param onIdle - called with the outcome so far, whenever all added targets have been dealt with.
    * @internal
