@@ -19,7 +19,7 @@ import {
   type SwimOptions,
   type SwimOptionsInput,
 } from "@x/swim";
-import { parseNumbers, parseSwimNumbers } from "@x/swim/core/internal";
+import { parseNumbers, parseSwimStrings } from "@x/swim/core/internal";
 import { SerfError } from "./errors.ts";
 import type { Member, Tags } from "./member.ts";
 import { validateMemberName } from "./members/name-validation.ts";
@@ -377,7 +377,7 @@ export function resolveSerfOptions(input: SerfOptionsInput): ResolvedSerfOptions
     Object.entries(parseNumbers(input, NUMERIC_NAMES)).filter(([, value]) => value !== undefined),
   ) as unknown as SerfOptionsInput;
   const { tags: givenTags = {}, swim: givenSwim, memberCoalesce, userCoalesce, ...rest } = given;
-  const swim = parseSwimNumbers(givenSwim);
+  const swim = parseSwimStrings(givenSwim);
   const tags = normaliseTags("tags", givenTags);
   const settings = { ...DEFAULTS, ...rest };
   checkBounds(settings);

@@ -5,7 +5,7 @@ import {
   payloadBytes,
   shownValue,
 } from "./core/argument-validation.ts";
-import { parseNumbers } from "./core/numeric-strings.ts";
+import { parseBooleans, parseNumbers } from "./core/option-strings.ts";
 import { hasControlCharacter, META_LIMIT_BYTES } from "./member-limits.ts";
 import { NetworkList } from "./cidr-allowlist.ts";
 import type { SwimOptions, SwimOptionsInput, SwimProfile } from "./swim-options.ts";
@@ -109,9 +109,13 @@ export const swimOptionNames: readonly string[] = [
   ...OPTIONAL,
 ];
 
-/** Converts the protocol options that are given as numeric strings. @internal */
-export function parseSwimNumbers<Options>(options: Options): Options {
-  return parseNumbers(options, NUMERIC_NAMES);
+const BOOLEAN_NAMES = Object.entries(NON_NUMERIC_DEFAULTS).flatMap(([name, value]) =>
+  typeof value === "boolean" ? name : [],
+);
+
+/** Converts the numeric and boolean protocol options that are given as strings. @internal */
+export function parseSwimStrings<Options>(options: Options): Options {
+  return parseBooleans(parseNumbers(options, NUMERIC_NAMES), BOOLEAN_NAMES);
 }
 
 const KINDS = Object.fromEntries(swimOptionNames.map((name) => [name, argumentKinds.unchecked]));
@@ -127,7 +131,7 @@ const KINDS = Object.fromEntries(swimOptionNames.map((name) => [name, argumentKi
  */
 export function resolveSwimOptions(input: SwimOptionsInput): ResolvedSwimOptions {
   checkOptions("the membership layer", input, KINDS);
-  const { profile = "lan", ...given } = parseSwimNumbers(input);
+  const { profile = "lan", ...given } = parseSwimStrings(input);
   const advertiseEndpoint = parseNumbers(input.advertiseEndpoint, ["port"]);
   const numbers = NUMERIC_NAMES.map((name) => [name, defaultOf(name, profile)]);
   const options = {

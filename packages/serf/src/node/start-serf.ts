@@ -22,6 +22,7 @@ import {
   parseStartNumbers,
   whereFound,
 } from "@x/swim/internal";
+import { parseSwimStrings } from "@x/swim/core/internal";
 import { SocketTransport, type Transport } from "@x/swim/node";
 import { Base64Error, decodeBase64 } from "../keys/base64.ts";
 import { eventBytes } from "../core/event-bytes.ts";
@@ -268,7 +269,8 @@ function completeOptions({ options, transport, keyring }: OpenedResources): Serf
     bound: transport.localEndpoint,
     advertise: options.advertise,
     isForeign: options.transport !== undefined,
-    isEncrypted: keyring?.isEmpty === false && options.swim?.verifyIncoming !== false,
+    isEncrypted:
+      keyring?.isEmpty === false && parseSwimStrings(options.swim)?.verifyIncoming !== false,
   });
   const { reapTimeoutFor, vetoMembers } = options;
   return resolveSerfOptions({

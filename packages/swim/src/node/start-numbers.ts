@@ -1,5 +1,5 @@
 /** The numeric startup options that SWIM and Serf members have in common. */
-import { parseNumbers } from "../core/numeric-strings.ts";
+import { parseNumbers } from "../core/option-strings.ts";
 
 const NAMES = ["blockedLimitMs", "eventBufferLimit", "readyTimeoutMs", "retryJoinIntervalMs"];
 

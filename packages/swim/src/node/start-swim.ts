@@ -17,7 +17,7 @@ import { Keyring } from "../keyring.ts";
 import { Swim } from "../swim.ts";
 import type { SwimDelegate } from "../swim-delegate.ts";
 import type { SwimEvent } from "../swim-event.ts";
-import { parseSwimNumbers, resolveSwimOptions, swimOptionNames } from "../option-defaults.ts";
+import { parseSwimStrings, resolveSwimOptions, swimOptionNames } from "../option-defaults.ts";
 import type { SwimOptions, SwimOptionsInput } from "../swim-options.ts";
 import type { SwimReport } from "../swim-report.ts";
 import { whereFound } from "./addresses/advertised-address.ts";
@@ -141,7 +141,7 @@ const BASE64 = /^([a-z\d+/]{4})*([a-z\d+/]{2}==|[a-z\d+/]{3}=)?$/i;
  * for await (const event of swim.events()) console.log(event.kind);
  */
 export async function startSwim(input: StartSwimOptions = {}): Promise<RunningSwim> {
-  const given = parseStartNumbers(parseSwimNumbers(input));
+  const given = parseStartNumbers(parseSwimStrings(input));
   checkStartOptions(given);
   const { encryptKey, join = [], signal: abort } = given;
   const options =

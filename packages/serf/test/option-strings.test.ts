@@ -32,3 +32,17 @@ it("converts the numeric strings in lists and groups", () => {
   expect(options.memberCoalesce).toEqual({ coalescePeriodMs: 30, quiescentPeriodMs: 10 });
   expect(options.userCoalesce).toBeUndefined();
 });
+
+it.each([
+  ["", true],
+  ["true", true],
+  ["false", false],
+  ["0", false],
+])("takes %j for the boolean protocol option verifyIncoming as %s", (text, expected) => {
+  const options = resolveSerfOptions({
+    name: "a",
+    swim: { ...swim, verifyIncoming: text },
+  } as never);
+
+  expect(options.swim.verifyIncoming).toBe(expected);
+});
