@@ -117,7 +117,7 @@ describe("events that are two hours old", { timeout: 300_000 }, () => {
       await fleet.send(b, "v4", all);
 
       for (const { node, output } of [a, b, away, replaying]) {
-        expect(fleet.ran(node), node).toEqual(["v0", "v1", "v2", "v3", "v4"]);
+        expect(`${node}: ${fleet.ran(node).join(" ")}`).toBe(`${node}: v0 v1 v2 v3 v4`);
         expect(output).not.toContain("Lost user events");
       }
       expect(fleet.ran("new")).toEqual(["v4"]);
