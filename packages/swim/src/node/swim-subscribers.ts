@@ -19,7 +19,12 @@ export class SwimSubscribers {
 
   /** @throws {RangeError} if `eventBufferLimit` is not a positive integer. */
   constructor({ eventBufferLimit: bufferLimit, onEvent }: SubscriberOptions) {
-    this.buffer = new EventBuffer({ ...(bufferLimit !== undefined && { bufferLimit }), sizeOf });
+    this.buffer = new EventBuffer({
+      ...(bufferLimit !== undefined && { bufferLimit }),
+      sizeOf,
+      // A program that chooses the count limit relies on it to hold a burst of messages.
+      canLiftBytesLimit: true,
+    });
     if (typeof onEvent === "function") this.#onEvent = guardedCallback(onEvent);
     else if (onEvent) {
       process.emitWarning(`onEvent is ignored: it must be a function, got ${shownValue(onEvent)}`, {

@@ -54,6 +54,8 @@ export interface EventBufferOptions<Event> {
   readonly sizeOf?: (event: Event) => number;
   /** The maximum number of bytes buffered per consumer. Default 16 MiB. */
   readonly bytesLimit?: number;
+  /** Whether an explicit `bufferLimit`, here or in `subscribe`, turns `bytesLimit` off. */
+  readonly canLiftBytesLimit?: boolean;
   /** Called when an event is dropped, with the number of consumers whose queue was full. */
   readonly onDrop?: (readerCount: number) => void;
 }
@@ -75,6 +77,7 @@ export const DEFAULT_BYTES_LIMIT: number = 16 * 1_048_576;
 export class EventBuffer<Event> {
   readonly #bufferLimit: number;
   readonly #bytesLimit: number;
+  readonly #canLiftBytesLimit: boolean;
   readonly #readers = new Set<Subscription<Event>>();
   readonly #sizeOf: EventBufferOptions<Event>["sizeOf"];
   readonly #onDrop: EventBufferOptions<Event>["onDrop"];
@@ -86,7 +89,10 @@ export class EventBuffer<Event> {
   /** @throws {RangeError} if `bufferLimit` is not a positive integer. */
   constructor(options: EventBufferOptions<Event> = {}) {
     this.#bufferLimit = checkedLimit(options.bufferLimit ?? DEFAULT_BUFFER_LIMIT);
-    this.#bytesLimit = options.bytesLimit ?? DEFAULT_BYTES_LIMIT;
+    this.#canLiftBytesLimit = options.canLiftBytesLimit === true;
+    this.#bytesLimit = this.#liftsBytesLimit(options)
+      ? Infinity
+      : (options.bytesLimit ?? DEFAULT_BYTES_LIMIT);
     this.#sizeOf = options.sizeOf;
     this.#onDrop = options.onDrop;
   }
@@ -133,7 +139,7 @@ export class EventBuffer<Event> {
     { accepts, backlog = [] }: EventSelection<Event> = {},
   ): AsyncIterableIterator<Event | Overflow> {
     const count = checkedLimit(options.bufferLimit ?? this.#bufferLimit);
-    const limits = { count, bytes: this.#bytesLimit };
+    const limits = { count, bytes: this.#liftsBytesLimit(options) ? Infinity : this.#bytesLimit };
     const reader = new Subscription<Event>(
       limits,
       options.signal,
@@ -153,6 +159,10 @@ export class EventBuffer<Event> {
     this.#isClosed = true;
     for (const reader of this.#readers) reader.end();
     this.#readers.clear();
+  }
+
+  #liftsBytesLimit({ bufferLimit }: SubscribeOptions): boolean {
+    return this.#canLiftBytesLimit && bufferLimit !== undefined;
   }
 
   #replayEarlyEvents(reader: Subscription<Event>): void {
