@@ -5,17 +5,18 @@ const page = {
   directory: "packages/swim",
   isPacked: (path: string) => path === "packages/swim/src/swim.ts",
 };
-const markdown = "See [`serf`\nand more](../../docs/tour.md#events), or [Swim](src/swim.ts#L1).";
+const markdown =
+  "See [`serf`\nand more](../../docs/tour.md#start-a-cluster), or [Swim](src/swim.ts#L1).";
 
 it("links to the repository for a target outside the package", () => {
   expect(resolveLinks(markdown, { ...page, sourceUrl: "https://example.com/blob/1" })).toBe(
-    "See [`serf`\nand more](https://example.com/blob/1/docs/tour.md#events), or [Swim](src/swim.ts#L1).",
+    "See [`serf`\nand more](https://example.com/blob/1/docs/tour.md#start-a-cluster), or [Swim](src/swim.ts#L1).",
   );
 });
 
 it("names the target's path if the repository has no URL", () => {
   expect(resolveLinks(markdown, { ...page, sourceUrl: undefined })).toBe(
-    "See `serf`\nand more (`docs/tour.md#events`), or [Swim](src/swim.ts#L1).",
+    "See `serf`\nand more (`docs/tour.md#start-a-cluster`), or [Swim](src/swim.ts#L1).",
   );
 });
 
