@@ -40,7 +40,7 @@ for (let round = 0; round < 20; round++) for (const server of servers) measure(s
 const user = host("user", 174, 131);
 const seconds = ({ name, client }: Host): number =>
   user.client.measuredRttSeconds(name) ?? user.client.distanceTo(client.coordinate);
-const ranked = (hosts: readonly Host[]) => hosts.toSorted((a, b) => seconds(a) - seconds(b));
+const ranked = (hosts: readonly Host[]) => [...hosts].sort((a, b) => seconds(a) - seconds(b));
 
 // Ping any three servers to get a coordinate, and then the three others with the best estimates.
 measure(user, servers.slice(0, 3));

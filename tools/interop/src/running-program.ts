@@ -5,7 +5,9 @@ import type { Program } from "./programs.ts";
 
 /** Copies the environment but clears the RPC settings, so tests never reach the user's agent. */
 export function cleanEnvironment(extra: Record<string, string> = {}): NodeJS.ProcessEnv {
-  return { ...process.env, SERF_RPC_ADDR: "", SERF_RPC_AUTH: "", SERF_RPC_AUTH_FILE: "", ...extra };
+  const rpc = { SERF_RPC_ADDR: "", SERF_RPC_AUTH: "", SERF_RPC_AUTH_FILE: "" };
+  // Depending on nsswitch.conf, Go would use the C library's resolver, whose errors differ.
+  return { ...process.env, ...rpc, GODEBUG: "netdns=go", ...extra };
 }
 
 /** A long-running child process whose output is collected. */

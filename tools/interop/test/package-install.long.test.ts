@@ -73,7 +73,7 @@ describe("packages installed from tarballs into an empty directory", () => {
   afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
   it("@x/vivaldi runs its README example without other packages", () => {
-    expect(runReadme("vivaldi", [])).toMatch(/london \d+ ms, tokyo \d+ ms/);
+    expect(runReadme("vivaldi", [])).toMatch(/^stockholm \d+ ms/);
   }, 120_000);
 
   it("@x/swim runs its README example with only @x/gossip-broadcast", () => {

@@ -249,9 +249,8 @@ describe("close", () => {
   });
 
   // Bun closes idle connections in native code, which cannot spare this one.
-  it.runIf(process.versions["bun"] === undefined)(
-    "flushes a response that has already been ended",
-    async () => {
+  if (process.versions["bun"] === undefined) {
+    it("flushes a response that has already been ended", async () => {
       const { agent, server, talk } = await serve();
       agent.stats = () => Promise.resolve({ big: { text: "x".repeat(16_000) } });
       const responses: ServerResponse[] = [];
@@ -271,8 +270,8 @@ describe("close", () => {
       await Promise.all([server.close(), once(client.socket.resume().end(), "close")]);
 
       expect(client.text().split('x"').length - 1).toBe(responses.length);
-    },
-  );
+    });
+  }
 
   it("gives up on a client that does not read, well before a forced stop kills the agent", async () => {
     const { closed } = await stalledDownload();
