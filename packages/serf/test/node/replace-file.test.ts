@@ -68,8 +68,8 @@ describe("replaceFile", () => {
     const path = join(directory, "file");
     await writeFile(path, "old");
     await chmod(path, 0o640);
-    const isRoot = process.getuid?.() === 0;
-    if (isRoot) await chown(path, 4321, 8765);
+    // Even root may lack the capability, or the ID may not be mapped in a container.
+    await chown(path, 4321, 8765).catch(({ code }) => expect(code).toMatch(/^(EPERM|EINVAL)$/));
     const { uid, gid } = await stat(path);
 
     await replaceFile(path, "new", 0o600);

@@ -105,8 +105,8 @@ export interface StartSwimOptions
    */
   readonly onMeasure?: (quantity: SwimQuantity | TrafficQuantity, value: number) => void;
   /**
-   * The maximum number of events buffered for each consumer of `events()`. By default, a buffer holds
-   * up to 1,024 events or 16 MiB. An explicit limit replaces both.
+   * The maximum number of events buffered for each consumer of `events()`. Unless you set a limit,
+   * each buffer is also limited to 16 MiB. Default 1,024.
    */
   readonly eventBufferLimit?: number;
   /**
