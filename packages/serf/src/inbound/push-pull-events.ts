@@ -156,7 +156,8 @@ export class PushPullEvents {
         if (message.serial === undefined) return oldEvents !== "leave-out";
         return mayCatchUp && this.#mayHaveMissed(message, nowMs);
       };
-      this.#queue(messages.filter(shouldMerge), isReplay ? "replayed" : wayOf(oldEvents), nowMs);
+      const merged = withMinimumAges(messages.filter(shouldMerge), standing);
+      this.#queue(merged, isReplay ? "replayed" : wayOf(oldEvents), nowMs);
       this.#catchUpOnSessions(standing, nowMs);
     });
     events.handleRepair(standing.summary, nowMs);
@@ -354,6 +355,22 @@ function messagesOf(slots: EventPart["events"] = []): readonly StateEvent[] {
         ageMs,
       })),
     );
+}
+
+/**
+ * Early releases list no ages, so their old events would count as new, here and on every member
+ * that gets them from here. An event is at least as old as the last event of its session.
+ */
+function withMinimumAges(
+  messages: readonly StateEvent[],
+  { retired }: EventSyncState,
+): readonly StateEvent[] {
+  const ages = new Map(retired.map(({ id, lastAgeMs }) => [id, lastAgeMs]));
+  return messages.map((message) =>
+    message.ageMs === undefined && message.serial !== undefined
+      ? { ...message, ageMs: ages.get(message.serial.run) }
+      : message,
+  );
 }
 
 /** Returns the longest suffix of `items` that fits in `limitBytes`. */

@@ -2,7 +2,7 @@ import { isFullSuite } from "@x/test-support";
 import { expect, it } from "vitest";
 import { eventBytes } from "../../src/core/event-bytes.ts";
 import { SLICE_BYTES, STATE_BYTES_LIMIT } from "../../src/inbound/push-pull-events.ts";
-import { decodeMessageOf } from "../../src/wire/message-codec.ts";
+import { decodeMessageOf, encodeSerfMessage } from "../../src/wire/message-codec.ts";
 import { A, event as numbered, Listener } from "../support/sequenced-events.ts";
 import { SerfParts } from "../support/serf-parts.ts";
 
@@ -56,4 +56,21 @@ it("omits events that this member skipped, even from a join response", () => {
   const slots = decodeMessageOf("push-pull", parts.pushPull.encode(true)).events ?? [];
 
   expect(slots.flatMap((slot) => slot?.events ?? []).map(({ name }) => name)).toEqual(["a3"]);
+});
+
+it("does not take an idle session's events for new if an early release lists no ages", () => {
+  const idleMs = 2 * 3_600_000;
+  const peer = new Listener().learn({}).hear(numbered(A, 1)).advance(idleMs);
+  const state = decodeMessageOf("push-pull", peer.pushPull.encode(true));
+  const events = state.events?.map(
+    (slot) => slot && { ...slot, events: slot.events?.map(({ ageMs: _, ...rest }) => rest) },
+  );
+  const member = new Listener().learn({}).advance(idleMs);
+
+  member.pushPull.merge(encodeSerfMessage({ ...state, events }), false, member.nowMs);
+
+  expect(member.advance(5_000).delivered).toBe("a1");
+  const slots = decodeMessageOf("push-pull", member.pushPull.encode(true)).events ?? [];
+  const [relayed] = slots.flatMap((slot) => slot?.events ?? []);
+  expect(relayed?.ageMs).toBeGreaterThanOrEqual(idleMs);
 });
