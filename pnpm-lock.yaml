@@ -106,6 +106,9 @@ importers:
       '@x/dashboard':
         specifier: workspace:^
         version: link:../dashboard
+      '@x/swim':
+        specifier: workspace:^
+        version: link:../../packages/swim
       '@x/test-support':
         specifier: workspace:^
         version: link:../../tools/test-support
@@ -220,6 +223,9 @@ importers:
       '@x/services':
         specifier: workspace:^
         version: link:../services
+      '@x/swim':
+        specifier: workspace:^
+        version: link:../swim
       '@x/vivaldi':
         specifier: workspace:^
         version: link:../vivaldi

@@ -85,7 +85,7 @@ const needsPosix = [
   "packages/gateway/test/http/secrets.test.ts",
   "packages/gateway/test/templates/template-runner.test.ts",
   "packages/serf/test/node/files-on-disk.test.ts",
-  "packages/serf/test/node/replace-file.test.ts",
+  "packages/swim/test/node/replace-file.test.ts",
   "packages/serf/test/node/special-file.test.ts",
   "tools/interop/test/beginner-errors.test.ts",
   "tools/interop/test/handlers.test.ts",

@@ -22,7 +22,7 @@ const UNIT_TESTS = [
   "packages/gateway/test/templates/shell-command.test.ts",
   "packages/gateway/test/templates/template-runner.test.ts",
   "packages/serf/test/node/files-on-disk.test.ts",
-  "packages/serf/test/node/replace-file.test.ts",
+  "packages/swim/test/node/replace-file.test.ts",
   "packages/serf/test/node/special-file.test.ts",
   "packages/services/test/balancer/reused-connection.test.ts",
   "packages/swim/test/node/create-udp-socket.test.ts",

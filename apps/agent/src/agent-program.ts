@@ -8,9 +8,10 @@
  * Source: agent specification §2 (order), §3 (start output), §7 (signals and exit codes).
  */
 import { AgentError, AgentLog, type LogLevel } from "@x/agent";
-import { brokenFileText, errnoText, limitLines, settlesWithin } from "@x/agent/internal";
+import { brokenFileText, limitLines, settlesWithin } from "@x/agent/internal";
+import { errnoText } from "@x/swim/node/support/internal";
 import { FlagError } from "@x/agent/flags";
-import { agentFlags, flagAdvice } from "@x/agent/flags/internal";
+import { agentFlags, flagAdvice } from "@x/agent/formats/internal";
 import { FullNode, SettingError } from "@x/gateway/node/internal";
 import type { AgentWorld } from "./agent-world.ts";
 import { banner } from "./banner.ts";

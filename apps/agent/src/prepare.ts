@@ -1,6 +1,5 @@
 /** Runs the `prepare` step on a loaded configuration, and formats the result for the operator. */
-import type { ExaminedFiles } from "@x/agent/internal";
-import type { Problem, Purpose } from "@x/agent/start/internal";
+import type { ExaminedFiles, Problem, Purpose } from "@x/agent/internal";
 import { type PreparedNode, prepareNode } from "@x/gateway/node/internal";
 
 /** The problems of a configuration. Each message says where the value was set. */

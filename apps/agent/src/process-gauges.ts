@@ -4,7 +4,7 @@
  * Source: agent specification §12.
  */
 import type { Metrics } from "@x/agent";
-import { errnoText } from "@x/agent/internal";
+import { errnoText } from "@x/swim/node/support/internal";
 import { garbageCollector, IdleGc } from "./idle-gc.ts";
 
 /** The sampling interval when a metrics sink is configured. Matches HashiCorp Serf. */

@@ -4,7 +4,7 @@
  */
 import { hostname } from "node:os";
 import { examineConfig, type ExaminedFiles } from "@x/agent/internal";
-import { readEncryptWord } from "@x/agent/flags/internal";
+import { readEncryptWord } from "@x/agent/formats/internal";
 
 /** A loaded configuration and any errors found in it. */
 export interface ReadConfig extends ExaminedFiles {

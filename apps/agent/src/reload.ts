@@ -9,7 +9,8 @@
  */
 import { hostname } from "node:os";
 import type { CompleteAgentConfig, ReloadOutcome } from "@x/agent";
-import { configChanges, examineConfig, isLogLevel, Mutex, restartWarning } from "@x/agent/internal";
+import { configChanges, examineConfig, isLogLevel, restartWarning } from "@x/agent/internal";
+import { Mutex } from "@x/swim/support/internal";
 import type { NodeParts } from "@x/gateway/node/internal";
 import { errorsWithOrigin, prepare, type Prepared } from "./prepare.ts";
 import type { ProgramOutput } from "./program-output.ts";

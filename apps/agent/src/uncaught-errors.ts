@@ -8,7 +8,7 @@
  */
 import { inspect } from "node:util";
 import { journalPriorities } from "@x/agent/formats/internal";
-import { isCoreError } from "@x/swim/internal";
+import { isCoreError } from "@x/swim/node/internal";
 
 /** Installs the uncaught error handler, and returns a function that removes it. */
 export function surviveUncaughtErrors(report: (text: string) => void): () => void {

@@ -1,7 +1,6 @@
 /** Implements `Terminal` with the streams and signals of the current process. */
 import { fstatSync, readFileSync, statSync } from "node:fs";
-import { hideSecrets } from "@x/agent/flags/internal";
-import { journalPriorities, readInputFile } from "@x/agent/formats/internal";
+import { hideSecrets, journalPriorities, readInputFile } from "@x/agent/formats/internal";
 import { type ProcessOutput, daemonOutput } from "@x/agent/internal";
 import { encodeText } from "@x/agent/rpc-client";
 import type { Terminal } from "@x/cli";

@@ -1,8 +1,8 @@
 /** Validates a configuration without starting an agent. HashiCorp Serf has no such command. */
 import type { LogLevel } from "@x/agent";
 import type { Command } from "@x/cli";
-import { agentFlags, hideSecrets } from "@x/agent/flags/internal";
-import { harmless } from "@x/agent/formats/internal";
+import { agentFlags, hideSecrets } from "@x/agent/formats/internal";
+import { harmless } from "@x/swim/support/internal";
 
 /** `serf validate`. Uses the agent's validation code, so that it applies the same rules. */
 export const validateCommand: Command = {

@@ -7,10 +7,10 @@
  *
  * Source: agent specification §3 (sequence).
  */
-import { respondWithin } from "@x/serf/internal";
+import { respondWithin, searchingSerf } from "@x/serf/node/internal";
 import { type LocalSerf, startSerf } from "@x/serf/node";
-import { errnoText, searchingSerf } from "@x/serf/node/internal";
-import { prepareAead, resolveJoinAddress } from "@x/swim/internal";
+import { errnoText } from "@x/swim/node/support/internal";
+import { prepareAead, resolveJoinAddress } from "@x/swim/node/internal";
 import { AgentBackend } from "./backend/agent-backend.ts";
 import { AgentError } from "./agent-error.ts";
 import type { AgentNetwork } from "./config/agent-network.ts";
@@ -26,7 +26,7 @@ import type { CompleteAgentParts } from "./start/agent-parts.ts";
 import { type AgentFiles, agentFiles, agentKeys } from "./start/load-tags-and-keys.ts";
 import { Findings } from "./start/findings.ts";
 import { prepareAgent } from "./start/prepare-agent.ts";
-import { Mutex } from "./tasks/mutex.ts";
+import { Mutex } from "@x/swim/support/internal";
 import { TaskScope } from "./tasks/task-scope.ts";
 import type { AgentConfig, CompleteAgentConfig } from "./config/agent-config.ts";
 
@@ -42,7 +42,7 @@ import { agentLines, limitLines } from "./log/line-limit.ts";
 import { ServiceChangeLog } from "./log/service-change-log.ts";
 import type { Backend } from "./rpc/server/requests/backend.ts";
 import type { RpcServer } from "./rpc/server/session/rpc-server.ts";
-import type { ServiceCalls } from "@x/services/internal";
+import type { ServiceCalls } from "@x/services";
 import { confirmResponse } from "./services/drain-confirmation-query.ts";
 import { stateFileErrorStats } from "./services/state-file-errors.ts";
 import { createServiceCalls } from "./services/member/service-calls.ts";

@@ -29,7 +29,7 @@ export type { Readiness } from "./readiness.ts";
 export { startRpcServer, type RpcServerOptions } from "./compat/rpc-server.ts";
 export type { RpcServer, RpcServerCounters } from "./rpc/server/session/rpc-server.ts";
 export type { RpcBackend } from "./compat/rpc-backend.ts";
-export type { CheckEntry, InstanceEntry, ServiceEntry, ServiceInput } from "@x/services/internal";
+export type { CheckEntry, InstanceEntry, ServiceEntry, ServiceInput } from "@x/services";
 export { Metrics } from "./telemetry/metrics.ts";
 export type {
   MetricGauge,

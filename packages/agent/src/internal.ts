@@ -1,15 +1,45 @@
 /**
- * `@x/agent/internal`: validation and reload functions for our own packages. This API is unstable.
+ * `@x/agent/internal`: startup, reload, logging, scripts and catalogue access.
+ * It is reserved for this project's packages, and may change in any release.
  *
  * @packageDocumentation
  */
-export { type BrokenFile, brokenFileText } from "./config/hcl-definitions.ts";
-export { examineConfig, type ExaminedConfig, type ExaminedFiles } from "./config/load-config.ts";
+export { completeBackend } from "./compat/rpc-backend.ts";
 export { configChanges, restartWarning } from "./config/config-reload.ts";
-export { type ProcessOutput, daemonOutput } from "./log/daemon-output.ts";
+export { brokenFileText } from "./config/hcl-definitions.ts";
+export { examineConfig, type ExaminedFiles } from "./config/load-config.ts";
+export { daemonOutput, type ProcessOutput } from "./log/daemon-output.ts";
 export { limitLines } from "./log/line-limit.ts";
 export { isLogLevel } from "./log/log-level.ts";
 export { formatLogJson } from "./log/log-line.ts";
-export { Mutex } from "./tasks/mutex.ts";
+export type { AgentLink, ReaderLink } from "./readiness.ts";
+export type { AskCluster } from "./rpc/client/check-output-query.ts";
+export { tagDrains } from "./rpc/client/drain-via-tags.ts";
+export { CONFIRM_QUERY, SERVICE_QUERIES } from "./rpc/commands/service-queries.ts";
+export type { Backend } from "./rpc/server/requests/backend.ts";
+export { compileMembersFilter } from "./rpc/server/requests/members-filter.ts";
+export {
+  type ConfirmingReader,
+  type ConfirmRequest,
+  confirmResponse,
+  type ConfirmResponse,
+  emptyServices,
+  encodeConfirmRequest,
+  parseConfirmResponse,
+} from "./services/drain-confirmation-query.ts";
+export { fetchInstanceDetails, type InstanceDetails } from "./services/instance-details-query.ts";
+export { CatalogueReplicator } from "./services/reader/catalogue-replicator.ts";
+export { ChangeLog } from "./services/reader/change-log.ts";
+export { ConnectionWatchdog } from "./services/reader/connection-watchdog.ts";
+export { followAgent } from "./services/reader/follow-services.ts";
+export { completing, linkOf, starting } from "./services/reader/list-state-conversion.ts";
+export { LocalCatalogue, toRpcMember } from "./services/reader/local-catalogue.ts";
+export { missingMembersOf } from "./services/reader/missing-members.ts";
+export { ReconnectingClient } from "./services/reader/reconnecting-client.ts";
+export { runShell, shellWord, startShell } from "./shell/shell.ts";
+export { startConfig } from "./start/agent-defaults.ts";
+export { Findings, type Problem, type Purpose } from "./start/findings.ts";
+export { logKind, toAgentLog } from "./start/logger-adapter.ts";
+export { checkMisplacedSettings } from "./start/misplaced-settings.ts";
+export { prepareAgent, type PreparedAgent } from "./start/prepare-agent.ts";
 export { settlesWithin } from "./tasks/task-scope.ts";
-export { errnoText } from "@x/serf/node/internal";

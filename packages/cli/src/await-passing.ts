@@ -1,8 +1,8 @@
 /** Polls the health of newly registered instances for `serf register`. */
 import { setTimeout as delay } from "node:timers/promises";
-import { harmless } from "@x/agent/formats/internal";
-import type { OwnInstance, ServiceCalls } from "@x/agent/services";
-import { covers, quoteIfNeeded } from "@x/agent/services/internal";
+import { harmless } from "@x/swim/support/internal";
+import type { OwnInstance, ServiceCalls } from "@x/services";
+import { covers, quoteIfNeeded } from "@x/services/internal";
 
 const POLL_MS = 200;
 

@@ -8,13 +8,13 @@
  */
 import {
   CONFIRM_QUERY,
-  type ConfirmResponse,
   type ConfirmRequest,
+  type ConfirmResponse,
   encodeConfirmRequest,
   parseConfirmResponse,
-} from "@x/agent/readers/internal";
+} from "@x/agent/internal";
 import type { RpcAnswer, RpcQuery } from "@x/agent/rpc-client";
-import { quoteIfNeeded } from "@x/agent/services/internal";
+import { quoteIfNeeded } from "@x/services/internal";
 import { formatNameList } from "./warnings.ts";
 
 /** How long to wait for a member that sends neither an ack nor a response. */

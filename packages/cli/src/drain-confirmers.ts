@@ -4,9 +4,9 @@
  */
 import type { ParsedFlags } from "@x/agent/flags";
 import { parseTag } from "@x/agent/formats";
-import { didYouMean } from "@x/agent/formats/internal";
-import { compileMembersFilter } from "@x/agent/readers/internal";
-import type { CatalogueView, TaggedMember } from "@x/services/internal";
+import { didYouMean } from "@x/swim/support/internal";
+import { compileMembersFilter } from "@x/agent/internal";
+import type { CatalogueView, TaggedMember } from "@x/services";
 import type { ConfirmerGroup } from "./drain-confirmation.ts";
 
 /** The parsed `-confirm-node` and `-confirm-tag` flags. */

@@ -1,7 +1,8 @@
 /**
  * Detects a drain that ends too early, while `serf drain` is still waiting for in-flight requests.
  */
-import { type CatalogueView, covers, drainReason, type DrainTarget } from "@x/services/internal";
+import { type CatalogueView, drainReason, type DrainTarget } from "@x/services";
+import { covers } from "@x/services/internal";
 
 /**
  * Watches a drain of the local member for as long as the catalogue is updated.

@@ -4,8 +4,8 @@
  * Source: CLI specification §1.
  */
 import { FlagError, parseFlags } from "@x/agent/flags";
-import { flagAdvice } from "@x/agent/flags/internal";
-import { didYouMean } from "@x/agent/formats/internal";
+import { flagAdvice } from "@x/agent/formats/internal";
+import { didYouMean } from "@x/swim/support/internal";
 import { writeHelp } from "./usage-hints.ts";
 import {
   type Command,

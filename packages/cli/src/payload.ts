@@ -4,7 +4,7 @@
  * Payloads are binary-safe, and can come from an argument, a file or standard input.
  */
 import { type FlagSpec, valueFlag } from "@x/agent/flags";
-import { encodeText } from "@x/agent/rpc-client";
+import { encodeName as encodeText } from "@x/swim/support/internal";
 import { errorText } from "./agent-connection.ts";
 import { type Command, type Invocation, textFlag } from "./command.ts";
 import { readInput } from "./terminal.ts";

@@ -1,6 +1,7 @@
 /** Reads a token from the file that a flag or an environment variable names. */
 import { statSync } from "node:fs";
-import { harmless, readSecret } from "@x/agent/formats/internal";
+import { harmless } from "@x/swim/support/internal";
+import { readSecret } from "@x/agent/formats/internal";
 import { readInput, type Terminal, writeLog } from "./terminal.ts";
 
 /**

@@ -6,7 +6,7 @@
  */
 import { hasReachedNoPeer } from "@x/agent/rpc-client/internal";
 import type { FlagSpec } from "@x/agent/flags";
-import { harmless } from "@x/agent/formats/internal";
+import { harmless } from "@x/swim/support/internal";
 import type { RpcClient } from "@x/agent/rpc-client";
 import { type Terminal, writeLog } from "./terminal.ts";
 

@@ -1,4 +1,4 @@
-import { Catalogue, type DrainTarget, startDrain } from "@x/services/internal";
+import { Catalogue, type DrainTarget, startDrain } from "@x/services";
 import { describe, expect, it } from "vitest";
 import { watchDrain } from "../src/drain-watch.ts";
 

@@ -4,7 +4,7 @@
  *
  * Source: Serf specification §11.
  */
-import { decodeName } from "@x/swim/wire/internal";
+import { decodeName } from "@x/swim/support/internal";
 import { requesterOf } from "./queries/response-sender.ts";
 import { SerfError } from "./errors.ts";
 import type { DeliveryPipeline } from "./events/delivery-pipeline.ts";

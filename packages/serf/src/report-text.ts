@@ -5,8 +5,8 @@
  * Source: agent specification §4 (recorded lines).
  */
 import { type SwimReport, swimReportText } from "@x/swim";
-import { endpointText as at } from "@x/swim/address/internal";
-import type { ReportTexts } from "@x/swim/core/internal";
+import { endpointText as at } from "@x/swim/support/internal";
+import type { ReportTexts } from "@x/swim/internal";
 import { isSwimReport, type SerfReport } from "./serf-report.ts";
 
 const LISTED_NAMES = 3;

@@ -4,7 +4,8 @@
  * Components depend on this context and on their constructor arguments, never on `serf.ts`.
  */
 import type { Directive, Swim, SwimEnvironment, SwimReport } from "@x/swim";
-import { ReportLimit, TimerTable } from "@x/swim/core/internal";
+import { ReportLimit } from "@x/swim/internal";
+import { TimerTable } from "@x/swim/support/internal";
 import type { Coordinate } from "@x/vivaldi";
 import { BroadcastQueues } from "./broadcast-queues.ts";
 import { FirstSyncBarrier } from "./core/first-sync-barrier.ts";

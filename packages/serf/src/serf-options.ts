@@ -19,7 +19,7 @@ import {
   type SwimOptions,
   type SwimOptionsInput,
 } from "@x/swim";
-import { parseNumbers, parseSwimStrings } from "@x/swim/core/internal";
+import { parseNumbers, parseSwimStrings } from "@x/swim/internal";
 import { SerfError } from "./errors.ts";
 import type { Member, Tags } from "./member.ts";
 import { validateMemberName } from "./members/name-validation.ts";

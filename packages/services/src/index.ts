@@ -9,16 +9,69 @@
  * @packageDocumentation
  */
 
+// Instances, and the tags that announce them.
+export { instancesOf, isDrained, type Service } from "./announcement/instances-from-tags.ts";
+export {
+  type AnnouncedState,
+  type Instance,
+  INSTANCE_STATES,
+  instanceAddress,
+  type InstanceFields,
+  type InstanceState,
+  type ServiceInstance,
+  shownState,
+  type TaggedMember,
+} from "./instance/instance.ts";
+export {
+  type AnnouncedService,
+  type CheckState,
+  drainReason,
+  endDrain,
+  serviceTags,
+  startDrain,
+  type TagChange,
+} from "./instance/service-tags.ts";
+
 // Provider side: announcing the local member's services.
+export type {
+  CheckEntry,
+  InstanceEntry,
+  ServiceEntry,
+  ServiceInput,
+} from "./definitions/service-entry.ts";
 export { applyChange } from "./member/apply-change.ts";
 export type { ChangeOutcome, MemberChange } from "./member/member-change.ts";
 export { checksOf, emptyMember, type MemberState, waitMsOf } from "./member/member-state.ts";
 export { readSaved, savedText } from "./member/saved-services.ts";
-export type { InstanceEntry } from "./definitions/service-entry.ts";
+export {
+  type Drain,
+  type DrainRequest,
+  type DrainTarget,
+  type Heartbeat,
+  type OwnCheck,
+  type OwnInstance,
+  type RegisterOptions,
+  type ServiceCalls,
+  ServiceError,
+  type ServiceErrorCode,
+  type Warned,
+} from "./member/service-calls-api.ts";
 
 // Consumer side: discovering the cluster's services.
+export type { CatalogueChange, CatalogueView } from "./reader/catalogue-view.ts";
 export { Catalogue } from "./reader/catalogue.ts";
-export type { CatalogueView } from "./reader/catalogue-view.ts";
+export type { MissingDocument } from "./reader/document-cache.ts";
+export {
+  type CatalogueService,
+  LAST_RESORTS,
+  type LastResort,
+  lastResortText,
+} from "./reader/instance-selection.ts";
 export type { ListState } from "./reader/list-state.ts";
-export type { CatalogueService } from "./reader/instance-selection.ts";
-export { type Instance, instanceAddress } from "./instance/instance.ts";
+export { servicesOf } from "./reader/port-tag-catalogue.ts";
+export {
+  type InstanceJson,
+  serviceJson,
+  type ServiceJson,
+  type ShownDetails,
+} from "./reader/service-json.ts";

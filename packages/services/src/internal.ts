@@ -1,54 +1,129 @@
 /**
- * `@x/services/internal`: exports for the other packages in this repository. They may change in any
- * release.
+ * `@x/services/internal`: parts of the sans-I/O core.
+ * It is reserved for this project's packages, and may change in any release.
  *
- * @internal
  * @packageDocumentation
  */
-export * from "./instance/instance-fields.ts";
-export * from "./instance/instance-names.ts";
-export * from "./instance/instance.ts";
-export * from "./instance/service-tags.ts";
-export * from "./instance/exhaustive-fields.ts";
-export * from "./instance/strings.ts";
-export * from "./announcement/announcement.ts";
-export * from "./announcement/document-query.ts";
-export * from "./announcement/service-document.ts";
-export * from "./announcement/instances-from-tags.ts";
-export * from "./announcement/state-tags.ts";
-export * from "./balancer/backend.ts";
-export * from "./balancer/load-balancer.ts";
-export * from "./definitions/check-definition.ts";
+export {
+  announcement,
+  type Announcement,
+  type AnnouncementInput,
+  encodedLength,
+  selectForPortTags,
+} from "./announcement/announcement.ts";
+export {
+  DOCUMENT_QUERY,
+  documentAnswer,
+  type HashedDocument,
+  parseDocumentResponse,
+} from "./announcement/document-query.ts";
+export {
+  decodeDocument,
+  encodeDocument,
+  type ServiceDocument,
+} from "./announcement/service-document.ts";
+export {
+  DOCUMENT_TAG,
+  type DocumentTag,
+  isStateTag,
+  readDocumentTag,
+  readWithheld,
+  reasonTagName,
+  WITHHELD_TAG,
+} from "./announcement/state-tags.ts";
+export type {
+  CheckDefinition,
+  CheckSettings,
+  GrpcProbe,
+  HttpProbe,
+  Probe,
+  TlsSettings,
+} from "./definitions/check-definition.ts";
+export { valueUnder } from "./definitions/entry-form-defaults.ts";
 export { rawValue } from "./definitions/field-reader.ts";
-export * from "./definitions/entry-form-defaults.ts";
-export * from "./definitions/instance-definition.ts";
-export * from "./definitions/lone-check-definition.ts";
-export * from "./definitions/service-entry.ts";
-export * from "./member/apply-change.ts";
-export * from "./member/check-thresholds.ts";
-export * from "./member/check-status.ts";
-export * from "./member/checked-instance.ts";
-export * from "./member/serf-check-tag.ts";
-export * from "./member/drain-targets.ts";
-export * from "./member/limits.ts";
-export * from "./member/member-change.ts";
-export * from "./member/member-state.ts";
-export * from "./member/log-notes.ts";
-export * from "./member/now.ts";
-export * from "./member/non-service-tags.ts";
+export {
+  type InstanceDefinition,
+  parseShorthand,
+  readDeclarations,
+  readDefinitions,
+  ServiceEntryError,
+} from "./definitions/instance-definition.ts";
+export type { LoneCheck } from "./definitions/lone-check-definition.ts";
+export { exhaustiveFields } from "./instance/exhaustive-fields.ts";
+export {
+  checkInstances,
+  FIELD_BYTES_LIMIT,
+  INSTANCE_LIMIT,
+  instanceFields,
+  type InstanceFieldsInput,
+  isInstanceName,
+  isIpAddress,
+} from "./instance/instance-fields.ts";
+export { findById, type NamedInstance, quoteIfNeeded } from "./instance/instance-names.ts";
+export {
+  ANNOUNCED_STATES,
+  type AnnouncedInstance,
+  currentInstanceCount,
+  instanceOn,
+} from "./instance/instance.ts";
+export {
+  DEFAULT_DRAIN_REASON,
+  drainTagName,
+  isCheckState,
+  isDrainTag,
+  isSameService,
+  isServiceName,
+  readPort,
+  readServiceTag,
+  serviceTagName,
+  type Tags,
+  tagsWhere,
+} from "./instance/service-tags.ts";
+export { isStandbyOutput, OUTPUT_BYTES, truncateOutput } from "./instance/strings.ts";
+export type { CheckResult, CheckStatus } from "./member/check-status.ts";
+export { hasFirstFailure, worstState } from "./member/check-thresholds.ts";
+export { heldUntilMs, outputOf, unhealthySinceMs } from "./member/checked-instance.ts";
+export {
+  covers,
+  describeTarget,
+  drainOf,
+  drainsInTags,
+  findTarget,
+  planDrainEnd,
+  targetFlag,
+  targetKey,
+} from "./member/drain-targets.ts";
+export { announcedInstances, announcementOf, requireDrainRoom } from "./member/limits.ts";
+export type { MemberNote } from "./member/log-notes.ts";
+export type {
+  AcceptedChange,
+  MemberFault,
+  MemberStart,
+  NewChecks,
+} from "./member/member-change.ts";
+export {
+  allCritical,
+  fieldsOf,
+  listChecks,
+  listInstances,
+  type MemberSettings,
+  withPublishedStates,
+} from "./member/member-state.ts";
+export { keptTags, type TagsEdit } from "./member/non-service-tags.ts";
+export type { Now } from "./member/now.ts";
 export type { ProgramSource } from "./member/program-instances.ts";
-export * from "./member/recent-documents.ts";
-export * from "./member/replacements.ts";
-export * from "./member/saved-services.ts";
-export * from "./member/service-calls-api.ts";
-export * from "./reader/catalogue.ts";
-export * from "./reader/catalogue-view.ts";
-export * from "./reader/connection-test-planner.ts";
-export * from "./reader/document-cache.ts";
-export * from "./reader/member-announcements.ts";
-export * from "./reader/list-state.ts";
-export * from "./reader/member-table.ts";
-export * from "./reader/member-serialisation.ts";
-export * from "./reader/port-tag-catalogue.ts";
-export * from "./reader/service-json.ts";
-export * from "./reader/instance-selection.ts";
+export { RecentDocuments } from "./member/recent-documents.ts";
+export { uncheckedReplacements } from "./member/replacements.ts";
+export { NOTHING_SAVED, NOTHING_SAVED_TEXT, type SavedServices } from "./member/saved-services.ts";
+export { SERF_CHECK_TAG, serfCheckServiceNames, serfCheckTag } from "./member/serf-check-tag.ts";
+export { forwardedCalls, UNSAVED_PREFIX } from "./member/service-calls-api.ts";
+export type { MemberNews } from "./reader/catalogue-view.ts";
+export { describeDoubt, mostTrusted, wouldBeUsable } from "./reader/instance-selection.ts";
+export {
+  type AgentFacts,
+  DEFAULT_READY_TIMEOUT_MS,
+  describeListReason,
+} from "./reader/list-state.ts";
+export { afterRestart, mayBeRemembered, type Memories } from "./reader/member-serialisation.ts";
+export { portTagCatalogue } from "./reader/port-tag-catalogue.ts";
+export { type AddressedMember, instanceJson } from "./reader/service-json.ts";

@@ -1,5 +1,5 @@
 /** Filters a member list down to the members that are eligible to own keys. */
-import { instancesOf, isDrained, type TaggedMember } from "@x/serf/services";
+import { instancesOf, isDrained, type TaggedMember } from "@x/services";
 import { isSameService } from "@x/services/internal";
 
 /** A member as listed by `@x/swim`, or by `@x/serf`, which adds `status` and `tags`. */

@@ -1,7 +1,7 @@
 /** Keeps {@link Shards} up to date with the members of a running cluster. */
 import type { LocalSerf } from "@x/serf/node";
-import { argumentKinds, checkOptions } from "@x/swim/core/internal";
-import { type LongTimer, onResolved, systemClock } from "@x/swim/internal";
+import { argumentKinds, checkOptions } from "@x/swim/support/internal";
+import { type LongTimer, onResolved, systemClock } from "@x/swim/node/support/internal";
 import type { Clock } from "@x/swim/node";
 import {
   eligibleMembers,

@@ -21,7 +21,7 @@ import {
   SerfError,
 } from "@x/serf/typed";
 import type { RunningSerf } from "@x/serf/node";
-import { argumentKinds, checkArgument, checkOptions, shownValue } from "@x/swim/core/internal";
+import { argumentKinds, checkArgument, checkOptions, shownValue } from "@x/swim/support/internal";
 import type { Clock } from "@x/swim/node";
 import type { Ownership } from "./ownership.ts";
 

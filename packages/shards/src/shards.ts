@@ -1,8 +1,8 @@
 /** Tracks key ownership over time for one member. `follow-shards.ts` supplies the updates. */
 import type { LocalSerf } from "@x/serf/node";
-import { instanceAddress, instancesOf } from "@x/serf/services";
+import { instanceAddress, instancesOf } from "@x/services";
 import { isSameService } from "@x/services/internal";
-import { argumentKinds, checkArgument, checkOptions } from "@x/swim/core/internal";
+import { argumentKinds, checkArgument, checkOptions } from "@x/swim/support/internal";
 import type { Clock } from "@x/swim/node";
 import { OwnerQuery, type OwnerQueryOptions } from "./owner-query.ts";
 import { Ownership } from "./ownership.ts";

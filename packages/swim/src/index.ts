@@ -12,7 +12,7 @@
 // Members and membership events.
 export type { Member, MemberState, ProtocolVersions } from "./member.ts";
 export type { SwimEvent } from "./swim-event.ts";
-export { payloadText, type Payload } from "./core/argument-validation.ts";
+export { payloadText, type Payload } from "./support/argument-validation.ts";
 export type { Endpoint } from "./core/protocol-core.ts";
 
 // Settings and keys.
@@ -24,12 +24,12 @@ export { Keyring, KeyringError, type KeyringErrorCode } from "./keyring.ts";
 export type { SwimQuantity, TrafficQuantity } from "./core/metrics.ts";
 export { SwimError, type SeedFailure, type SwimErrorCode } from "./errors.ts";
 export {
-  swimReportLevel,
   type ClaimRefusal,
   type ExchangeFailureCode,
-  type ReportLevel,
   type SwimReport,
+  swimReportLevel,
 } from "./swim-report.ts";
+export type { ReportLevel } from "./support/report-level.ts";
 export { swimReportText } from "./report-text.ts";
 
 // Delegate hooks for applications and higher layers.

@@ -4,13 +4,13 @@ import {
   checkOptions,
   payloadBytes,
   shownValue,
-} from "./core/argument-validation.ts";
+} from "./support/argument-validation.ts";
 import { parseBooleans, parseNumbers } from "./core/option-strings.ts";
 import { hasControlCharacter, META_LIMIT_BYTES } from "./member-limits.ts";
-import { NetworkList } from "./cidr-allowlist.ts";
+import { NetworkList } from "./support/cidr-allowlist.ts";
 import type { SwimOptions, SwimOptionsInput, SwimProfile } from "./swim-options.ts";
-import { addressBytes, isMemberAddress } from "./wire/ip.ts";
-import { encodeName } from "./wire/utf8.ts";
+import { addressBytes, isMemberAddress } from "./support/ip.ts";
+import { encodeName } from "./support/utf8.ts";
 
 const PROFILES: readonly SwimProfile[] = ["lan", "wan", "local"];
 

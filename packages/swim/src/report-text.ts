@@ -4,7 +4,7 @@
  *
  * Source: agent specification §4 (recorded lines).
  */
-import { endpointText as at } from "./address.ts";
+import { endpointText as at } from "./support/address.ts";
 import type { SwimReport } from "./swim-report.ts";
 
 /** One formatter for each kind of report. */

@@ -6,7 +6,8 @@
  *
  * Source: behaviour specification §3, §5, §8, §14.
  */
-import type { Endpoint } from "./endpoint.ts";
+import type { ReportLevel } from "./support/report-level.ts";
+import type { Endpoint } from "./support/endpoint.ts";
 import type { MemberState } from "./member.ts";
 import type { WireErrorCode } from "./wire/index.ts";
 
@@ -191,9 +192,6 @@ export type SwimReport = Readonly<
   /** A user message could not be sent over TCP. */
   | { kind: "user-stream-failed"; endpoint: Endpoint; code: ExchangeFailureCode; message: string }
 >;
-
-/** The log levels used by memberlist. */
-export type ReportLevel = "debug" | "info" | "warn" | "error";
 
 const LEVELS: Readonly<Record<SwimReport["kind"], ReportLevel>> = {
   "probe-failed": "info",

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { isLinkLocal, unmappedAddress, withoutZone, withZone } from "../src/address.ts";
-import { AttachedNetworks } from "../src/node/addresses/attached-networks.ts";
+import { isLinkLocal, unmappedAddress, withoutZone, withZone } from "../src/support/address.ts";
+import { AttachedNetworks } from "../src/node/support/attached-networks.ts";
 
 describe("unmappedAddress", () => {
   it.each([

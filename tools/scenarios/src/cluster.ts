@@ -18,7 +18,7 @@ import {
   type SwimOptionsInput,
   type SwimReport,
 } from "@x/swim";
-import { MemberRecordPool } from "@x/swim/core/internal";
+import { MemberRecordPool } from "@x/swim/internal";
 import type { Aead, AliveMessage } from "@x/swim/wire";
 import { MemorySnapshot, type DiskError } from "./in-memory-snapshot.ts";
 import { MembershipViews } from "./membership-views.ts";

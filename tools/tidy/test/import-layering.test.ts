@@ -17,9 +17,10 @@ interface Layers {
 const PACKAGES: Readonly<Record<string, Layers>> = {
   "packages/swim": {
     folders: [
+      "support",
+      "support/codec",
       "wire",
       "core",
-      "formatting",
       "members",
       "gossip",
       "gossip/strategies",
@@ -29,6 +30,7 @@ const PACKAGES: Readonly<Record<string, Layers>> = {
       "detector",
       "calls",
       "inbound",
+      "node/support",
       "node/runtime",
       "node/addresses",
       "node/transport",
@@ -38,7 +40,6 @@ const PACKAGES: Readonly<Record<string, Layers>> = {
       "node",
       "node/testing",
       "node/thread",
-      "node/internal",
     ],
   },
   "packages/services": {

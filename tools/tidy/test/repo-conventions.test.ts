@@ -103,7 +103,7 @@ describe("sources", () => {
     // These files may use `instanceof`, because they either check `Symbol.toStringTag` as well, or
     // catch only errors that our own code throws.
     const isAllowed =
-      /(?:error-inspection|swim\/src\/core\/argument-validation|re2-expression|rpc-session)\.ts$/;
+      /(?:error-inspection|swim\/src\/support\/argument-validation|re2-expression|rpc-session)\.ts$/;
     const checked = sources.filter((path) => inLibrary.test(path) && !isAllowed.test(path));
 
     expect(checked.filter((path) => byClass.test(read(path)))).toEqual([]);
@@ -119,7 +119,7 @@ describe("sources", () => {
       shards: ["serf", "services", "swim"],
       agent: ["serf", "services", "swim", "vivaldi"],
       gateway: ["agent", "serf", "services", "swim", "vivaldi"],
-      cli: ["agent", "gateway", "services", "vivaldi"],
+      cli: ["agent", "gateway", "services", "swim", "vivaldi"],
     };
     const wrong: string[] = [];
     for (const path of files("packages/*/src/**/*.ts", "packages/*/src/*.ts")) {

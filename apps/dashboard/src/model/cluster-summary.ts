@@ -5,7 +5,7 @@
  *
  * The result is data without markup, so that tests can check it and screen readers can read it.
  */
-import { LAST_RESORTS } from "@x/services/internal";
+import { LAST_RESORTS } from "@x/services";
 import type { ClusterModel } from "./cluster-model.ts";
 import { byName, type MemberView } from "./member-view.ts";
 import { isServiceTag, requestTargets, type ServiceView } from "./services.ts";

@@ -4,7 +4,7 @@
  */
 import { createServer, type Server, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
-import { Catalogue } from "@x/services/internal";
+import { Catalogue } from "@x/services";
 import type { ClusterMember } from "../../../../packages/gateway/src/agent/cluster-agent.ts";
 import { catalogueChanges } from "../../../../packages/gateway/src/http/routes/catalogue-changes.ts";
 import { pollFeed } from "../../../../packages/gateway/src/records/poll-feed.ts";

@@ -23,7 +23,7 @@ import type {
   Unsubscribe,
 } from "../rpc/server/requests/backend.ts";
 import type { Readiness } from "../readiness.ts";
-import type { ServiceCalls } from "@x/services/internal";
+import type { ServiceCalls } from "@x/services";
 import type { LocalCatalogue } from "../services/reader/local-catalogue.ts";
 
 /**

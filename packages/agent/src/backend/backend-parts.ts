@@ -1,7 +1,7 @@
 /** The components and callbacks that the agent passes to `AgentBackend`. */
 import type { Tags } from "@x/serf";
 import type { JoinOptions, RunningSerf } from "@x/serf/node";
-import type { ServiceCalls } from "@x/services/internal";
+import type { ServiceCalls } from "@x/services";
 import type { EventFanout } from "../events/event-fanout.ts";
 import type { HandlerSpec } from "../handler/handler-spec.ts";
 import type { AgentLog } from "../log/agent-log.ts";

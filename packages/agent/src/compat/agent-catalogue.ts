@@ -1,14 +1,9 @@
 /** Implements the deprecated `AgentCatalogue` API on top of `CatalogueReader`. */
 import type { QueryEvent } from "@x/serf";
-import {
-  type Catalogue,
-  type CatalogueView,
-  type MemberNews,
-  DEFAULT_READY_TIMEOUT_MS,
-  type TaggedMember,
-} from "@x/services/internal";
+import type { Catalogue, CatalogueView, TaggedMember } from "@x/services";
+import { DEFAULT_READY_TIMEOUT_MS, type MemberNews } from "@x/services/internal";
 import { CatalogueReader, type ReaderDuties, type ReaderOptions } from "@x/services/node/internal";
-import { harmless } from "../formats/escape-unprintable.ts";
+import { harmless } from "@x/swim/support/internal";
 import type { AgentKnowledge, AgentLink, Readiness } from "../readiness.ts";
 import { respondToLocalMember } from "../services/reader/local-catalogue.ts";
 import {

@@ -4,7 +4,7 @@
  */
 import { SerfError, type Tags } from "@x/serf";
 import type { JoinOptions } from "@x/serf/node";
-import type { ServiceCalls } from "@x/services/internal";
+import type { ServiceCalls } from "@x/services";
 import { AgentBackend as CurrentBackend } from "../backend/agent-backend.ts";
 import type { BackendParts } from "../backend/backend-parts.ts";
 import type { OperatorCommands } from "../backend/operator-commands.ts";

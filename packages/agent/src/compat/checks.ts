@@ -8,22 +8,21 @@
  * @packageDocumentation
  */
 import type { Tags } from "@x/serf";
-import { answerBytes } from "@x/serf/internal";
+import { answerBytes } from "@x/serf/node/internal";
 import {
   allCritical,
   type Announcement,
   announcementOf,
   type CheckDefinition,
-  type CheckEntry,
   DOCUMENT_TAG,
   type InstanceDefinition,
   isStateTag,
   readDefinitions,
   requireDrainRoom,
-  type ServiceEntry,
   tagsWhere,
 } from "@x/services/internal";
-import { joinHostPort } from "@x/swim/address/internal";
+import type { CheckEntry, ServiceEntry } from "@x/services";
+import { joinHostPort } from "@x/swim/support/internal";
 import { readConfigFiles } from "../config/config-file.ts";
 import type { LogLevel } from "../log/log-level.ts";
 import { CHECK_QUERY } from "../rpc/commands/service-queries.ts";

@@ -1,14 +1,18 @@
 /** The deprecated names of `@x/agent/flags`. */
 export {
-  /** @deprecated Import it from `@x/agent/formats`. */
-  DurationError,
   /** @deprecated Meant for internal use. If you need it, copy its source into your project. */
   didYouMean,
   /** @deprecated Import it from `@x/agent/formats`. */
-  parseDuration,
-  /** @deprecated Import it from `@x/agent/formats`. */
   type Duration,
-} from "@x/swim/formatting/internal";
+  /** @deprecated Import it from `@x/agent/formats`. */
+  DurationError,
+  /** @deprecated Meant for internal use. If you need it, copy its source into your project. */
+  harmless,
+  /** @deprecated Import it from `@x/agent/formats`. */
+  joinHostPort,
+  /** @deprecated Import it from `@x/agent/formats`. */
+  parseDuration,
+} from "@x/swim/support/internal";
 export {
   /** @deprecated Import it from `@x/agent/formats`. */
   TagError,
@@ -56,19 +60,11 @@ export {
   parseIntegerText,
 } from "../formats/go-literals.ts";
 export {
-  /** @deprecated Meant for internal use. If you need it, copy its source into your project. */
-  harmless,
-} from "../formats/escape-unprintable.ts";
-export {
   /** @deprecated Use `runCli` of `@x/cli` to add your own commands. */
   hideSecrets,
   /** @deprecated Use `loadConfig` of `@x/agent`. */
   readEncryptWord,
 } from "../config/secret-args.ts";
-export {
-  /** @deprecated Import it from `@x/agent/formats`. */
-  joinHostPort,
-} from "@x/swim/address/internal";
 export {
   /** @deprecated Import it from `@x/agent/formats`. */
   jsonText,

@@ -22,7 +22,9 @@ export {
 export {
   /** @deprecated Meant for internal use. If you need it, copy its source into your project. */
   didYouMean,
-} from "@x/swim/formatting/internal";
+  /** @deprecated Meant for internal use. If you need it, copy its source into your project. */
+  harmless,
+} from "@x/swim/support/internal";
 export {
   /** @deprecated Meant for internal use. If you need it, copy its source into your project. */
   goQuote,
@@ -31,10 +33,6 @@ export {
   /** @deprecated Meant for internal use. If you need it, copy its source into your project. */
   parseIntegerText,
 } from "../formats/go-literals.ts";
-export {
-  /** @deprecated Meant for internal use. If you need it, copy its source into your project. */
-  harmless,
-} from "../formats/escape-unprintable.ts";
 export {
   /** @deprecated Use `node:fs`. */
   readInputFile,

@@ -1,6 +1,6 @@
 /**
  * `@x/agent/line-limit`: deprecated exports, kept for backwards compatibility. Our own packages use
- * `@x/agent/line-limit/internal`.
+ * `@x/agent/internal`.
  *
  * @packageDocumentation
  */

@@ -46,7 +46,7 @@ export {
   errnoText,
   /** @deprecated Use `node:fs`. */
   readTextFile,
-} from "@x/serf/node/internal";
+} from "@x/swim/node/support/internal";
 export {
   /** @deprecated Use `validateConfig` of `@x/agent-app`. */
   examineConfig,
@@ -60,7 +60,7 @@ export {
 export {
   /** @deprecated Import it from `@x/agent/formats`. */
   joinHostPort,
-} from "@x/swim/address/internal";
+} from "@x/swim/support/internal";
 export {
   /** @deprecated Use `AgentLog` of `@x/agent`. */
   limitLines,

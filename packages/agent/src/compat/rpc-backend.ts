@@ -1,5 +1,6 @@
 /** Adapts an application's `RpcBackend` to the internal `Backend` interface. */
-import { forwardedCalls, type ServiceCalls } from "@x/services/internal";
+import { forwardedCalls } from "@x/services/internal";
+import type { ServiceCalls } from "@x/services";
 import type { OperatorCommands } from "../backend/operator-commands.ts";
 import type { LossEvent } from "../events/agent-event.ts";
 import type { Readiness } from "../readiness.ts";

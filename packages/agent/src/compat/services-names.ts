@@ -8,34 +8,48 @@ export {
 export {
   /** @deprecated Import it from `@x/services`. */
   Catalogue,
+} from "@x/services";
+export {
+  /** @deprecated Use `instancesOf` of `@x/serf/services`, which reads a member's tags. */
+  type AddressedMember,
+  /** @deprecated Call `applyChange` of `@x/services`, and read `state.tags` and `state.document`. */
+  type AnnouncedInstance,
+  /** @deprecated Call `applyChange` of `@x/services`, and read `state.tags` and `state.document`. */
+  announcement,
+  /** @deprecated Call `applyChange` of `@x/services`, and read `state.tags` and `state.document`. */
+  type Announcement,
+  /** @deprecated Call `applyChange` of `@x/services`, and read `state.tags` and `state.document`. */
+  type AnnouncementInput,
+  /** @deprecated Use `applyChange` of `@x/services`, which validates names, fields and limits. */
+  checkInstances,
+  /** @deprecated Use `followServices` of `@x/serf/services/node`, which reads tags and documents. */
+  decodeDocument,
   /** @deprecated Use `startDrain`, `endDrain`, `isDrained` and `drainReason` of `@x/serf/services`. */
   DEFAULT_DRAIN_REASON,
   /** @deprecated Use `announceService` of `@x/serf/node`, which serves the service document. */
   DOCUMENT_QUERY,
   /** @deprecated Use `followServices` of `@x/serf/services/node`, which reads tags and documents. */
   DOCUMENT_TAG,
-  /** @deprecated Use `applyChange` of `@x/services`, which validates names, fields and limits. */
-  FIELD_BYTES_LIMIT,
-  /** @deprecated Use `applyChange` of `@x/services`, which validates names, fields and limits. */
-  INSTANCE_LIMIT,
-  /** @deprecated Use `instancesOf` of `@x/serf/services`, which reads a member's tags. */
-  WITHHELD_TAG,
-  /** @deprecated Call `applyChange` of `@x/services`, and read `state.tags` and `state.document`. */
-  announcement,
-  /** @deprecated Use `applyChange` of `@x/services`, which validates names, fields and limits. */
-  checkInstances,
-  /** @deprecated Use `followServices` of `@x/serf/services/node`, which reads tags and documents. */
-  decodeDocument,
   /** @deprecated Use `announceService` of `@x/serf/node`, which serves the service document. */
   documentAnswer,
+  /** @deprecated Use `followServices` of `@x/serf/services/node`, which reads tags and documents. */
+  type DocumentTag,
   /** @deprecated Use `startDrain`, `endDrain`, `isDrained` and `drainReason` of `@x/serf/services`. */
   drainTagName,
   /** @deprecated Call `applyChange` of `@x/services`, and read `state.tags` and `state.document`. */
   encodeDocument,
+  /** @deprecated Use `applyChange` of `@x/services`, which validates names, fields and limits. */
+  FIELD_BYTES_LIMIT,
   /** @deprecated Use `client.services` of an RPC client. */
   forwardedCalls,
+  /** @deprecated Call `applyChange` of `@x/services`, and read `state.tags` and `state.document`. */
+  type HashedDocument,
+  /** @deprecated Use `applyChange` of `@x/services`, which validates names, fields and limits. */
+  INSTANCE_LIMIT,
   /** @deprecated Use `applyChange` of `@x/services`, which validates names, fields and limits. */
   instanceFields,
+  /** @deprecated Use `applyChange` of `@x/services`, which validates names, fields and limits. */
+  type InstanceFieldsInput,
   /** @deprecated Use `serviceJson` of `@x/serf/services`, whose result includes the instances. */
   instanceJson,
   /** @deprecated Use `instancesOf` of `@x/serf/services`, which reads a member's tags. */
@@ -53,6 +67,8 @@ export {
   /** @deprecated Use `instancesOf` of `@x/serf/services`, which reads a member's tags. */
   isStateTag,
   /** @deprecated Use `followServices` of `@x/serf/services/node`, which reads tags and documents. */
+  type MemberNews,
+  /** @deprecated Use `followServices` of `@x/serf/services/node`, which reads tags and documents. */
   portTagCatalogue,
   /** @deprecated Use `followServices` of `@x/serf/services/node`, which reads tags and documents. */
   readDocumentTag,
@@ -62,28 +78,14 @@ export {
   readServiceTag,
   /** @deprecated Use `instancesOf` of `@x/serf/services`, which reads a member's tags. */
   reasonTagName,
-  /** @deprecated Use `serviceTags` of `@x/serf/services`. */
-  serviceTagName,
-  /** @deprecated Use the `serving` property of a service in the catalogue. */
-  wouldBeUsable,
-  /** @deprecated Call `applyChange` of `@x/services`, and read `state.tags` and `state.document`. */
-  type AnnouncedInstance,
-  /** @deprecated Call `applyChange` of `@x/services`, and read `state.tags` and `state.document`. */
-  type Announcement,
-  /** @deprecated Call `applyChange` of `@x/services`, and read `state.tags` and `state.document`. */
-  type AnnouncementInput,
-  /** @deprecated Use `followServices` of `@x/serf/services/node`, which reads tags and documents. */
-  type DocumentTag,
-  /** @deprecated Call `applyChange` of `@x/services`, and read `state.tags` and `state.document`. */
-  type HashedDocument,
-  /** @deprecated Use `followServices` of `@x/serf/services/node`, which reads tags and documents. */
-  type MemberNews,
-  /** @deprecated Use `instancesOf` of `@x/serf/services`, which reads a member's tags. */
-  type AddressedMember,
-  /** @deprecated Use `applyChange` of `@x/services`, which validates names, fields and limits. */
-  type InstanceFieldsInput,
   /** @deprecated Use `followServices` of `@x/serf/services/node`, which reads tags and documents. */
   type ServiceDocument,
+  /** @deprecated Use `serviceTags` of `@x/serf/services`. */
+  serviceTagName,
+  /** @deprecated Use `instancesOf` of `@x/serf/services`, which reads a member's tags. */
+  WITHHELD_TAG,
+  /** @deprecated Use the `serving` property of a service in the catalogue. */
+  wouldBeUsable,
 } from "@x/services/internal";
 export {
   /** @deprecated Use `serf services NAME -format=json`. */
@@ -144,7 +146,7 @@ export {
   answerBytes,
   /** @deprecated Use the `respond` method of a query event. */
   respondWithin,
-} from "@x/serf/internal";
+} from "@x/serf/node/internal";
 export {
   /** @deprecated Use `followServices`. */
   directness,

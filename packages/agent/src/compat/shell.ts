@@ -1,6 +1,6 @@
 /**
  * `@x/agent/shell`: deprecated exports, kept for backwards compatibility. Our own packages use
- * `@x/agent/shell/internal`.
+ * `@x/agent/internal`.
  *
  * @packageDocumentation
  */

@@ -5,9 +5,14 @@
  */
 import { existsSync } from "node:fs";
 import { isIP } from "node:net";
-import { argumentKinds, checkArgument } from "@x/swim/core/internal";
-import { lookupHost } from "@x/swim/internal";
-import { isLinkLocal, withoutZone, withZone } from "@x/swim/address/internal";
+import {
+  argumentKinds,
+  checkArgument,
+  isLinkLocal,
+  withoutZone,
+  withZone,
+} from "@x/swim/support/internal";
+import { lookupHost } from "@x/swim/node/internal";
 import type { AgentConfig } from "./agent-config.ts";
 import { interfaceAddresses } from "./interface-addresses.ts";
 import { interfaceAdvice } from "./interface-advice.ts";

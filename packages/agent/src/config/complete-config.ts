@@ -2,7 +2,7 @@
  * Type-checks a configuration object at run time and fills in its defaults. The check is needed
  * because the caller may be written in plain JavaScript.
  */
-import { argumentKinds, checkOptions, shownValue } from "@x/swim/core/internal";
+import { argumentKinds, checkOptions, shownValue } from "@x/swim/support/internal";
 import type { AgentConfig, CompleteAgentConfig } from "./agent-config.ts";
 import { fieldKeys } from "./config-keys.ts";
 

@@ -6,13 +6,13 @@
 import { lstatSync, readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
 import {
+  type DecodedText,
   errnoText,
   JsonError,
   type JsonValue,
   readFirstJson,
   readTextFile,
-} from "@x/serf/node/internal";
-import type { DecodedText } from "@x/swim/internal";
+} from "@x/swim/node/support/internal";
 import { nameForLog } from "../log/log-line.ts";
 import { ConfigDecodeError, decodeConfig } from "./config-decode.ts";
 import { defaultAgentConfig } from "./config-keys.ts";

@@ -4,7 +4,7 @@
  *
  * Source: agent specification §2 (order and messages).
  */
-import { Base64Error, decodeBase64 } from "@x/serf/internal";
+import { Base64Error, decodeBase64 } from "@x/serf/node/internal";
 import type { AgentConfig, CompleteAgentConfig } from "./agent-config.ts";
 import { fieldKeys, settings } from "./config-keys.ts";
 import { detectionErrors } from "./detection-timing.ts";

@@ -5,8 +5,8 @@
  * healthy members failed for the whole cluster.
  */
 import type { SwimProfile } from "@x/swim";
-import { type DetectionTiming, profileTiming } from "@x/swim/core/internal";
-import { exactDuration } from "@x/swim/formatting/internal";
+import { type DetectionTiming, profileTiming } from "@x/swim/internal";
+import { exactDuration } from "@x/swim/support/internal";
 import type { CompleteAgentConfig } from "./agent-config.ts";
 
 /**

@@ -8,15 +8,9 @@
  * If a skipped definition could leave an instance without its health check, `serf validate` and
  * reloads fail. The agent starts even then.
  */
-import { type JsonValue, readFirstJson } from "@x/serf/node/internal";
-import {
-  applyChange,
-  checksOf,
-  emptyMember,
-  rawValue,
-  type ServiceEntry,
-  valueUnder,
-} from "@x/services/internal";
+import { type JsonValue, readFirstJson } from "@x/swim/node/support/internal";
+import { applyChange, checksOf, emptyMember, type ServiceEntry } from "@x/services";
+import { rawValue, valueUnder } from "@x/services/internal";
 import { documentHash } from "@x/services/node";
 import { nameForLog } from "../log/log-line.ts";
 import type { CompleteAgentConfig } from "./agent-config.ts";

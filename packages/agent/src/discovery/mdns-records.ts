@@ -5,7 +5,7 @@
  */
 import type { Answer } from "dns-packet";
 import type { QueryPacket, ResponsePacket } from "multicast-dns";
-import { joinHostPort } from "@x/swim/address/internal";
+import { joinHostPort } from "@x/swim/support/internal";
 
 const TIME_TO_LIVE_SECONDS = 120;
 const SERVICE_PRIORITY = 10;

@@ -2,7 +2,7 @@
  * Runs the doctor over RPC, for agents without a built-in doctor: HashiCorp Serf and older
  * releases.
  */
-import { isLoopback } from "@x/swim/address/internal";
+import { isLoopback } from "@x/swim/support/internal";
 import { followServices } from "../services/reader/follow-services.ts";
 import type { RpcClient } from "../rpc/client/rpc-client.ts";
 import { findAgentProcess } from "./collect/agent-process.ts";

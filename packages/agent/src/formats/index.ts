@@ -8,8 +8,12 @@
  * @packageDocumentation
  */
 
-export { joinHostPort } from "@x/swim/address/internal";
-export { type Duration, DurationError, parseDuration } from "@x/swim/formatting/internal";
+export {
+  type Duration,
+  DurationError,
+  joinHostPort,
+  parseDuration,
+} from "@x/swim/support/internal";
 export { jsonText } from "./json.ts";
 export { parseTag, TagError } from "./parse-tag.ts";
 

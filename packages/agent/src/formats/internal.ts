@@ -1,8 +1,15 @@
 /**
- * `@x/agent/formats/internal`: parsers and formatters for our own packages. This API is unstable.
+ * `@x/agent/formats/internal`: parsers, formatters and flag helpers.
+ * It is reserved for this project's packages, and may change in any release.
  *
  * @packageDocumentation
  */
+export { agentFlags } from "../config/agent-flags.ts";
+export { flagAdvice, flagHelp, wrapText } from "../config/flag-help.ts";
+export { programVersion } from "../config/program-version.ts";
+export { exactWords } from "../config/raw-argv.ts";
+export { hideSecrets, readEncryptWord } from "../config/secret-args.ts";
+export { sidecarConfig, sidecarFlags } from "../config/sidecar-flags.ts";
 export { certificateDates, certificateFault } from "./certificate-dates.ts";
 export {
   eventKinds,
@@ -11,10 +18,8 @@ export {
   namedKinds,
   parseEventFilters,
 } from "./event-filter.ts";
-export { harmless } from "./escape-unprintable.ts";
-export { hasJoinCommand, redactHandlerCommands, redactJoinCommand } from "./redact-commands.ts";
-export { readInputFile, readSecret } from "./input-file.ts";
-export { journalPriorities, type WithPriority } from "./systemd-journal.ts";
-export { sortedKeys, unicodeJson } from "./json.ts";
 export { goQuote, parseBooleanText } from "./go-literals.ts";
-export { didYouMean } from "@x/swim/formatting/internal";
+export { readInputFile, readSecret } from "./input-file.ts";
+export { sortedKeys, unicodeJson } from "./json.ts";
+export { hasJoinCommand, redactHandlerCommands, redactJoinCommand } from "./redact-commands.ts";
+export { journalPriorities, type WithPriority } from "./systemd-journal.ts";

@@ -8,8 +8,8 @@
  * (agent specification §5).
  */
 import type { Member } from "@x/serf";
-import { eventBytes } from "@x/serf/internal";
-import { BoundedQueue } from "@x/swim/queue/internal";
+import { eventBytes } from "@x/serf/node/internal";
+import { BoundedQueue } from "@x/swim/support/internal";
 import type { EventOrLoss } from "../events/agent-event.ts";
 import { matchesFilter } from "../formats/event-filter.ts";
 import { nameForLog } from "../log/log-line.ts";

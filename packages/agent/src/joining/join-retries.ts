@@ -5,11 +5,11 @@
 import { isDeepStrictEqual } from "node:util";
 import {
   type InitialJoinAttempts,
-  SeedPoller,
-  type SeedListInfo,
-  longDelay,
   type SearchingMember,
-} from "@x/swim/internal";
+  type SeedListInfo,
+  SeedPoller,
+} from "@x/swim/node/internal";
+import { longDelay } from "@x/swim/node/support/internal";
 import type { AddressOutcome } from "@x/swim/node";
 import type { CompleteAgentConfig } from "../config/agent-config.ts";
 import { redactUrls } from "../config/redacted-config.ts";

@@ -10,15 +10,9 @@
  *     exec:/usr/bin/find-seeds    a command that prints addresses in the same way
  */
 import { resolve } from "node:path";
-import { errnoText, refuseSpecialFile } from "@x/serf/node/internal";
-import {
-  decodeText,
-  type LookUp,
-  type SeedList,
-  lookupSrv,
-  unresolvedOutcome,
-} from "@x/swim/internal";
-import { joinHostPort } from "@x/swim/address/internal";
+import { decodeText, errnoText, refuseSpecialFile } from "@x/swim/node/support/internal";
+import { type LookUp, lookupSrv, type SeedList, unresolvedOutcome } from "@x/swim/node/internal";
+import { joinHostPort } from "@x/swim/support/internal";
 import { readInputFile } from "../formats/input-file.ts";
 import { commandOutput } from "./exec-source.ts";
 

@@ -9,12 +9,12 @@
 import type { Member, SerfReport } from "@x/serf";
 import type { LocalSerf } from "@x/serf/node";
 import type { SwimReport } from "@x/swim";
-import { otherSeeds } from "@x/swim/internal";
+import { otherSeeds } from "@x/swim/node/internal";
 import { type AddressOutcome, endpointText } from "@x/swim/node";
 import type { CompleteAgentConfig } from "../config/agent-config.ts";
 import type { LogLevel } from "../log/log-level.ts";
 import type { AgentKnowledge, Readiness } from "../readiness.ts";
-import { durationText } from "@x/swim/formatting/internal";
+import { durationText } from "@x/swim/support/internal";
 
 /** The settings that provide addresses to join. */
 export type JoinSetting = "start_join" | "retry_join" | "discover";

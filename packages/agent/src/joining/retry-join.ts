@@ -1,8 +1,8 @@
 /**
  * Retries a join, with HashiCorp Serf's log lines for `retry_join`. Source: agent specification §9.
  */
-import { type AttemptStep, joinWithBackoff } from "@x/swim/internal";
-import { durationText } from "@x/swim/formatting/internal";
+import { type AttemptStep, joinWithBackoff } from "@x/swim/node/internal";
+import { durationText } from "@x/swim/support/internal";
 import type { LogLevel } from "../log/log-level.ts";
 
 /** Options for `retryJoin`. */

@@ -8,7 +8,7 @@
  * Source: agent specification §3 (gated output), §4; RPC specification §7 (ring buffer of recent
  * lines).
  */
-import { shortened } from "@x/swim/formatting/internal";
+import { shortened } from "@x/swim/support/internal";
 import { formatLogJson, formatLogLine, type LogComponent, type LogRecord } from "./log-line.ts";
 import { isLevelEnabled, type LogLevel } from "./log-level.ts";
 import { type LogEntry, LogRing } from "./log-ring-buffer.ts";

@@ -6,7 +6,7 @@
  *
  * Source: agent specification §4.
  */
-import { harmless, oneLine, shortened } from "@x/swim/formatting/internal";
+import { harmless, oneLine, shortened } from "@x/swim/support/internal";
 import type { LogLevel } from "./log-level.ts";
 
 export { oneLine, shortened };

@@ -4,7 +4,7 @@
  *
  * Source: RPC specification §7.
  */
-import { BoundedQueue } from "@x/swim/queue/internal";
+import { BoundedQueue } from "@x/swim/support/internal";
 import type { LogLevel } from "./log-level.ts";
 
 /**

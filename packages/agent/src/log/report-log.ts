@@ -5,12 +5,11 @@
  * Source: wire specification §13 (logs are rate-limited).
  */
 import { type SerfReport, serfReportLevel, serfReportText } from "@x/serf";
-import { isSwimReport, misleadingAddressText } from "@x/serf/internal";
+import { isSwimReport, misleadingAddressText, snapshotReportLevel } from "@x/serf/node/internal";
 import type { SnapshotRecoveryReport, SnapshotReport } from "@x/serf/node";
-import { snapshotReportLevel } from "@x/serf/node/internal";
 import type { ReportLevel, SwimReport } from "@x/swim";
 import type { TransportReport } from "@x/swim/node";
-import { transportReportText } from "@x/swim/internal";
+import { transportReportText } from "@x/swim/node/internal";
 import type { LogLevel } from "./log-level.ts";
 import { LINE_LIMIT, LineLimit } from "./line-limit.ts";
 import { type LogComponent, oneLine, shortened } from "./log-line.ts";

@@ -7,7 +7,7 @@
  * then on, the log lines include instance IDs.
  */
 import type { SerfReport, Tags } from "@x/serf";
-import type { CatalogueView, Instance } from "@x/serf/services";
+import type { CatalogueView, Instance } from "@x/services";
 import { readDocumentTag } from "@x/services/internal";
 import type { SwimReport } from "@x/swim";
 import { limitLines, type WriteLine } from "./line-limit.ts";

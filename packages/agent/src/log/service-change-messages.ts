@@ -3,7 +3,7 @@
  * document.
  */
 import type { Member, Tags } from "@x/serf";
-import { type Instance, instancesOf } from "@x/serf/services";
+import { type Instance, instancesOf } from "@x/services";
 import {
   drainsInTags,
   drainTagName,

@@ -10,7 +10,7 @@ import type { Writable } from "node:stream";
 import type { LogSink } from "./agent-log.ts";
 import { ReconnectingWriter } from "./reconnecting-writer.ts";
 import type { LogRecord } from "./log-line.ts";
-import { harmless } from "../formats/escape-unprintable.ts";
+import { harmless } from "@x/swim/support/internal";
 import type { LogLevel } from "./log-level.ts";
 import { findLogger, startLogger } from "./syslog-logger-process.ts";
 

@@ -4,13 +4,8 @@
  * The request and the response are JSON. The request includes the member's name, because HashiCorp
  * Serf does not tell RPC clients who sent a query.
  */
-import {
-  type CatalogueView,
-  covers,
-  drainReason,
-  type DrainTarget,
-  type ListState,
-} from "@x/services/internal";
+import { type CatalogueView, drainReason, type DrainTarget, type ListState } from "@x/services";
+import { covers } from "@x/services/internal";
 import { parsedObject } from "../formats/json.ts";
 import { CONFIRM_QUERY } from "../rpc/commands/service-queries.ts";
 

@@ -28,18 +28,20 @@ export {
   ServiceClientError,
   type ServiceClientOptions,
 } from "@x/services/node";
-export { type AnnouncedState, type ListState, ServiceError } from "@x/services/internal";
-export type {
-  Drain,
-  DrainRequest,
-  DrainTarget,
-  Heartbeat,
-  OwnCheck,
-  OwnInstance,
-  RegisterOptions,
-  ServiceCalls,
-  ServiceErrorCode,
-  Warned,
-} from "@x/services/internal";
+export {
+  type AnnouncedState,
+  type Drain,
+  type DrainRequest,
+  type DrainTarget,
+  type Heartbeat,
+  type ListState,
+  type OwnCheck,
+  type OwnInstance,
+  type RegisterOptions,
+  type ServiceCalls,
+  ServiceError,
+  type ServiceErrorCode,
+  type Warned,
+} from "@x/services";
 
 export * from "../compat/services-names.ts";

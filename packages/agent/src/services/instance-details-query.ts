@@ -5,8 +5,8 @@
  * followed by the check output. It includes the responder's current time, so that the requester can
  * correct for clock skew.
  */
-import type { ServiceInstance } from "@x/serf/services";
-import { DOCUMENT_TAG, type Drain } from "@x/services/internal";
+import type { Drain, ServiceInstance } from "@x/services";
+import { DOCUMENT_TAG } from "@x/services/internal";
 import { parsedObject } from "../formats/json.ts";
 import {
   type AskCluster,

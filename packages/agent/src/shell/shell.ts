@@ -15,7 +15,7 @@ import {
 } from "node:child_process";
 import type { Socket } from "node:net";
 import type { Readable } from "node:stream";
-import { startLongTimer } from "@x/swim/internal";
+import { startLongTimer } from "@x/swim/node/support/internal";
 import { findDescendants } from "./process-tree.ts";
 import { acceptPipes, type CommandStreams, CONTROL_FD, offerPipes } from "./real-pipes.ts";
 

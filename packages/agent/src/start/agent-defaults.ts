@@ -1,6 +1,6 @@
 /** Supplies defaults for the options omitted from `Agent.start`. */
 import { hostname } from "node:os";
-import { argumentKinds, checkOptions } from "@x/swim/core/internal";
+import { argumentKinds, checkOptions } from "@x/swim/support/internal";
 import { resolveNetwork } from "../config/agent-network.ts";
 import type { AgentParts, CompleteAgentParts } from "./agent-parts.ts";
 import type { AgentConfig, CompleteAgentConfig } from "../config/agent-config.ts";

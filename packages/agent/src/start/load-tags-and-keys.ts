@@ -4,9 +4,9 @@
  * Source: agent specification §2 (messages), §8.
  */
 import type { Tags } from "@x/serf";
-import { Base64Error, decodeBase64, encodeBase64 } from "@x/serf/internal";
+import { Base64Error, decodeBase64, encodeBase64 } from "@x/serf/node/internal";
 import { KeyringFileError, readKeyringFile } from "@x/serf/node";
-import { errnoText } from "@x/serf/node/internal";
+import { errnoText } from "@x/swim/node/support/internal";
 import { Keyring, KeyringError } from "@x/swim";
 import { AgentError } from "../agent-error.ts";
 import type { AgentConfig } from "../config/agent-config.ts";

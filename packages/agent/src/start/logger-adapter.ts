@@ -1,9 +1,8 @@
 /** Creates an embedded agent's log, which writes to standard error or the application's logger. */
-import { type ArgumentKind, shownValue } from "@x/swim/core/internal";
-import { guardedWriter, isLogger } from "@x/swim/internal";
+import { type ArgumentKind, harmless, shownValue } from "@x/swim/support/internal";
+import { guardedWriter, isLogger } from "@x/swim/node/support/internal";
 import type { Logger } from "@x/swim/node";
 import type { AgentConfig } from "../config/agent-config.ts";
-import { harmless } from "../formats/escape-unprintable.ts";
 import { AgentLog } from "../log/agent-log.ts";
 import { isLogLevel, type LogLevel, logLevels } from "../log/log-level.ts";
 

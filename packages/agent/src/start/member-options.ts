@@ -5,7 +5,7 @@
 import type { SerfReport, Tags } from "@x/serf";
 import type { StartSerfOptions } from "@x/serf/node";
 import type { Keyring, SwimReport } from "@x/swim";
-import { joinHostPort } from "@x/swim/address/internal";
+import { joinHostPort } from "@x/swim/support/internal";
 import type { CompleteAgentParts } from "./agent-parts.ts";
 import type { CompleteAgentConfig } from "../config/agent-config.ts";
 import { detectionTiming } from "../config/detection-timing.ts";

@@ -5,8 +5,7 @@
  */
 import type { RunningSerf } from "@x/serf/node";
 import type { AgentLog } from "../log/agent-log.ts";
-import { NetworkList } from "@x/swim/core/internal";
-import { addressBytes } from "@x/swim/wire/internal";
+import { addressBytes, NetworkList } from "@x/swim/support/internal";
 
 /** The RPC server's address and the protections that are enabled. */
 export interface Exposure {

@@ -3,9 +3,9 @@
  *
  * Source: agent specification §2 (after `Starting Serf agent...`).
  */
-import { errnoText } from "@x/serf/node/internal";
+import { errnoText } from "@x/swim/node/support/internal";
 import { SwimError } from "@x/swim";
-import { joinHostPort } from "@x/swim/address/internal";
+import { joinHostPort } from "@x/swim/support/internal";
 import type { ResolvedAddress } from "../config/agent-network.ts";
 import type { AgentConfig } from "../config/agent-config.ts";
 

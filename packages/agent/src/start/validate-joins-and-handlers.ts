@@ -3,8 +3,9 @@
  * prevent startup, and would otherwise be logged only when the entry is used.
  */
 import { existsSync } from "node:fs";
-import { parseJoinAddress } from "@x/swim/core/internal";
-import { checkRetryJoin, isMalformedIpv4, malformedIpv4Advice } from "@x/swim/internal";
+import { parseJoinAddress } from "@x/swim/internal";
+import { checkRetryJoin, malformedIpv4Advice } from "@x/swim/node/internal";
+import { isMalformedIpv4 } from "@x/swim/support/internal";
 import type { CompleteAgentConfig } from "../config/agent-config.ts";
 import type { Problem } from "./findings.ts";
 

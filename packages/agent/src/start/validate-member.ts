@@ -1,7 +1,6 @@
 /** A dry run of the member's startup, with the options that a real startup would pass. */
 import { resolveSerfOptions } from "@x/serf";
-import { decodeBase64 } from "@x/serf/internal";
-import { checkStartOptions, protocolOptions } from "@x/serf/node/internal";
+import { checkStartOptions, decodeBase64, protocolOptions } from "@x/serf/node/internal";
 import { Keyring, KeyringError } from "@x/swim";
 import type { CompleteAgentConfig } from "../config/agent-config.ts";
 import { defaultAgentConfig, fieldKeys } from "../config/config-keys.ts";

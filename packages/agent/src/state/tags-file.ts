@@ -3,8 +3,13 @@
  *
  * Source: agent specification §8.
  */
-import { errnoText, readJson, readTextFile, refuseSpecialFile } from "@x/serf/node/internal";
-import type { DecodedText } from "@x/swim/internal";
+import {
+  type DecodedText,
+  errnoText,
+  readJson,
+  readTextFile,
+  refuseSpecialFile,
+} from "@x/swim/node/support/internal";
 import { jsonText, sortedKeys } from "../formats/json.ts";
 
 /** Thrown when a tags file is valid JSON, but is not an object with string values. */

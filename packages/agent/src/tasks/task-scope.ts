@@ -1,5 +1,5 @@
 /** Structured concurrency: a scope owns background tasks, cancels them and waits for them. */
-import { startLongTimer } from "@x/swim/internal";
+import { startLongTimer } from "@x/swim/node/support/internal";
 
 /** The running tasks of one owner. */
 export class TaskScope {

@@ -1,5 +1,5 @@
-import type { ListState } from "@x/services";
-import { Catalogue, type Tags } from "@x/services/internal";
+import { Catalogue, type ListState } from "@x/services";
+import type { Tags } from "@x/services/internal";
 import { describe, expect, it } from "vitest";
 import { CONFIRM_QUERY } from "../../src/rpc/commands/service-queries.ts";
 import {

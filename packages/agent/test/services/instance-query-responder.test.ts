@@ -1,4 +1,5 @@
-import { applyChange, emptyMember, NOTHING_SAVED } from "@x/services/internal";
+import { applyChange, emptyMember } from "@x/services";
+import { NOTHING_SAVED } from "@x/services/internal";
 import { documentHash } from "@x/services/node";
 import { expect, it } from "vitest";
 import { instanceQueryResponse } from "../../src/services/member/instance-query-responder.ts";

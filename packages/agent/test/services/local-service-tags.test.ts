@@ -6,7 +6,7 @@ import { endDrain, fetchCheckOutputs, servicesOf, startDrain } from "@x/agent/se
 import { connectRpc } from "@x/agent/rpc-client";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import type { Agent } from "../../src/agent.ts";
-import type { ServiceEntry } from "@x/services/internal";
+import type { ServiceEntry } from "@x/services";
 import { until } from "@x/test-support";
 import { RunningAgents } from "../support/running-agents.ts";
 

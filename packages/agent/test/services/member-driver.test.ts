@@ -1,4 +1,5 @@
-import { type CheckState, listInstances } from "@x/services/internal";
+import type { CheckState } from "@x/services";
+import { listInstances } from "@x/services/internal";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import type { CheckPorts, RunningCheck } from "../../src/services/checks/running-check.ts";
 import {

@@ -4,7 +4,7 @@
  */
 import type { LogLevel } from "@x/agent";
 import { valueFlag } from "@x/agent/flags";
-import { harmless } from "@x/agent/formats/internal";
+import { harmless } from "@x/swim/support/internal";
 import { connectionFlags, errorText, fail } from "../agent-connection.ts";
 import type { Command, Invocation } from "../command.ts";
 import { serviceFlag } from "../service-flag.ts";

@@ -1,6 +1,6 @@
 /** Implements `serf deregister`, which removes a registered service instance from an agent. */
-import { harmless } from "@x/agent/formats/internal";
-import { quoteIfNeeded } from "@x/agent/services/internal";
+import { harmless } from "@x/swim/support/internal";
+import { quoteIfNeeded } from "@x/services/internal";
 import { connectionFlags, fail, withAgent } from "../agent-connection.ts";
 import type { Command } from "../command.ts";
 import { withTrailingFlags } from "../trailing-flags.ts";

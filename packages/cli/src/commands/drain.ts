@@ -5,12 +5,18 @@
 import { userInfo } from "node:os";
 import { setTimeout as delay } from "node:timers/promises";
 import { valueFlag } from "@x/agent/flags";
-import { harmless } from "@x/agent/formats/internal";
-import { emptyServices } from "@x/agent/readers/internal";
+import { harmless } from "@x/swim/support/internal";
+import { emptyServices } from "@x/agent/internal";
 import type { RpcClient } from "@x/agent/rpc-client";
-import { type DrainTarget, type FollowedServices, followServices } from "@x/agent/services";
-import { DEFAULT_DRAIN_REASON, targetFlag } from "@x/services/internal";
-import { describeTarget, quoteIfNeeded } from "@x/agent/services/internal";
+import type { DrainTarget } from "@x/services";
+import type { FollowedServices } from "@x/services/node";
+import { followServices } from "@x/agent/services";
+import {
+  DEFAULT_DRAIN_REASON,
+  describeTarget,
+  quoteIfNeeded,
+  targetFlag,
+} from "@x/services/internal";
 import { connectionFlags, errorText, fail, withAgent } from "../agent-connection.ts";
 import { booleanFlag, type Command, type Invocation, numberFlag, textFlag } from "../command.ts";
 import {

@@ -6,7 +6,8 @@
  */
 import { valueFlag } from "@x/agent/flags";
 import { jsonText } from "@x/agent/formats";
-import { harmless, readSecret, sortedKeys } from "@x/agent/formats/internal";
+import { harmless } from "@x/swim/support/internal";
+import { readSecret, sortedKeys } from "@x/agent/formats/internal";
 import type { RpcClient, RpcKeyOutcome } from "@x/agent/rpc-client";
 import { connectionFlags, errorText, fail, withAgent } from "../agent-connection.ts";
 import { booleanFlag, type Command, exitFailure, formatFlag, textFlag } from "../command.ts";

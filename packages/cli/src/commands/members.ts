@@ -1,7 +1,7 @@
 /** Implements `serf members`, which lists the cluster's members. Source: CLI specification §5.1. */
 import { type ParsedFlags, valueFlag } from "@x/agent/flags";
 import { jsonText } from "@x/agent/formats";
-import { didYouMean } from "@x/agent/formats/internal";
+import { didYouMean } from "@x/swim/support/internal";
 import { memberJson, type MembersFilter, type RpcClient } from "@x/agent/rpc-client";
 import { readTags } from "../usage-hints.ts";
 import { connectionFlags, errorText, fail, withAgent } from "../agent-connection.ts";

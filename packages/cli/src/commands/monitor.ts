@@ -4,13 +4,8 @@
  */
 import { valueFlag } from "@x/agent/flags";
 import { jsonText } from "@x/agent/formats";
-import {
-  decodeText,
-  type RpcClient,
-  RpcError,
-  type RpcEvent,
-  type RpcMember,
-} from "@x/agent/rpc-client";
+import { decodeName as decodeText } from "@x/swim/support/internal";
+import { type RpcClient, RpcError, type RpcEvent, type RpcMember } from "@x/agent/rpc-client";
 import { connectionFlags, errorText, fail, failRequest, withAgent } from "../agent-connection.ts";
 import { booleanFlag, type Command, formatFlag, type Invocation, textFlag } from "../command.ts";
 import { type GoValue, goSyntax } from "../format/go-syntax.ts";

@@ -5,7 +5,8 @@
 import { valueFlag } from "@x/agent/flags";
 import { jsonText } from "@x/agent/formats";
 import { sortedKeys } from "@x/agent/formats/internal";
-import { decodeText, type RpcAnswer, type RpcClient, type RpcQuery } from "@x/agent/rpc-client";
+import { decodeName as decodeText } from "@x/swim/support/internal";
+import type { RpcAnswer, RpcClient, RpcQuery } from "@x/agent/rpc-client";
 import { readTags } from "../usage-hints.ts";
 import { connectionFlags, errorText, fail, withAgent } from "../agent-connection.ts";
 import {

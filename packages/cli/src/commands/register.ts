@@ -1,7 +1,8 @@
 /** Implements `serf register`, which registers service instances with a running agent. */
 import { valueFlag } from "@x/agent/flags";
-import { harmless } from "@x/agent/formats/internal";
-import { parseShorthand, readDefinitionFiles, quoteIfNeeded } from "@x/agent/services/internal";
+import { harmless } from "@x/swim/support/internal";
+import { parseShorthand, quoteIfNeeded } from "@x/services/internal";
+import { readDefinitionFiles } from "@x/agent/services/internal";
 import { connectionFlags, errorText, fail, withAgent } from "../agent-connection.ts";
 import { type Command, numberFlag } from "../command.ts";
 import { awaitPassing, stateLine } from "../await-passing.ts";

@@ -1,10 +1,16 @@
 /** Implements `serf services`, which lists a cluster's services or one service's instances. */
 import { jsonText } from "@x/agent/formats";
-import { didYouMean } from "@x/agent/formats/internal";
+import { didYouMean } from "@x/swim/support/internal";
 import type { RpcClient, RpcMember } from "@x/agent/rpc-client";
-import { fetchInstanceDetails, followAgent } from "@x/agent/readers/internal";
-import { type InstanceJson, isSameService, serviceJson, shownState } from "@x/services/internal";
-import { type CatalogueView, ServiceError } from "@x/agent/services";
+import { fetchInstanceDetails, followAgent } from "@x/agent/internal";
+import {
+  type CatalogueView,
+  type InstanceJson,
+  ServiceError,
+  serviceJson,
+  shownState,
+} from "@x/services";
+import { isSameService } from "@x/services/internal";
 import { connectionFlags, fail, withAgent } from "../agent-connection.ts";
 import {
   booleanFlag,

@@ -1,9 +1,9 @@
 /** Implements `serf top`, which shows a live overview of the cluster in the terminal. */
 import { hasReachedNoPeer } from "@x/agent/rpc-client/internal";
 import { setTimeout as delay } from "node:timers/promises";
-import { joinHostPort } from "@x/agent/formats";
+import { joinHostPort } from "@x/swim/support/internal";
 import type { Readiness, RpcClient, RpcEvent, RpcMember } from "@x/agent/rpc-client";
-import { SERVICE_QUERIES } from "@x/agent/readers/internal";
+import { SERVICE_QUERIES } from "@x/agent/internal";
 import { followServices } from "@x/agent/services";
 import { estimatedRttSeconds } from "@x/vivaldi";
 import { connectionFlags, fail, withAgent } from "../agent-connection.ts";

@@ -1,6 +1,6 @@
 /** Implements `serf ui`, a sidecar that serves the HTTP API and the dashboard for an agent. */
-import { sidecarConfig, sidecarFlags } from "@x/agent/flags/internal";
-import { Mutex } from "@x/agent/internal";
+import { sidecarConfig, sidecarFlags } from "@x/agent/formats/internal";
+import { Mutex } from "@x/swim/support/internal";
 import { connectionFlags, errorText } from "../agent-connection.ts";
 import type { Command, Invocation } from "../command.ts";
 import { Sidecar } from "../sidecar.ts";

@@ -3,7 +3,8 @@
  * has no such command.
  */
 import { fetchPrograms, type MemberProgram } from "@x/agent/doctor";
-import { joinHostPort, jsonText } from "@x/agent/formats";
+import { joinHostPort } from "@x/swim/support/internal";
+import { jsonText } from "@x/agent/formats";
 import type { RpcMember } from "@x/agent/rpc-client";
 import { connectionFlags, withAgent } from "../agent-connection.ts";
 import { type Command, formatFlag } from "../command.ts";

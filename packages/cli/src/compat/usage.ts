@@ -1,6 +1,6 @@
 /**
  * The deprecated `@x/cli/usage` entry point, kept for backward compatibility. Packages in this
- * repository use `@x/cli/usage/internal`.
+ * repository use `@x/cli/internal`.
  *
  * @packageDocumentation
  */

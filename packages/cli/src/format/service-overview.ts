@@ -1,7 +1,7 @@
 /** Renders the services section of `serf top`, including the instances that are not passing. */
-import { type AskCluster, fetchInstanceDetails } from "@x/agent/readers/internal";
-import { instanceJson, type ShownDetails, shownState } from "@x/services/internal";
-import type { CatalogueService, Instance } from "@x/agent/services";
+import { type AskCluster, fetchInstanceDetails } from "@x/agent/internal";
+import { instanceJson } from "@x/services/internal";
+import { type CatalogueService, type Instance, type ShownDetails, shownState } from "@x/services";
 import type { Terminal } from "../terminal.ts";
 import { formatColumns } from "./columns.ts";
 import { paint } from "./live-display.ts";

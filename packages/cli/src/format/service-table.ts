@@ -1,13 +1,13 @@
 /** Formats services and instances for `serf services` and `serf top`. */
-import { harmless } from "@x/agent/formats/internal";
+import { harmless } from "@x/swim/support/internal";
+import { currentInstanceCount, describeDoubt } from "@x/services/internal";
 import {
-  currentInstanceCount,
-  describeDoubt,
+  type CatalogueService,
   type InstanceJson,
   lastResortText,
+  type Service,
   shownState,
-} from "@x/services/internal";
-import type { CatalogueService, Service } from "@x/agent/services";
+} from "@x/services";
 
 /** Formats the usable and total instance counts, for example `2/3`. */
 export function usableText({ usableCount, instances }: Service): string {

@@ -15,10 +15,8 @@ import {
   UNSUPPORTED_COMMAND,
 } from "@x/agent/rpc-client/internal";
 import type { MissingMember } from "@x/serf";
-import type { CatalogueView } from "@x/serf/services";
-import type { ReaderLink } from "@x/agent/readers/internal";
-import type { ServiceCalls } from "@x/agent/services";
-import type { ListState } from "@x/services";
+import type { CatalogueView, ListState, ServiceCalls } from "@x/services";
+import type { ReaderLink } from "@x/agent/internal";
 import type { Coordinate } from "@x/vivaldi";
 import type { RecordFeed } from "../records/record-feed.ts";
 

@@ -1,9 +1,5 @@
 /** Responds to drain confirmation queries on behalf of an agent that does not support them. */
-import {
-  confirmResponse,
-  type ConfirmingReader,
-  type ConnectionWatchdog,
-} from "@x/agent/readers/internal";
+import { type ConfirmingReader, confirmResponse, type ConnectionWatchdog } from "@x/agent/internal";
 import { RpcError, type RpcEvent } from "@x/agent/rpc-client";
 
 /**

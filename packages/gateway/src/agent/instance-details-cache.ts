@@ -5,7 +5,7 @@
  * so that read-only clients cannot flood the cluster.
  */
 import { RpcError } from "@x/agent/rpc-client";
-import { fetchInstanceDetails, type InstanceDetails } from "@x/agent/readers/internal";
+import { fetchInstanceDetails, type InstanceDetails } from "@x/agent/internal";
 import type { ClusterAgent } from "./cluster-agent.ts";
 import type { ClusterInstance } from "./last-resort-view.ts";
 

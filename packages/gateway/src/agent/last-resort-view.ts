@@ -2,7 +2,7 @@
  * Helpers for last-resort routing, which falls back to instances or members that are normally
  * excluded when no healthy ones are left.
  */
-import { type Instance, isDrained } from "@x/serf/services";
+import { type Instance, isDrained } from "@x/services";
 import { wouldBeUsable } from "@x/services/internal";
 import type { ClusterCatalogue, ClusterMember } from "./cluster-agent.ts";
 

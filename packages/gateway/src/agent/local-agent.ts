@@ -1,7 +1,7 @@
 /** Gives the gateway direct access to an agent in the same process, without RPC. */
 import type { AgentEvent, AgentLog, LogLevel, MetricsSnapshot } from "@x/agent";
 import type { Diagnosis } from "@x/agent/doctor";
-import { type Backend, linkOf, toRpcMember } from "@x/agent/readers/internal";
+import { type Backend, linkOf, toRpcMember } from "@x/agent/internal";
 import { RpcError, type RpcEvent, type RpcKeyOutcome } from "@x/agent/rpc-client";
 import {
   type CallFields,

@@ -5,8 +5,7 @@
  * invalid expression.
  */
 import { RpcError } from "@x/agent/rpc-client";
-import { Re2Error } from "@x/serf/internal";
-import { RequestFilters } from "@x/serf/node/internal";
+import { Re2Error, RequestFilters } from "@x/serf/node/internal";
 import type { ClusterMember, ClusterQuery } from "./cluster-agent.ts";
 
 /**

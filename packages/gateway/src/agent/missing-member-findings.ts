@@ -3,7 +3,7 @@
  * that only the gateway still remembers.
  */
 import type { Finding } from "@x/agent/doctor";
-import { harmless } from "@x/agent/formats/internal";
+import { harmless } from "@x/swim/support/internal";
 import type { MissingMember } from "./cluster-agent.ts";
 
 /** The maximum number of member names in the problem description. */

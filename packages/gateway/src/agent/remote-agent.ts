@@ -7,14 +7,10 @@
 import type { MetricsSnapshot } from "@x/agent";
 import { diagnose, type Diagnosis } from "@x/agent/doctor";
 import { namedKinds } from "@x/agent/formats/internal";
-import {
-  missingMembersOf,
-  CatalogueReplicator,
-  type ConnectionWatchdog,
-} from "@x/agent/readers/internal";
+import { CatalogueReplicator, type ConnectionWatchdog, missingMembersOf } from "@x/agent/internal";
 import { type RpcClient, RpcError, type RpcEvent, type Subscription } from "@x/agent/rpc-client";
 import type { CallFields, CallResult, CallWith } from "@x/agent/rpc-client/internal";
-import type { ServiceCalls } from "@x/agent/services";
+import type { ServiceCalls } from "@x/services";
 import { forwardedCalls } from "@x/services/internal";
 import type { CatalogueReader } from "@x/services/node/internal";
 import type { Coordinate } from "@x/vivaldi";

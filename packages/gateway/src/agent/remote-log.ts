@@ -1,5 +1,5 @@
 /** Streams the log of an agent in another process. */
-import { ReconnectingClient } from "@x/agent/readers/internal";
+import { ReconnectingClient } from "@x/agent/internal";
 import type { RecordFeed } from "../records/record-feed.ts";
 import { copyStream } from "./copy-stream.ts";
 import type { LogSource } from "./log-feeds.ts";

@@ -1,7 +1,8 @@
 /** Adapts a user-written `GatewayAgent` to the internal `ClusterAgent` interface. */
 import { setTimeout as delay } from "node:timers/promises";
-import { type AgentLink, tagDrains } from "@x/agent/readers/internal";
-import { Catalogue, forwardedCalls, type ServiceCalls, ServiceError } from "@x/services/internal";
+import { type AgentLink, tagDrains } from "@x/agent/internal";
+import { Catalogue, type ServiceCalls, ServiceError } from "@x/services";
+import { forwardedCalls } from "@x/services/internal";
 import {
   type ClusterAgent,
   type ClusterMember,

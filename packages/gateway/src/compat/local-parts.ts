@@ -3,7 +3,7 @@
  * compatibility, to the dependencies of the internal class.
  */
 import type { Agent, AgentLog, Metrics } from "@x/agent";
-import { completeBackend, LocalCatalogue } from "@x/agent/readers/internal";
+import { completeBackend, LocalCatalogue } from "@x/agent/internal";
 import type { RunningSerf } from "@x/serf/node";
 import type { ClusterAgent } from "../agent/cluster-agent.ts";
 import type { LocalAgentDependencies } from "../agent/local-agent.ts";

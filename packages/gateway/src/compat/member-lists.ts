@@ -2,7 +2,7 @@
  * Converts member lists to catalogues, for public functions that accept member lists for backward
  * compatibility.
  */
-import { Catalogue } from "@x/services/internal";
+import { Catalogue } from "@x/services";
 import type { ClusterCatalogue, ClusterMember, ServiceList } from "../agent/cluster-agent.ts";
 import type { TrustedList } from "./released-lists.ts";
 

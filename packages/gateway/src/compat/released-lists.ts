@@ -2,7 +2,7 @@
  * Converts a `ServiceList` to `KeptCatalogue` and `TrustedList`, the public types that are kept for
  * backward compatibility.
  */
-import { completing, starting } from "@x/agent/readers/internal";
+import { completing, starting } from "@x/agent/internal";
 import type { CatalogueReader } from "@x/services/node/internal";
 import type {
   ClusterAgent,

@@ -2,7 +2,7 @@
  * Consul's read endpoints for the local agent. They work even while the cluster's service list is
  * unknown.
  */
-import { joinHostPort } from "@x/agent/formats";
+import { joinHostPort } from "@x/swim/support/internal";
 import { isSameService, worstState } from "@x/services/internal";
 import { type HttpResponse, textResponse } from "../http/request-response.ts";
 import { HttpProblem } from "../http/problem-details.ts";

@@ -1,5 +1,5 @@
 /** Consul's catalog and health endpoints, all of which support blocking queries. */
-import type { CatalogueChange } from "@x/serf/services";
+import type { CatalogueChange } from "@x/services";
 import type { ClusterCatalogue, ClusterMember } from "../agent/cluster-agent.ts";
 import { requireKnown } from "../agent/list-state-policy.ts";
 import {

@@ -1,6 +1,5 @@
 /** Filters and sorts the catalogue according to a Consul request's parameters. */
-import type { OwnCheck } from "@x/agent/services";
-import type { CatalogueService, Instance } from "@x/serf/services";
+import type { CatalogueService, Instance, OwnCheck } from "@x/services";
 import { mostTrusted } from "@x/services/internal";
 import { estimatedRttSeconds } from "@x/vivaldi";
 import type { ClusterCatalogue, ClusterMember, ClusterAgent } from "../agent/cluster-agent.ts";

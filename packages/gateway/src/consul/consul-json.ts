@@ -4,7 +4,7 @@
  * Source: Consul 1.7.3, as verified by tools/interop/test/consul-differential.long.test.ts.
  */
 import { sortedKeys } from "@x/agent/formats/internal";
-import type { Instance, InstanceFields } from "@x/serf/services";
+import type { Instance, InstanceFields } from "@x/services";
 import { isDrainTag, isStateTag, readServiceTag, exhaustiveFields } from "@x/services/internal";
 import { createHash } from "node:crypto";
 import type { ClusterMember } from "../agent/cluster-agent.ts";

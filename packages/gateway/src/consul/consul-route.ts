@@ -1,5 +1,5 @@
 /** The route and request context types of the Consul API. */
-import type { CatalogueChange } from "@x/serf/services";
+import type { CatalogueChange } from "@x/services";
 import type { ClusterAgent, ServiceList } from "../agent/cluster-agent.ts";
 import { type HttpResponse, jsonHeaders, type Role } from "../http/request-response.ts";
 import type { ServerLog } from "../http/server-log.ts";

@@ -8,8 +8,7 @@
  * `write-routes.ts`.
  */
 import { RpcError } from "@x/agent/rpc-client";
-import { ServiceError } from "@x/agent/services";
-import type { CatalogueChange } from "@x/serf/services";
+import { type CatalogueChange, ServiceError } from "@x/services";
 import type { ClusterAgent, ServiceList } from "../agent/cluster-agent.ts";
 import { readyList } from "../agent/list-state-policy.ts";
 import {

@@ -4,8 +4,7 @@
  * Field names are validated against a schema instead of the data, so a misspelt field is rejected
  * even if there are no items to filter.
  */
-import { Re2Error } from "@x/serf/internal";
-import { RequestFilters } from "@x/serf/node/internal";
+import { Re2Error, RequestFilters } from "@x/serf/node/internal";
 import { type Expression, type FieldTest, parseFilter, rejectFilter } from "./filter-parser.ts";
 
 /** The schema of a scalar, array or object. The field name `*` matches any key. */

@@ -4,7 +4,6 @@
  * Consul clients route to an instance unless the instance or its node has a critical check. We
  * therefore report a critical check exactly when the catalogue excludes the instance from traffic.
  */
-import type { OwnCheck } from "@x/agent/services";
 import {
   type CheckState,
   drainReason,
@@ -13,8 +12,9 @@ import {
   type InstanceFields,
   type LastResort,
   lastResortText,
+  type OwnCheck,
   shownState,
-} from "@x/serf/services";
+} from "@x/services";
 import { describeDoubt, worstState } from "@x/services/internal";
 import type { ClusterMember } from "../agent/cluster-agent.ts";
 import { instanceFingerprint } from "./consul-json.ts";

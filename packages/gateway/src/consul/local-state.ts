@@ -5,8 +5,7 @@
  * the catalogue, and a drain applies to a whole service instead of a single instance.
  */
 import { RpcError } from "@x/agent/rpc-client";
-import { type ServiceCalls, ServiceError } from "@x/agent/services";
-import { type CatalogueChange, instancesOf } from "@x/serf/services";
+import { type CatalogueChange, instancesOf, type ServiceCalls, ServiceError } from "@x/services";
 import { drainTagName, isSameService } from "@x/services/internal";
 import type { ClusterAgent, ClusterMember } from "../agent/cluster-agent.ts";
 import { StaleIfErrorCache } from "../agent/stale-if-error-cache.ts";

@@ -1,7 +1,6 @@
 /** Consul's endpoints that modify the local agent's services and checks. */
-import type { InstanceEntry } from "@x/agent";
+import type { CheckState, InstanceEntry } from "@x/services";
 import { calls } from "@x/agent/rpc-client/internal";
-import type { CheckState } from "@x/serf/services";
 import { rawValue } from "@x/services/internal";
 import { type HttpResponse, isLimited } from "../http/request-response.ts";
 import { HttpProblem } from "../http/problem-details.ts";

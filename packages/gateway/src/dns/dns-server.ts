@@ -1,11 +1,8 @@
 /** Answers DNS queries about members, over UDP and TCP. */
 import { isIP } from "node:net";
-import { joinHostPort } from "@x/agent/formats";
+import { addressBytes, isLoopback, joinHostPort, TokenBucket } from "@x/swim/support/internal";
 import { RpcError } from "@x/agent/rpc-client";
-import { TokenBucket } from "@x/swim/core/internal";
-import { addressBytes } from "@x/swim/wire/internal";
-import { isLoopback } from "@x/swim/address/internal";
-import { AttachedNetworks } from "@x/swim/internal";
+import { AttachedNetworks } from "@x/swim/node/support/internal";
 import type { ClusterAgent, ServiceList } from "../agent/cluster-agent.ts";
 import { readyList } from "../agent/list-state-policy.ts";
 import type { ListenAddress } from "../listen-address.ts";

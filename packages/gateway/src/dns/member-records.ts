@@ -3,7 +3,7 @@
  * configurations work.
  */
 import { sortedKeys } from "@x/agent/formats/internal";
-import { isDrained } from "@x/serf/services";
+import { isDrained } from "@x/services";
 import { readPort } from "@x/services/internal";
 import type { ClusterCatalogue, ClusterMember } from "../agent/cluster-agent.ts";
 import { lastResortMembers } from "../agent/last-resort-view.ts";

@@ -3,9 +3,9 @@
  *
  *     NAME     TAG.NAME     _NAME._tcp     _NAME._udp     _NAME._TAG
  */
-import type { CatalogueService } from "@x/serf/services";
+import type { CatalogueService } from "@x/services";
 import { isIpAddress, mostTrusted, exhaustiveFields } from "@x/services/internal";
-import { addressBytes } from "@x/swim/wire/internal";
+import { addressBytes } from "@x/swim/support/internal";
 import type { ClusterCatalogue, ClusterMember } from "../agent/cluster-agent.ts";
 import type { ClusterInstance } from "../agent/last-resort-view.ts";
 import { recordType } from "./dns-query-parser.ts";

@@ -1,5 +1,6 @@
 /** Zod schemas that several routes share. */
-import { DurationError, parseDuration, parseTag, TagError } from "@x/agent/formats";
+import { DurationError, parseDuration } from "@x/swim/support/internal";
+import { parseTag, TagError } from "@x/agent/formats";
 import * as z from "zod";
 
 /**

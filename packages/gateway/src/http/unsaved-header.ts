@@ -1,5 +1,6 @@
 /** Tells an HTTP client that its change to the local services is applied, but not saved. */
-import { type ServiceCalls, UNSAVED_PREFIX, type Warned } from "@x/services/internal";
+import type { ServiceCalls, Warned } from "@x/services";
+import { UNSAVED_PREFIX } from "@x/services/internal";
 import type { HttpResponse } from "./request-response.ts";
 
 /** Proxies reject a response with large headers, and the warning contains a path. */

@@ -6,7 +6,7 @@
  */
 import type { MetricsSnapshot } from "@x/agent";
 import type { RpcMember } from "@x/agent/rpc-client";
-import { type CatalogueService, INSTANCE_STATES, LAST_RESORTS, shownState } from "@x/serf/services";
+import { type CatalogueService, INSTANCE_STATES, LAST_RESORTS, shownState } from "@x/services";
 import type { ReaderLink, ClusterCatalogue } from "../agent/cluster-agent.ts";
 import { listedMembers } from "../agent/list-state-policy.ts";
 import { metricHelp } from "./metric-help.ts";

@@ -3,7 +3,7 @@
  *
  * Source: https://prometheus.io/docs/prometheus/latest/http_sd/
  */
-import { joinHostPort } from "@x/agent/formats";
+import { joinHostPort } from "@x/swim/support/internal";
 import { sortedKeys } from "@x/agent/formats/internal";
 import { readPort, exhaustiveFields } from "@x/services/internal";
 import type { ClusterCatalogue, ClusterMember } from "../agent/cluster-agent.ts";

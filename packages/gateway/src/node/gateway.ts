@@ -4,7 +4,7 @@
  * To speed up startup, this module is loaded only if a gateway address is configured.
  */
 import type { Agent, AgentLog, CompleteAgentConfig, Metrics } from "@x/agent";
-import type { Findings } from "@x/agent/start/internal";
+import type { Findings } from "@x/agent/internal";
 import { startConsulApi } from "../consul-api.ts";
 import {
   checkHttpAccess,

@@ -8,8 +8,8 @@ import {
   defaultAgentConfig,
   type LogLevel,
 } from "@x/agent";
-import { Findings, prepareAgent, type PreparedAgent, type Purpose } from "@x/agent/start/internal";
-import { advertisedAddress } from "@x/swim/internal";
+import { Findings, prepareAgent, type PreparedAgent, type Purpose } from "@x/agent/internal";
+import { advertisedAddress } from "@x/swim/node/internal";
 import type { GatewaySettings } from "./gateway.ts";
 import { openNetwork } from "./start-parts.ts";
 import { type NodeTokens, prepareTokens } from "./tokens.ts";

@@ -1,7 +1,8 @@
 /** Starts a full node with one call. */
-import type { AgentConfig, AgentLog, Logger } from "@x/agent";
-import { checkMisplacedSettings, logKind, toAgentLog, startConfig } from "@x/agent/start/internal";
-import { argumentKinds, checkOptions } from "@x/swim/core/internal";
+import type { AgentConfig, AgentLog } from "@x/agent";
+import type { Logger } from "@x/swim/node";
+import { checkMisplacedSettings, logKind, startConfig, toAgentLog } from "@x/agent/internal";
+import { argumentKinds, checkOptions } from "@x/swim/support/internal";
 import { FullNode } from "./full-node.ts";
 import type { RunningNode } from "./running-node.ts";
 

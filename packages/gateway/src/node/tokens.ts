@@ -1,8 +1,7 @@
 /** Reads and validates the RPC and services tokens, which are fixed at startup. */
 import type { CompleteAgentConfig } from "@x/agent";
-import type { Findings } from "@x/agent/start/internal";
-import { errnoText, readTextFile } from "@x/serf/node/internal";
-import type { DecodedText } from "@x/swim/internal";
+import type { Findings } from "@x/agent/internal";
+import { type DecodedText, errnoText, readTextFile } from "@x/swim/node/support/internal";
 import { SettingError } from "./start-parts.ts";
 
 /** The tokens of a node. An empty string means that the token is not set. */

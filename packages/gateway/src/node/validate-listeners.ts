@@ -9,8 +9,8 @@ import {
   type ResolvedAddress,
   resolveNetwork,
 } from "@x/agent";
-import type { Findings, Problem } from "@x/agent/start/internal";
-import { joinHostPort } from "@x/swim/address/internal";
+import type { Findings, Problem } from "@x/agent/internal";
+import { joinHostPort } from "@x/swim/support/internal";
 import type { GatewaySettings } from "./gateway.ts";
 
 const KEYS = {

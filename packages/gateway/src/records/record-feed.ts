@@ -5,7 +5,7 @@
  * gets a `gap` record with the number of records that it missed.
  */
 import { unicodeJson } from "@x/agent/formats/internal";
-import { BoundedQueue } from "@x/swim/queue/internal";
+import { BoundedQueue } from "@x/swim/support/internal";
 
 /** How many records a feed keeps. */
 export const FEED_RECORD_LIMIT = 1024;

@@ -5,8 +5,8 @@
  * would cost quadratic traffic. A large cluster is checked with a stratified sample instead. A list
  * can become empty only if all its members are unresponsive, so pinging any one of them reveals it.
  */
-import { DIRECT_MEMBER_LIMIT } from "@x/serf/internal";
-import { isDrained } from "@x/serf/services";
+import { DIRECT_MEMBER_LIMIT } from "@x/serf/node/internal";
+import { isDrained } from "@x/services";
 import type { ClusterAgent, ClusterCatalogue, ClusterMember } from "../agent/cluster-agent.ts";
 import { findUnresponsiveMembers } from "../agent/unresponsive-members.ts";
 import { memoised } from "./memoised.ts";

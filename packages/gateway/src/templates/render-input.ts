@@ -4,7 +4,7 @@
  *
  * An input is a lazy view, so it is valid only until the catalogue changes.
  */
-import type { LastResort } from "@x/serf/services";
+import type { LastResort } from "@x/services";
 import { isDrainTag } from "@x/services/internal";
 import type { ClusterCatalogue, ClusterMember } from "../agent/cluster-agent.ts";
 import { asServed, type ClusterInstance, lastResortMembers } from "../agent/last-resort-view.ts";

@@ -1,6 +1,6 @@
 /** Runs the shell commands that validate and reload rendered files. */
 import type { Socket } from "node:net";
-import { runShell, startShell } from "@x/agent/shell/internal";
+import { runShell, startShell } from "@x/agent/internal";
 
 export const COMMAND_TIMEOUT_MS = 30_000;
 /** How long a command has between SIGTERM and SIGKILL, in milliseconds. */

@@ -2,8 +2,7 @@
  * Propagates taint through Liquid filters. A tainted string comes from a member and is unsafe to
  * output without quoting (see `tainted-string.ts`). Only quoting filters clear the taint.
  */
-import { joinHostPort } from "@x/agent/formats";
-import { decodeName, encodeName } from "@x/swim/wire/internal";
+import { decodeName, encodeName, joinHostPort } from "@x/swim/support/internal";
 import { defaultOperators, type FilterImplOptions, type Liquid, type Operators } from "liquidjs";
 import {
   taintIfUnsafe,

@@ -1,9 +1,10 @@
 /** One template with its output file, and the command that runs after a change. */
 import { readFile } from "node:fs/promises";
-import { goQuote, harmless } from "@x/agent/formats/internal";
-import { shellWord } from "@x/agent/shell/internal";
-import { replaceFile } from "@x/serf/node/internal";
-import { isDrained } from "@x/serf/services";
+import { goQuote } from "@x/agent/formats/internal";
+import { harmless } from "@x/swim/support/internal";
+import { shellWord } from "@x/agent/internal";
+import { replaceFile } from "@x/swim/node/support/internal";
+import { isDrained } from "@x/services";
 import type { ClusterCatalogue, ServiceList } from "../agent/cluster-agent.ts";
 import { CommandIntent } from "./command-intent.ts";
 import type { TaintOrigin, TaintOwner } from "./tainted-string.ts";

@@ -1,9 +1,9 @@
 /** Builds the template variables `members`, `services` and `self`, and taints untrusted strings. */
 import { sortedKeys } from "@x/agent/formats/internal";
 import { memberJson, type MemberJson } from "@x/agent/rpc-client";
-import { instanceAddress, type LastResort } from "@x/serf/services";
+import { instanceAddress, type LastResort } from "@x/services";
 import { isIpAddress, exhaustiveFields } from "@x/services/internal";
-import { addressBytes, addressText } from "@x/swim/wire/internal";
+import { addressBytes, addressText } from "@x/swim/support/internal";
 import type { ClusterInstance } from "../agent/last-resort-view.ts";
 import {
   taintIfUnsafe,

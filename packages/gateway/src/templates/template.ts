@@ -5,7 +5,7 @@
  * error, or if one of its tainted strings would be written unquoted (`tainted-string.ts`). If a
  * single instance is responsible, only that instance is omitted.
  */
-import { isDrained } from "@x/serf/services";
+import { isDrained } from "@x/services";
 import { Liquid, type Template as ParsedTemplate } from "liquidjs";
 import type { ClusterCatalogue } from "../agent/cluster-agent.ts";
 import { registerTaintFilters, untaintingOperators } from "./taint-filters.ts";

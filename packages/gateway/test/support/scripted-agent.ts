@@ -1,9 +1,9 @@
 import type { MetricsSnapshot } from "@x/agent";
 import type { Diagnosis } from "@x/agent/doctor";
 import { type RpcAnswer, RpcError, type RpcKeyOutcome } from "@x/agent/rpc-client";
-import { tagDrains } from "@x/agent/readers/internal";
-import type { ListState } from "@x/services";
-import { Catalogue, forwardedCalls, ServiceError } from "@x/services/internal";
+import { tagDrains } from "@x/agent/internal";
+import { Catalogue, type ListState, ServiceError } from "@x/services";
+import { forwardedCalls } from "@x/services/internal";
 import type { Coordinate } from "@x/vivaldi";
 import type {
   ReaderLink,

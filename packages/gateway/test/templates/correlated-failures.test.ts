@@ -1,4 +1,4 @@
-import { DIRECT_MEMBER_LIMIT } from "@x/serf/internal";
+import { DIRECT_MEMBER_LIMIT } from "@x/serf/node/internal";
 import { expect, it } from "vitest";
 import type { ClusterMember } from "../../src/agent/cluster-agent.ts";
 import { queryTargets } from "../../src/agent/member-filter.ts";

@@ -1,4 +1,5 @@
-import { Catalogue, portTagCatalogue } from "@x/services/internal";
+import { Catalogue } from "@x/services";
+import { portTagCatalogue } from "@x/services/internal";
 import fc from "fast-check";
 import { Liquid } from "liquidjs";
 import { afterEach, expect, it, vi } from "vitest";

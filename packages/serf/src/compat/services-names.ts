@@ -2,6 +2,36 @@
 export {
   /** @deprecated Import it from `@x/services`. */
   Catalogue,
+} from "@x/services";
+export {
+  /** @deprecated Use `instancesOf`, which reads a member's tags. */
+  type AddressedMember,
+  /**
+   * @deprecated Call `applyChange` from `@x/services`, and use the resulting state's `tags` and
+   *   `document`.
+   */
+  type AnnouncedInstance,
+  /**
+   * @deprecated Call `applyChange` from `@x/services`, and use the resulting state's `tags` and
+   *   `document`.
+   */
+  announcement,
+  /**
+   * @deprecated Call `applyChange` from `@x/services`, and use the resulting state's `tags` and
+   *   `document`.
+   */
+  type Announcement,
+  /**
+   * @deprecated Call `applyChange` from `@x/services`, and use the resulting state's `tags` and
+   *   `document`.
+   */
+  type AnnouncementInput,
+  /** @deprecated Use `applyChange` of `@x/services`, which checks names, fields and limits. */
+  checkInstances,
+  /**
+   * @deprecated Use `followServices` of `@x/serf/services/node`, which reads tags and documents.
+   */
+  decodeDocument,
   /** @deprecated Use `startDrain`, `endDrain`, `isDrained` and `drainReason`. */
   DEFAULT_DRAIN_REASON,
   /** @deprecated Use `announceService` of `@x/serf/node`, which serves the service document. */
@@ -10,25 +40,12 @@ export {
    * @deprecated Use `followServices` of `@x/serf/services/node`, which reads tags and documents.
    */
   DOCUMENT_TAG,
-  /** @deprecated Use `applyChange` of `@x/services`, which checks names, fields and limits. */
-  FIELD_BYTES_LIMIT,
-  /** @deprecated Use `applyChange` of `@x/services`, which checks names, fields and limits. */
-  INSTANCE_LIMIT,
-  /** @deprecated Use `instancesOf`, which reads a member's tags. */
-  WITHHELD_TAG,
-  /**
-   * @deprecated Call `applyChange` from `@x/services`, and use the resulting state's `tags` and
-   *   `document`.
-   */
-  announcement,
-  /** @deprecated Use `applyChange` of `@x/services`, which checks names, fields and limits. */
-  checkInstances,
+  /** @deprecated Use `announceService` of `@x/serf/node`, which serves the service document. */
+  documentAnswer,
   /**
    * @deprecated Use `followServices` of `@x/serf/services/node`, which reads tags and documents.
    */
-  decodeDocument,
-  /** @deprecated Use `announceService` of `@x/serf/node`, which serves the service document. */
-  documentAnswer,
+  type DocumentTag,
   /** @deprecated Use `startDrain`, `endDrain`, `isDrained` and `drainReason`. */
   drainTagName,
   /**
@@ -37,7 +54,18 @@ export {
    */
   encodeDocument,
   /** @deprecated Use `applyChange` of `@x/services`, which checks names, fields and limits. */
+  FIELD_BYTES_LIMIT,
+  /**
+   * @deprecated Call `applyChange` from `@x/services`, and use the resulting state's `tags` and
+   *   `document`.
+   */
+  type HashedDocument,
+  /** @deprecated Use `applyChange` of `@x/services`, which checks names, fields and limits. */
+  INSTANCE_LIMIT,
+  /** @deprecated Use `applyChange` of `@x/services`, which checks names, fields and limits. */
   instanceFields,
+  /** @deprecated Use `applyChange` of `@x/services`, which checks names, fields and limits. */
+  type InstanceFieldsInput,
   /** @deprecated Use the `instances` property of the object that `serviceJson` returns. */
   instanceJson,
   /** @deprecated Use `instancesOf`, which reads a member's tags. */
@@ -57,6 +85,10 @@ export {
   /**
    * @deprecated Use `followServices` of `@x/serf/services/node`, which reads tags and documents.
    */
+  type MemberNews,
+  /**
+   * @deprecated Use `followServices` of `@x/serf/services/node`, which reads tags and documents.
+   */
   portTagCatalogue,
   /**
    * @deprecated Use `followServices` of `@x/serf/services/node`, which reads tags and documents.
@@ -68,49 +100,19 @@ export {
   readServiceTag,
   /** @deprecated Use `instancesOf`, which reads a member's tags. */
   reasonTagName,
+  /**
+   * @deprecated Use `followServices` of `@x/serf/services/node`, which reads tags and documents.
+   */
+  type ServiceDocument,
   /** @deprecated Use `serviceTags`. */
   serviceTagName,
+  /** @deprecated Use `instancesOf`, which reads a member's tags. */
+  WITHHELD_TAG,
   /**
    * @deprecated Use `catalogue.service(name).serving`, which lists the instances that should
    *   receive traffic.
    */
   wouldBeUsable,
-  /**
-   * @deprecated Call `applyChange` from `@x/services`, and use the resulting state's `tags` and
-   *   `document`.
-   */
-  type AnnouncedInstance,
-  /**
-   * @deprecated Call `applyChange` from `@x/services`, and use the resulting state's `tags` and
-   *   `document`.
-   */
-  type Announcement,
-  /**
-   * @deprecated Call `applyChange` from `@x/services`, and use the resulting state's `tags` and
-   *   `document`.
-   */
-  type AnnouncementInput,
-  /**
-   * @deprecated Use `followServices` of `@x/serf/services/node`, which reads tags and documents.
-   */
-  type DocumentTag,
-  /**
-   * @deprecated Call `applyChange` from `@x/services`, and use the resulting state's `tags` and
-   *   `document`.
-   */
-  type HashedDocument,
-  /**
-   * @deprecated Use `followServices` of `@x/serf/services/node`, which reads tags and documents.
-   */
-  type MemberNews,
-  /** @deprecated Use `instancesOf`, which reads a member's tags. */
-  type AddressedMember,
-  /** @deprecated Use `applyChange` of `@x/services`, which checks names, fields and limits. */
-  type InstanceFieldsInput,
-  /**
-   * @deprecated Use `followServices` of `@x/serf/services/node`, which reads tags and documents.
-   */
-  type ServiceDocument,
 } from "@x/services/internal";
 export {
   /** @deprecated Use the query's `respond` method. */

@@ -1,5 +1,5 @@
 /** Runtime argument validation: the checks of `@x/swim`, plus a check for tags. */
-import { argumentKinds, checkArgument, shownValue } from "@x/swim/core/internal";
+import { argumentKinds, checkArgument, shownValue } from "@x/swim/support/internal";
 import type { Tags } from "../member.ts";
 
 export type { Payload } from "@x/swim";
@@ -10,7 +10,7 @@ export {
   checkArgument,
   checkOptions,
   payloadBytes,
-} from "@x/swim/core/internal";
+} from "@x/swim/support/internal";
 
 /** The accepted input formats for tags. */
 export type TagsInput = Tags | ReadonlyMap<string, string>;

@@ -1,5 +1,5 @@
 import type { SwimOptions } from "@x/swim";
-import { profileTiming } from "@x/swim/core/internal";
+import { profileTiming } from "@x/swim/internal";
 
 /**
  * Converts a grace period from a number of probe intervals to milliseconds.

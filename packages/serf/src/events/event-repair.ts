@@ -21,10 +21,9 @@
  * (2008).
  */
 import type { Member as SwimMember } from "@x/swim";
-import { TokenBucket } from "@x/swim/core/internal";
+import { setBounded, TokenBucket } from "@x/swim/support/internal";
 import { WireError } from "@x/swim/wire";
 import { EVENT_RETENTION_MS } from "../core/event-retention.ts";
-import { setBounded } from "../core/bounded-map.ts";
 import { JOIN_PROPAGATION_MS } from "../core/first-sync-barrier.ts";
 import type { LineageMergeResult } from "./start-offset/cluster-lineage.ts";
 import { nameHash, randomId } from "../core/random-id.ts";

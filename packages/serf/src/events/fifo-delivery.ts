@@ -8,7 +8,7 @@
  * Deviation: HashiCorp Serf delivers events in arrival order, which is newest first within a burst,
  * and does not detect losses.
  */
-import { BoundedQueue } from "@x/swim/queue/internal";
+import { BoundedQueue } from "@x/swim/support/internal";
 import type { SerfContext } from "../serf-context.ts";
 import type { SessionReport } from "../wire/session-codec.ts";
 import type { JoinTimes } from "./start-offset/join-times.ts";

@@ -19,8 +19,8 @@
  * Source: Serf specification §6.4; its weaknesses 1 and 6.
  */
 import { type JoinTarget, SwimError } from "@x/swim";
-import { parseJoinAddress } from "@x/swim/core/internal";
-import { endpointText } from "@x/swim/address/internal";
+import { parseJoinAddress } from "@x/swim/internal";
+import { endpointText } from "@x/swim/support/internal";
 import type { Membership } from "../members/membership.ts";
 import type { KnownMember } from "../members/missing-members.ts";
 import type { RecoveredState, SerfContext } from "../serf-context.ts";

@@ -7,8 +7,7 @@
  * sent shortly before joining (`events/local-session.ts`).
  */
 import type { Endpoint, JoinOutcome, JoinTarget } from "@x/swim";
-import { endpointText } from "@x/swim/address/internal";
-import { setBounded } from "../core/bounded-map.ts";
+import { endpointText, setBounded } from "@x/swim/support/internal";
 import type { LocalSession } from "../events/local-session.ts";
 import type { SerfContext } from "../serf-context.ts";
 import { knownAddresses } from "./reconnect-loop.ts";

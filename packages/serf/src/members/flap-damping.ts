@@ -30,7 +30,8 @@ import type { RegistryEntry } from "./member-registry.ts";
 import { OutageDetector } from "./outage-detector.ts";
 import type { SerfContext } from "../serf-context.ts";
 import type { LamportTime } from "../serf-event.ts";
-import { minSuspicionMs, profileTiming, type Timer } from "@x/swim/core/internal";
+import { minSuspicionMs, profileTiming } from "@x/swim/internal";
+import type { Timer } from "@x/swim/support/internal";
 
 /**
  * The maximum fraction of peers that may be held, that is, reported as failed although they are

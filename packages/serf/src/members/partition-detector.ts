@@ -9,7 +9,7 @@
  * replaced under new names. A member that first joined after a failure therefore takes the failed
  * member off the missing list once that member is reaped, whichever happens first.
  */
-import type { Timer } from "@x/swim/core/internal";
+import type { Timer } from "@x/swim/support/internal";
 import type { Member } from "../member.ts";
 import type { SerfContext } from "../serf-context.ts";
 import type { MemberEventKind } from "../serf-event.ts";

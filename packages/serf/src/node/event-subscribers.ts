@@ -9,7 +9,8 @@
  * These can arrive after startup, and are delivered only once. Unless an `onEvent` callback
  * receives them, such a member therefore keeps user events until the first consumer subscribes.
  */
-import { EventBuffer, guardedCallback, type LongTimer, systemClock } from "@x/swim/internal";
+import { EventBuffer, guardedCallback } from "@x/swim/node/internal";
+import { type LongTimer, systemClock } from "@x/swim/node/support/internal";
 import type { Clock, SubscribeOptions } from "@x/swim/node";
 import { argumentKinds, checkOptions } from "../core/arguments.ts";
 import { eventBytes } from "../core/event-bytes.ts";

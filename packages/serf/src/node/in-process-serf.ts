@@ -10,11 +10,11 @@ import type { JoinTarget, SwimReport } from "@x/swim";
 import {
   addressOutcomes,
   joinSeeds,
-  type ReadinessGate,
   type NodeDriver,
   PauseRecovery,
   PendingCalls,
-} from "@x/swim/internal";
+  type ReadinessGate,
+} from "@x/swim/node/internal";
 import { type AddressOutcome, type Clock, endpointText } from "@x/swim/node";
 import type { Coordinate } from "@x/vivaldi";
 import {
@@ -34,8 +34,8 @@ import type { InstanceState } from "../serf-context.ts";
 import type { SerfEvent } from "../serf-event.ts";
 import type { SerfReport } from "../serf-report.ts";
 import type { Serf } from "../serf.ts";
-import type { TagChange } from "@x/services/internal";
-import { shownValue } from "@x/swim/core/internal";
+import type { TagChange } from "@x/services";
+import { shownValue } from "@x/swim/support/internal";
 import type { WriteAheadGate } from "./write-ahead-gate.ts";
 import type { EventSubscribers } from "./event-subscribers.ts";
 import { memberLogs } from "./log-option.ts";

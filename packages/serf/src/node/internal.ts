@@ -1,22 +1,25 @@
 /**
- * `@x/serf/node/internal`: helpers shared with this project's other packages, mainly for file I/O,
- * JSON parsing and error messages. This API is unstable.
+ * `@x/serf/node/internal`: parts of the core, its driver and its link to `@x/services`.
+ * It is reserved for this project's packages, and may change in any release.
  *
  * @packageDocumentation
  */
-export { errnoText } from "./errno-text.ts";
-export {
-  JsonError,
-  type JsonValue,
-  readFirstJson,
-  readJson,
-  readLimitedJson,
-} from "./json-reader.ts";
+export { eventBytes } from "../core/event-bytes.ts";
+export { pointsToLocalMachine } from "../joining/self-address-check.ts";
+export { Base64Error, decodeBase64, encodeBase64 } from "../keys/base64.ts";
 export { parseKeyringFile } from "./keyring-file.ts";
-export { readTextFile } from "./read-text-file.ts";
-export { removeFile, replaceFile } from "./replace-file.ts";
 export { RequestFilters } from "./request-filters.ts";
 export { searchingSerf } from "./retry-join.ts";
-export { refuseSpecialFile } from "./special-file.ts";
+export { checkFollowOptions } from "./services/follow-services.ts";
+export { documentSourceOf, MemberNewsFeed } from "./services/member-update-feed.ts";
+export { agentLists, type ServiceList, STOP_REASON } from "./services/service-list.ts";
+export { spareSockets } from "./services/spare-sockets.ts";
+export { TagAnnouncer } from "./services/tag-announcer.ts";
 export { snapshotReportLevel } from "./snapshot-report-level.ts";
 export { checkStartOptions, protocolOptions } from "./start-options.ts";
+export { DIRECT_MEMBER_LIMIT } from "../queries/direct-query.ts";
+export { Re2Error } from "../queries/re2-expression.ts";
+export { misleadingAddressText } from "../report-text.ts";
+export { isSwimReport } from "../serf-report.ts";
+export { answerBytes, respondWithin } from "../services/response-size-limit.ts";
+export { encodeSerfMessage } from "../wire/message-codec.ts";

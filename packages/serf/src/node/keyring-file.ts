@@ -5,10 +5,14 @@
  * Source: Serf specification §12, §20 item 31.
  */
 import { Base64Error, decodeBase64, encodeBase64 } from "../keys/base64.ts";
-import { errnoText } from "./errno-text.ts";
-import { JsonError, type JsonValue, readJson } from "./json-reader.ts";
-import { readTextFile } from "./read-text-file.ts";
-import { replaceFile } from "./replace-file.ts";
+import {
+  errnoText,
+  JsonError,
+  type JsonValue,
+  readJson,
+  readTextFile,
+  replaceFile,
+} from "@x/swim/node/support/internal";
 
 /**
  * The permissions of a new keyring file. Only the owner can read it, because the keys are secret.

@@ -1,6 +1,6 @@
 /** Connects a member's reports to the logger in its `log` option. */
 import { hostname } from "node:os";
-import type { MemberLog } from "@x/swim/internal";
+import type { MemberLog } from "@x/swim/node/internal";
 import { serfReportText } from "../report-text.ts";
 import { isSwimReport, type SerfReport, serfReportLevel } from "../serf-report.ts";
 import { reportWarner } from "./report-warner.ts";

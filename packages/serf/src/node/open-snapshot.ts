@@ -15,7 +15,7 @@ import {
   nullSnapshotFilesystem,
   type SnapshotFilesystem,
 } from "./snapshot-filesystem.ts";
-import { isNullDevice, refuseSpecialFile } from "./special-file.ts";
+import { isNullDevice, refuseSpecialFile } from "@x/swim/node/support/internal";
 
 const LINE_BREAK = 0x0a;
 /** The line separator used by classic Mac OS editors. */

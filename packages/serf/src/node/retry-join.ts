@@ -2,7 +2,11 @@
  * Connects a Serf member to the seed poller of `@x/swim/node`, which keeps trying to join the
  * configured seeds in the background. The `retryJoin` option and the agent both use this.
  */
-import { type InitialJoinAttempts, type SearchingMember, startRetryJoin } from "@x/swim/internal";
+import {
+  type InitialJoinAttempts,
+  type SearchingMember,
+  startRetryJoin,
+} from "@x/swim/node/internal";
 import type { Transport } from "@x/swim/node";
 import type { InProcessSerf } from "./in-process-serf.ts";
 import { memberLogs } from "./log-option.ts";

@@ -3,7 +3,7 @@
  *
  * Read next: `start-serf.ts`, which creates one.
  */
-import type { SeedListInfo } from "@x/swim/internal";
+import type { SeedListInfo } from "@x/swim/node/internal";
 import type { AddressOutcome, Clock } from "@x/swim/node";
 import type { Coordinate } from "@x/vivaldi";
 import type { Payload, TagsInput } from "../core/arguments.ts";
@@ -12,7 +12,7 @@ import type { Member, Tags } from "../member.ts";
 import type { MissingMember } from "../members/missing-members.ts";
 import type { PathProbe } from "../queries/path-probe.ts";
 import type { LamportTime, SerfEvent } from "../serf-event.ts";
-import type { TagChange } from "@x/services/internal";
+import type { TagChange } from "@x/services";
 import type { SerfOverflow } from "./lost-events.ts";
 
 /** Options shared by all cancellable calls. */
@@ -386,7 +386,7 @@ export interface LocalSerf extends StartedSerf {
   member(name: string): Member | undefined;
   /**
    * Refreshes the member list if a pause of this process has left it stale, by starting a
-   * push/pull. Used by `@x/shards`, and implemented by `PauseRecovery` in `@x/swim/internal`.
+   * push/pull. Used by `@x/shards`, and implemented by `PauseRecovery` in `@x/swim`.
    *
    * The result is one of:
    *

@@ -24,8 +24,7 @@ import type { CallPosition, RunPosition, SnapshotRecorder } from "../serf-contex
 import type { LamportTime } from "../serf-event.ts";
 import type { SnapshotEvent, SnapshotLog, SnapshotLogOptions } from "../snapshot/snapshot-log.ts";
 import type { RecoveredSnapshot, SnapshotStateOptions } from "../snapshot/snapshot-state.ts";
-import { errnoText } from "./errno-text.ts";
-import { isRenameRefused, temporaryPath } from "./replace-file.ts";
+import { errnoText, isRenameRefused, temporaryPath } from "@x/swim/node/support/internal";
 import { nodeClock, type SnapshotClock } from "./snapshot-clock.ts";
 import {
   nodeSnapshotFilesystem,

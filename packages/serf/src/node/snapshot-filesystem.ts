@@ -6,12 +6,12 @@ import {
   copyOwnerAndMode,
   followLinks,
   hasCode,
+  refuseSpecialFile,
   removeLeftovers,
   statOf,
   syncDirectory,
   writeInPlace,
-} from "./replace-file.ts";
-import { refuseSpecialFile } from "./special-file.ts";
+} from "@x/swim/node/support/internal";
 
 /** A file open for writing. */
 export interface SnapshotHandle {

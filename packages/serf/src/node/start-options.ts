@@ -4,14 +4,10 @@
  * Read next: `start-serf.ts`.
  */
 import type { Keyring, SwimOptionsInput, SwimProfile, SwimReport } from "@x/swim";
-import {
-  checkRetryJoin,
-  logOptionAliases,
-  retryJoinKinds,
-  swimOptionNames,
-} from "@x/swim/internal";
+import { checkRetryJoin, logOptionAliases, retryJoinKinds } from "@x/swim/node/internal";
+import { swimOptionNames } from "@x/swim/internal";
 import type { Logger, RetryJoinOptions, Transport, TransportReport } from "@x/swim/node";
-import { warnOfExposure, warnOfMisplacing } from "@x/swim/options/internal";
+import { warnOfExposure, warnOfMisplacing } from "@x/swim/support/internal";
 import {
   argumentKinds,
   checkArgument,

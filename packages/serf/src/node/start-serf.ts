@@ -8,21 +8,21 @@ import { hostname } from "node:os";
 import zlib from "node:zlib";
 import { Keyring, type SwimReport } from "@x/swim";
 import {
-  ReadinessGate,
   fillRandom,
   guardedCallback,
   guardedSwimHooks,
   hasRetryJoin,
   joinResolver,
   MemberLog,
-  messageOf,
   nodeAead,
   NodeDriver,
   parseBindAddress,
   parseStartNumbers,
+  ReadinessGate,
   whereFound,
-} from "@x/swim/internal";
-import { parseSwimStrings } from "@x/swim/core/internal";
+} from "@x/swim/node/internal";
+import { messageOf } from "@x/swim/support/internal";
+import { parseSwimStrings } from "@x/swim/internal";
 import { SocketTransport, type Transport } from "@x/swim/node";
 import { Base64Error, decodeBase64 } from "../keys/base64.ts";
 import { eventBytes } from "../core/event-bytes.ts";

@@ -2,7 +2,8 @@
  * Computes a member's new tags for `setTags` and `updateTags`. Members in the main thread and in a
  * worker thread share this code.
  */
-import { isDrainTag, type TagChange, tagsWhere } from "@x/services/internal";
+import { isDrainTag, tagsWhere } from "@x/services/internal";
+import type { TagChange } from "@x/services";
 import { argumentKinds, checkOptions, normaliseTags, type TagsInput } from "../core/arguments.ts";
 import type { Tags } from "../member.ts";
 import type { RunningSerf } from "./running-serf.ts";

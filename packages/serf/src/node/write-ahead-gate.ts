@@ -13,7 +13,7 @@
  * Deviation: HashiCorp Serf delivers first and writes within 500 ms. If it is killed in between, it
  * delivers the event again after the restart.
  */
-import { throwLater } from "@x/swim/internal";
+import { throwLater } from "@x/swim/node/internal";
 
 /** The part of the snapshot file's interface that `WriteAheadGate` uses to wait for writes. */
 export interface WriteAheadLog {

@@ -15,12 +15,11 @@
  *
  * Deviation: HashiCorp Serf gossips every query to all members.
  */
-import type { Timer } from "@x/swim/core/internal";
+import { clusterJitterMs, type Timer } from "@x/swim/support/internal";
 import { randomId } from "../core/random-id.ts";
 import type { RegistryEntry } from "../members/member-registry.ts";
 import type { SerfContext } from "../serf-context.ts";
 import type { LamportTime } from "../serf-event.ts";
-import { clusterJitterMs } from "@x/swim/core/internal";
 import { QueryFlag, type QueryMessage } from "../wire/message.ts";
 import { SEQUENCE_SPAN, type EventId } from "../wire/session-codec.ts";
 import { encodeSerfMessage } from "../wire/message-codec.ts";

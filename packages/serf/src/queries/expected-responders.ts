@@ -2,7 +2,7 @@
  * Predicts which members will respond to a query, so that the requester can end the query early and
  * retransmit it to members whose response is missing.
  */
-import { TokenBucket } from "@x/swim/core/internal";
+import { TokenBucket } from "@x/swim/support/internal";
 import type { RegistryEntry } from "../members/member-registry.ts";
 import type { SerfContext } from "../serf-context.ts";
 import { encodeFilters } from "../wire/filter-codec.ts";

@@ -10,8 +10,7 @@
  *
  * Source: Serf specification §3.6, §10.2.
  */
-import { toWireError } from "@x/swim/wire/internal";
-import { setBounded } from "../core/bounded-map.ts";
+import { setBounded, toWireError } from "@x/swim/support/internal";
 import type { Tags } from "../member.ts";
 import type { ChargeWork } from "./filter-cpu-budget.ts";
 import {

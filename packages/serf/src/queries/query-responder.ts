@@ -10,10 +10,14 @@
  * Source: Serf specification §10.2, §10.3; its weakness 16.
  */
 import type { NewsVerdict } from "@x/swim";
-import { TokenBucket } from "@x/swim/core/internal";
+import {
+  clusterJitterMs,
+  JITTER_THRESHOLD_MEMBERS,
+  setBounded,
+  TokenBucket,
+} from "@x/swim/support/internal";
 import { type ResponseSender, requesterOf, type Requester } from "./response-sender.ts";
 import { NOT_FORWARDED } from "../broadcast-queues.ts";
-import { setBounded } from "../core/bounded-map.ts";
 import { DedupWindow, type DedupVerdict } from "../core/dedup-window.ts";
 import { unshareBytes } from "../core/unshare-bytes.ts";
 import { NAME_BYTES_LIMIT } from "../members/name-validation.ts";
@@ -29,7 +33,6 @@ import { Reply, type SendReply } from "./reply.ts";
 import { fitsDatagram } from "./send-to-member.ts";
 import type { SerfContext } from "../serf-context.ts";
 import type { LamportTime } from "../serf-event.ts";
-import { JITTER_THRESHOLD_MEMBERS, clusterJitterMs } from "@x/swim/core/internal";
 import { decodeTags } from "../wire/tag-codec.ts";
 import { QueryFlag, type QueryMessage } from "../wire/message.ts";
 

@@ -16,9 +16,8 @@
  * Source: Serf specification §10.3, §10.4, §3.10; its weaknesses 16 and 21.
  */
 import type { Endpoint, Recipient } from "@x/swim";
-import { TokenBucket } from "@x/swim/core/internal";
+import { addressText, sameAddress, TokenBucket } from "@x/swim/support/internal";
 import { WireError } from "@x/swim/wire";
-import { addressText, sameAddress } from "@x/swim/wire/internal";
 import type { RegistryEntry } from "../members/member-registry.ts";
 import type { SerfContext } from "../serf-context.ts";
 import type { QueryMessage, QueryResponseMessage, RelayMessage } from "../wire/message.ts";

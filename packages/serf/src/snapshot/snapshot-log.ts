@@ -10,9 +10,8 @@
  *
  * Source: Serf specification §14.
  */
-import { encodeName } from "@x/swim/wire/internal";
+import { encodeName, endpointText } from "@x/swim/support/internal";
 import type { Coordinate } from "@x/vivaldi";
-import { endpointText } from "@x/swim/address/internal";
 import { IMPOSSIBLE_TIME } from "../core/lamport-clock.ts";
 import type { Member } from "../member.ts";
 import type { CallPosition, RunPosition } from "../serf-context.ts";

@@ -15,7 +15,7 @@ import {
   text,
   unsigned,
   unsigned64,
-} from "@x/swim/wire/internal";
+} from "@x/swim/support/internal";
 import type { RecentUserEvent, RecentUserEvents } from "./message.ts";
 import { extra, ID_SPAN, serial } from "./session-codec.ts";
 

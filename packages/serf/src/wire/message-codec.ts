@@ -29,7 +29,7 @@ import {
   toWireError,
   unsigned,
   unsigned64,
-} from "@x/swim/wire/internal";
+} from "@x/swim/support/internal";
 import type {
   ConflictResponseMessage,
   JoinIntentMessage,

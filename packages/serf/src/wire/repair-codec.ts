@@ -18,7 +18,7 @@ import {
   record,
   text,
   unsigned,
-} from "@x/swim/wire/internal";
+} from "@x/swim/support/internal";
 import type { UserEventMessage } from "./message.ts";
 import { userEventFormat } from "./message-codec.ts";
 import {

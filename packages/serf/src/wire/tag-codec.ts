@@ -4,7 +4,7 @@
  * Source: Serf specification §8.1.
  */
 import { WireError } from "@x/swim/wire";
-import { decodeName, encodeName, MsgpackReader, MsgpackWriter } from "@x/swim/wire/internal";
+import { decodeName, encodeName, MsgpackReader, MsgpackWriter } from "@x/swim/support/internal";
 import type { Tags } from "../member.ts";
 
 /**

@@ -1,4 +1,4 @@
-import { rethrowDecoderBugs } from "@x/swim/wire/internal";
+import { rethrowDecoderBugs } from "@x/swim/support/internal";
 import { describe, expect, it } from "vitest";
 import { eventBytes } from "../../src/core/event-bytes.ts";
 import { SenderSession } from "../../src/events/sender-session.ts";

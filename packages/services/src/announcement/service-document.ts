@@ -13,7 +13,7 @@
  * individually. An instance's position, by which the member's tags refer to it, is its index in the
  * two arrays concatenated.
  */
-import { decodeName, encodeName } from "@x/swim/wire/internal";
+import { decodeName, encodeName } from "@x/swim/support/internal";
 import { checkInstances, instanceFields, isWarningWeight } from "../instance/instance-fields.ts";
 import type { InstanceFields } from "../instance/instance.ts";
 

@@ -4,7 +4,7 @@
  * To add a check type, extend `CheckKind`. The compiler then reports every place that must handle
  * the new type.
  */
-import { isMalformedIpv4, joinHostPort, splitAddress } from "@x/swim/address/internal";
+import { isMalformedIpv4, joinHostPort, splitAddress } from "@x/swim/support/internal";
 import { quoteIfNeeded } from "../instance/instance-names.ts";
 import { type CheckState, isCheckState, readPort } from "../instance/service-tags.ts";
 import { FieldReader, isObject, isStringArray, isUnset, type KnownKeys } from "./field-reader.ts";

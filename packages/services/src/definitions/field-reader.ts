@@ -1,5 +1,5 @@
 /** Validates the fields of a service or check definition, collecting all errors in one pass. */
-import { didYouMean, DurationError, parseDuration } from "@x/swim/formatting/internal";
+import { didYouMean, DurationError, parseDuration } from "@x/swim/support/internal";
 import { isWellFormed } from "../instance/strings.ts";
 
 /** The keys that are recognised in one type of object. */

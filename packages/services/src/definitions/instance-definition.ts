@@ -2,7 +2,7 @@
  * Parses service definitions from the `services` setting, the `-service` flag and `register` calls.
  * All validation errors are reported together.
  */
-import { withoutBrackets } from "@x/swim/address/internal";
+import { withoutBrackets } from "@x/swim/support/internal";
 import {
   INSTANCE_LIMIT,
   type InstanceFieldsInput,

@@ -8,25 +8,23 @@
  *
  * Read `../reader/list-state.ts` first.
  */
-import { TokenBucket } from "@x/swim/core/internal";
+import { TokenBucket } from "@x/swim/support/internal";
 import type { Clock } from "@x/swim/node";
 import {
   type AgentFacts,
-  requestedHash,
-  Catalogue,
-  type CatalogueView,
-  documentAnswer,
+  DEFAULT_READY_TIMEOUT_MS,
   explanationOf,
   type ListFacts,
   type ListState,
-  type ListStatus,
   listStatus,
-  type MemberNews,
-  readDocumentTag,
-  DEFAULT_READY_TIMEOUT_MS,
+  type ListStatus,
   RESTART_GRACE_MS,
-  type TaggedMember,
-} from "../internal.ts";
+} from "../reader/list-state.ts";
+import { documentAnswer, requestedHash } from "../announcement/document-query.ts";
+import { Catalogue } from "../reader/catalogue.ts";
+import type { CatalogueView, MemberNews } from "../reader/catalogue-view.ts";
+import { readDocumentTag } from "../announcement/state-tags.ts";
+import type { TaggedMember } from "../instance/instance.ts";
 import { DeadlineTimer } from "./deadline-timer.ts";
 import { catalogueWarnings } from "./catalogue-warnings.ts";
 import { ConnectionTester, type TryConnection } from "./connection-tester.ts";

@@ -1,14 +1,10 @@
 /** Tests TCP connections to instances on failed members, since a service can outlive its agent. */
 import { connect } from "node:net";
-import { withoutZone } from "@x/swim/address/internal";
-import { clusterJitterMs } from "@x/swim/core/internal";
+import { clusterJitterMs, withoutZone } from "@x/swim/support/internal";
 import type { Clock } from "@x/swim/node";
-import {
-  type Catalogue,
-  type Instance,
-  isLocalOrLinkLocal,
-  type TaggedMember,
-} from "../internal.ts";
+import type { Catalogue } from "../reader/catalogue.ts";
+import type { Instance, TaggedMember } from "../instance/instance.ts";
+import { isLocalOrLinkLocal } from "../reader/connection-test-planner.ts";
 import { DeadlineTimer } from "./deadline-timer.ts";
 
 /**

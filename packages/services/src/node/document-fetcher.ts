@@ -6,10 +6,11 @@
  * with exponential backoff. If every member that announces a document has failed, the fetcher
  * queries the local agent once, since its gateway may have cached the document.
  */
-import { clusterJitterMs, TokenBucket } from "@x/swim/core/internal";
+import { clusterJitterMs, encodeName, TokenBucket } from "@x/swim/support/internal";
 import type { Clock } from "@x/swim/node";
-import { encodeName } from "@x/swim/wire/internal";
-import type { Catalogue, MissingDocument, TaggedMember } from "../internal.ts";
+import type { Catalogue } from "../reader/catalogue.ts";
+import type { MissingDocument } from "../reader/document-cache.ts";
+import type { TaggedMember } from "../instance/instance.ts";
 import { DeadlineTimer } from "./deadline-timer.ts";
 import { type AskMember, type DocumentFetch, fetchDocumentPages } from "./fetch-document-pages.ts";
 

@@ -1,11 +1,11 @@
 /** Downloads a service document from one member, with a window of concurrent page requests. */
+import { checkDocumentSize } from "../announcement/service-document.ts";
 import {
-  checkDocumentSize,
   DOCUMENT_QUERY,
   type DocumentPage,
   documentRequest,
   parseDocumentResponse,
-} from "../internal.ts";
+} from "../announcement/document-query.ts";
 import type { Clock } from "@x/swim/node";
 import { documentHash } from "./hashed-document.ts";
 

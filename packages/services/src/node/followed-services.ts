@@ -1,12 +1,8 @@
 /** The live catalogue that `followServices` returns to applications. */
 import { setMaxListeners } from "node:events";
-import type {
-  CatalogueChange,
-  CatalogueView,
-  Instance,
-  ListState,
-  TaggedMember,
-} from "../internal.ts";
+import type { CatalogueChange, CatalogueView } from "../reader/catalogue-view.ts";
+import type { Instance, TaggedMember } from "../instance/instance.ts";
+import type { ListState } from "../reader/list-state.ts";
 
 /** Startup options and the warning callback for `followServices`. */
 export interface FollowServicesOptions {

@@ -12,4 +12,4 @@ export {
   serviceClient,
   type ServiceClientOptions,
 } from "./client/service-client.ts";
-export type { FollowedServices } from "./followed-services.ts";
+export type { FollowedServices, FollowServicesOptions } from "./followed-services.ts";

@@ -1,12 +1,17 @@
 /**
- * `@x/services/node/internal`: the catalogue's I/O driver, for the other packages in this
- * repository. It may change in any release.
+ * `@x/services/node/internal`: the catalogue's I/O driver.
+ * It is reserved for this project's packages, and may change in any release.
  *
- * @internal
  * @packageDocumentation
  */
-export * from "./deadline-timer.ts";
-export * from "./catalogue-reader.ts";
-export * from "./connection-tester.ts";
-export * from "./document-fetcher.ts";
-export * from "./followed-services.ts";
+export {
+  CatalogueReader,
+  type ReaderDuties,
+  type ReaderOptions,
+  START_WAIT_MS,
+  type UpstreamStatus,
+} from "./catalogue-reader.ts";
+export { tryTcp } from "./connection-tester.ts";
+export { DeadlineTimer } from "./deadline-timer.ts";
+export { DocumentFetcher, type DocumentSource } from "./document-fetcher.ts";
+export { followedServices } from "./followed-services.ts";

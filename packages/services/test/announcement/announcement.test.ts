@@ -1,19 +1,12 @@
-import {
-  announcement,
-  checkInstances,
-  decodeDocument,
-  encodeDocument,
-  instanceFields,
-  instancesOf,
-  readDocumentTag,
-  shownState,
-} from "@x/services/internal";
+import { announcement, encodedLength } from "../../src/announcement/announcement.ts";
+import { checkInstances, instanceFields } from "../../src/instance/instance-fields.ts";
+import { decodeDocument, encodeDocument } from "../../src/announcement/service-document.ts";
+import { instancesOf } from "../../src/announcement/instances-from-tags.ts";
+import { isStateTag, readDocumentTag, readWithheld } from "../../src/announcement/state-tags.ts";
+import { ANNOUNCED_STATES, shownState } from "../../src/instance/instance.ts";
 import { hashedDocument } from "@x/services/node";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { ANNOUNCED_STATES } from "../../src/instance/instance.ts";
-import { isStateTag, readWithheld } from "../../src/announcement/state-tags.ts";
-import { encodedLength } from "../../src/announcement/announcement.ts";
 import { offering } from "../support/service-fixtures.ts";
 
 const bytesOf = (json: unknown): Uint8Array => new TextEncoder().encode(JSON.stringify(json));

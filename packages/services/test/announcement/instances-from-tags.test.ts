@@ -1,14 +1,8 @@
-import {
-  endDrain,
-  instancesOf,
-  isDrained,
-  servicesOf,
-  serviceTags,
-  startDrain,
-  type TaggedMember,
-} from "@x/services/internal";
+import { endDrain, serviceTags, startDrain } from "../../src/instance/service-tags.ts";
+import { compare, instancesOf, isDrained } from "../../src/announcement/instances-from-tags.ts";
+import { servicesOf } from "../../src/reader/port-tag-catalogue.ts";
+import type { TaggedMember } from "../../src/instance/instance.ts";
 import { describe, expect, it } from "vitest";
-import { compare } from "../../src/announcement/instances-from-tags.ts";
 
 function member(tags: TaggedMember["tags"], status = "alive", name = "web-1"): TaggedMember {
   return { name, status, tags };

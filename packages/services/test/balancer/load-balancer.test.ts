@@ -1,4 +1,4 @@
-import { type AttemptOutcome, LoadBalancer } from "@x/services/internal";
+import { type AttemptOutcome, LoadBalancer } from "../../src/balancer/load-balancer.ts";
 import { SeededRandom } from "@x/simulator";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";

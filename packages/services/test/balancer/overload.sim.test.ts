@@ -7,8 +7,8 @@ import {
   type Attempt,
   type AttemptOutcome,
   LoadBalancer,
-  type TaggedMember,
-} from "@x/services/internal";
+} from "../../src/balancer/load-balancer.ts";
+import type { TaggedMember } from "../../src/instance/instance.ts";
 import { SeededRandom, VirtualClock } from "@x/simulator";
 import { runCount } from "@x/test-support";
 import { describe, expect, it } from "vitest";

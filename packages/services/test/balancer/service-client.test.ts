@@ -5,7 +5,7 @@ import { setImmediate as nextTurn } from "node:timers/promises";
 import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
 import { serviceClient, type ServiceClientOptions } from "@x/services/node";
-import { followedServices } from "@x/services/node/internal";
+import { followedServices } from "../../src/node/followed-services.ts";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import {
   clientOf,

@@ -1,4 +1,5 @@
-import { formOf, readDeclarations, readDefinitions } from "@x/services/internal";
+import { formOf } from "../../src/definitions/entry-form-defaults.ts";
+import { readDeclarations, readDefinitions } from "../../src/definitions/instance-definition.ts";
 import { describe, expect, it } from "vitest";
 
 const web = (check: object, more: object = {}) => ({ name: "web", port: 80, check, ...more });

@@ -1,5 +1,6 @@
 import { checksOf, type MemberChange, type MemberState } from "@x/services";
-import { encodedLength, type CheckState } from "@x/services/internal";
+import { encodedLength } from "../../src/announcement/announcement.ts";
+import type { CheckState } from "../../src/instance/service-tags.ts";
 import { runCount, workload } from "@x/test-support";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";

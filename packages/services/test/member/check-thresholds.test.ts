@@ -1,4 +1,4 @@
-import type { CheckState } from "@x/services/internal";
+import type { CheckState } from "../../src/instance/service-tags.ts";
 import { describe, expect, it } from "vitest";
 import { hasFirstFailure, judge, type Judgement } from "../../src/member/check-thresholds.ts";
 

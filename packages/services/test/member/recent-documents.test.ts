@@ -1,4 +1,4 @@
-import { RecentDocuments } from "@x/services/internal";
+import { RecentDocuments } from "../../src/member/recent-documents.ts";
 import { expect, it } from "vitest";
 
 it("evicts the least recently announced document when it holds more than 64", () => {

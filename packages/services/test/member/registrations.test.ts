@@ -1,5 +1,5 @@
 import { checksOf, type MemberChange, savedText } from "@x/services";
-import { listChecks } from "@x/services/internal";
+import { listChecks } from "../../src/member/member-state.ts";
 import { runCount } from "@x/test-support";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";

@@ -1,6 +1,6 @@
-import { documentAnswer } from "@x/services/internal";
+import { documentAnswer } from "../../src/announcement/document-query.ts";
 import { documentHash } from "@x/services/node";
-import { CatalogueReader } from "@x/services/node/internal";
+import { CatalogueReader } from "../../src/node/catalogue-reader.ts";
 import { expect, it, onTestFinished } from "vitest";
 import { offering } from "../support/service-fixtures.ts";
 

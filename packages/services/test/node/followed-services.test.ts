@@ -1,4 +1,4 @@
-import { followedServices } from "@x/services/node/internal";
+import { followedServices } from "../../src/node/followed-services.ts";
 import { expect, it, onTestFinished, vi } from "vitest";
 import { webCatalogue } from "../support/listed-services.ts";
 

@@ -1,11 +1,7 @@
-import {
-  Catalogue,
-  CATALOGUE_INSTANCE_LIMIT,
-  type CatalogueChange,
-  instanceAddress,
-  shownState,
-  type TaggedMember,
-} from "@x/services/internal";
+import { Catalogue } from "../../src/reader/catalogue.ts";
+import { CATALOGUE_INSTANCE_LIMIT } from "../../src/reader/member-table.ts";
+import type { CatalogueChange } from "../../src/reader/catalogue-view.ts";
+import { instanceAddress, shownState, type TaggedMember } from "../../src/instance/instance.ts";
 import { documentHash } from "@x/services/node";
 import { isFullSuite } from "@x/test-support";
 import { beforeEach, describe, expect, it } from "vitest";

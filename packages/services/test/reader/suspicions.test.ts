@@ -1,4 +1,4 @@
-import { Catalogue } from "@x/services/internal";
+import { Catalogue } from "../../src/reader/catalogue.ts";
 import fc from "fast-check";
 import { expect, it } from "vitest";
 

@@ -4,7 +4,7 @@ import { createServer, type IncomingMessage, type ServerResponse } from "node:ht
 import type { AddressInfo } from "node:net";
 import { text } from "node:stream/consumers";
 import { serviceClient, type ServiceClientOptions } from "@x/services/node";
-import { followedServices } from "@x/services/node/internal";
+import { followedServices } from "../../src/node/followed-services.ts";
 import { onTestFinished } from "vitest";
 import { webCatalogue } from "./listed-services.ts";
 

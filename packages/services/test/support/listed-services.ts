@@ -1,5 +1,7 @@
 /** A catalogue with a `web` service, for tests of the load balancer. */
-import { Catalogue, type InstanceFieldsInput, type TaggedMember } from "@x/services/internal";
+import { Catalogue } from "../../src/reader/catalogue.ts";
+import type { InstanceFieldsInput } from "../../src/instance/instance-fields.ts";
+import type { TaggedMember } from "../../src/instance/instance.ts";
 import { offering } from "./service-fixtures.ts";
 
 export type Listed = Partial<InstanceFieldsInput> & { tags?: TaggedMember["tags"] };

@@ -1,12 +1,8 @@
 /** Fixtures for catalogue tests: members that announce service instances. */
-import {
-  type AnnouncedInstance,
-  announcement,
-  type HashedDocument,
-  instanceFields,
-  type InstanceFieldsInput,
-  type TaggedMember,
-} from "@x/services/internal";
+import type { AnnouncedInstance, TaggedMember } from "../../src/instance/instance.ts";
+import { announcement } from "../../src/announcement/announcement.ts";
+import type { HashedDocument } from "../../src/announcement/document-query.ts";
+import { instanceFields, type InstanceFieldsInput } from "../../src/instance/instance-fields.ts";
 import { hashedDocument } from "@x/services/node";
 
 /**

@@ -10,8 +10,8 @@
  */
 import type { CoreContext } from "../core-context.ts";
 import type { Dissemination } from "../gossip/dissemination.ts";
-import type { Endpoint } from "../endpoint.ts";
-import { TokenBucket } from "../core/token-bucket.ts";
+import type { Endpoint } from "../support/endpoint.ts";
+import { TokenBucket } from "../support/token-bucket.ts";
 import { encodeMessage, type AliveMessage } from "../wire/index.ts";
 
 const NOTIFICATIONS_PER_SECOND = 20;

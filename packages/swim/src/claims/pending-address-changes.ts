@@ -11,7 +11,7 @@
  * for the next push/pull.
  */
 import type { CoreContext } from "../core-context.ts";
-import type { Endpoint } from "../endpoint.ts";
+import type { Endpoint } from "../support/endpoint.ts";
 import type { ClaimNotifier } from "./claim-notifier.ts";
 
 /** The maximum number of pending addresses. The oldest entry is evicted first. */

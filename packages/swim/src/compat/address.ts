@@ -1,6 +1,6 @@
 /**
  * The deprecated `@x/swim/address` entry point, kept for backward compatibility. Packages in this
- * project use `@x/swim/address/internal`.
+ * project use `@x/swim/support/internal`.
  *
  * @packageDocumentation
  */
@@ -29,4 +29,4 @@ export {
   withoutZone,
   /** @deprecated Use `node:net` and `URL`. */
   type AddressParts,
-} from "../address.ts";
+} from "../support/address.ts";

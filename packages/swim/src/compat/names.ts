@@ -10,7 +10,7 @@ export {
 export {
   /** @deprecated This is an internal helper. Copy its source if you need it. */
   NetworkList,
-} from "../cidr-allowlist.ts";
+} from "../support/cidr-allowlist.ts";
 export {
   /** @deprecated This is an internal helper. Copy its source if you need it. */
   ReportLimit,
@@ -20,11 +20,11 @@ export {
   type Timer,
   /** @deprecated This is an internal helper. Copy its source if you need it. */
   TimerTable,
-} from "../core/timer-table.ts";
+} from "../support/timer-table.ts";
 export {
   /** @deprecated This is an internal helper. Copy its source if you need it. */
   TokenBucket,
-} from "../core/token-bucket.ts";
+} from "../support/token-bucket.ts";
 export {
   /** @deprecated This is an internal helper. Copy its source if you need it. */
   argumentKinds,
@@ -38,7 +38,7 @@ export {
   shownValue,
   /** @deprecated This is an internal helper. Copy its source if you need it. */
   type ArgumentKind,
-} from "../core/argument-validation.ts";
+} from "../support/argument-validation.ts";
 export {
   /** @deprecated This is an internal helper. Copy its source if you need it. */
   parseJoinAddress,

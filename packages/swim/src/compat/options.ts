@@ -1,6 +1,6 @@
 /**
  * The deprecated `@x/swim/options` entry point, kept for backward compatibility. Packages in this
- * project use `@x/swim/options/internal`.
+ * project use `@x/swim/support/internal`.
  *
  * @packageDocumentation
  */
@@ -11,4 +11,4 @@ export {
   warnOfMisplacing,
   /** @deprecated This is an internal helper. Copy its source if you need it. */
   warnOfMisspelling,
-} from "../core/unknown-option.ts";
+} from "../support/unknown-option.ts";

@@ -4,19 +4,19 @@ export {
   MsgpackFields,
   /** @deprecated Use `encodeMessage` and `decodeMessage`, or `@msgpack/msgpack`. */
   encodeKey,
-} from "../wire/msgpack-dialect.ts";
+} from "../support/codec/msgpack-dialect.ts";
 export {
   /** @deprecated Use `encodeMessage` and `decodeMessage`, or `@msgpack/msgpack`. */
   MsgpackReader,
-} from "../wire/msgpack-reader.ts";
+} from "../support/codec/msgpack-reader.ts";
 export {
   /** @deprecated Use `encodeMessage` and `decodeMessage`, or `@msgpack/msgpack`. */
   MsgpackScanner,
-} from "../wire/msgpack-scanner.ts";
+} from "../support/codec/msgpack-scanner.ts";
 export {
   /** @deprecated Use `encodeMessage` and `decodeMessage`, or `@msgpack/msgpack`. */
   MsgpackWriter,
-} from "../wire/msgpack-writer.ts";
+} from "../support/codec/msgpack-writer.ts";
 export {
   /** @deprecated Use `encodeMessage` and `decodeMessage`, or `@msgpack/msgpack`. */
   RecordFormat,
@@ -52,11 +52,11 @@ export {
   type Entries,
   /** @deprecated Use `encodeMessage` and `decodeMessage`, or `@msgpack/msgpack`. */
   type Format,
-} from "../wire/record-format.ts";
+} from "../support/codec/record-format.ts";
 export {
   /** @deprecated Use `StreamReader`. */
   StreamBuffer,
-} from "../wire/stream-buffer.ts";
+} from "../support/codec/stream-buffer.ts";
 export {
   /** @deprecated Inline the value: the overhead is 2 bytes, and the limit is 255 parts. */
   compoundPartOverheadBytes,
@@ -84,7 +84,7 @@ export {
    * @deprecated Use a member's `endpoint` and `addressBytes`, or `SocketAddress` from `node:net`.
    */
   sameAddress,
-} from "../wire/ip.ts";
+} from "../support/ip.ts";
 export {
   /** @deprecated Use `TextDecoder` and `TextEncoder`, or `payloadText` from `@x/swim`. */
   decodeName,
@@ -92,4 +92,4 @@ export {
   encodeName,
   /** @deprecated Use `TextDecoder` and `TextEncoder`, or `payloadText` from `@x/swim`. */
   nameByteLength,
-} from "../wire/utf8.ts";
+} from "../support/utf8.ts";

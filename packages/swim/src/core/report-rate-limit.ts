@@ -3,8 +3,9 @@
  *
  * Source: wire specification §13.14.
  */
-import type { ReportLevel, SwimReport } from "../swim-report.ts";
-import { TokenBucket } from "./token-bucket.ts";
+import type { ReportLevel } from "../support/report-level.ts";
+import type { SwimReport } from "../swim-report.ts";
+import { TokenBucket } from "../support/token-bucket.ts";
 
 /** The rate limit for each report kind. */
 const REPORTS_PER_SECOND = 100;

@@ -9,8 +9,8 @@
  * Source: behaviour specification §5.4, §19.13.
  */
 import type { CoreContext } from "../core-context.ts";
-import type { Endpoint } from "../endpoint.ts";
-import type { Timer } from "../core/timer-table.ts";
+import type { Endpoint } from "../support/endpoint.ts";
+import type { Timer } from "../support/timer-table.ts";
 import type { AckMessage } from "../wire/index.ts";
 
 /** Callbacks for the outcome of a ping. */

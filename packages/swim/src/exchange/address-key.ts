@@ -1,6 +1,6 @@
-import { endpointText } from "../address.ts";
-import type { Endpoint } from "../endpoint.ts";
-import { addressBytes, addressText } from "../wire/ip.ts";
+import { endpointText } from "../support/address.ts";
+import type { Endpoint } from "../support/endpoint.ts";
+import { addressBytes, addressText } from "../support/ip.ts";
 
 /**
  * The canonical `ip:port` of an endpoint, for comparisons and map keys.

@@ -16,7 +16,7 @@ import type { CoreContext } from "../core-context.ts";
 import type { Membership } from "../claims/membership.ts";
 import type { ExchangePartner, PushPull } from "./push-pull.ts";
 import { DAY_MS } from "../option-defaults.ts";
-import type { Timer } from "../core/timer-table.ts";
+import type { Timer } from "../support/timer-table.ts";
 
 /**
  * How many times the reaper runs during one `gossipToTheDeadMs`, the time for which dead members

@@ -15,10 +15,10 @@
  */
 import type { Membership } from "../claims/membership.ts";
 import type { CoreContext } from "../core-context.ts";
-import type { Timer } from "../core/timer-table.ts";
-import type { Endpoint } from "../endpoint.ts";
+import type { Timer } from "../support/timer-table.ts";
+import type { Endpoint } from "../support/endpoint.ts";
 import type { ExchangeFailure } from "../streams/stream-exchange.ts";
-import { addressBytes } from "../wire/ip.ts";
+import { addressBytes } from "../support/ip.ts";
 import { isSmallCluster } from "./push-pull-interval.ts";
 
 /**

@@ -16,7 +16,7 @@
  */
 import { TransmitLimitedQueue } from "@x/gossip-broadcast";
 import type { CoreContext } from "../core-context.ts";
-import type { Endpoint } from "../endpoint.ts";
+import type { Endpoint } from "../support/endpoint.ts";
 import { UserBroadcasts } from "./user-broadcasts.ts";
 import { compoundPartOverheadBytes } from "../wire/compound.ts";
 import { packetOverheadBytes } from "../wire/index.ts";

@@ -10,10 +10,10 @@
  * Read next: `member-table.ts`.
  */
 import type { Member, MemberState, ProtocolVersions } from "../member.ts";
-import type { Endpoint } from "../endpoint.ts";
+import type { Endpoint } from "../support/endpoint.ts";
 import type { PushPullNode } from "../wire/index.ts";
-import { addressText, sameAddress } from "../wire/ip.ts";
-import { decodeName } from "../wire/utf8.ts";
+import { addressText, sameAddress } from "../support/ip.ts";
+import { decodeName } from "../support/utf8.ts";
 
 /** The fields of an alive claim other than the name and incarnation. */
 export interface MemberDescription {

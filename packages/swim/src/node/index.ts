@@ -13,9 +13,9 @@ export { startSwim, type StartSwimOptions } from "./start-swim.ts";
 export { RunningSwim, type Cancellable, type Target, type Timed } from "./running-swim.ts";
 export type { Overflow, SubscribeOptions } from "./driver/event-buffer.ts";
 export type { LoopDelay } from "./driver/event-loop-delay.ts";
-export type { Clock } from "./runtime/clock.ts";
-export type { Logger } from "./runtime/logger.ts";
-export { endpointText } from "../address.ts";
+export type { Clock } from "./support/clock.ts";
+export type { Logger } from "./support/logger.ts";
+export { endpointText } from "../support/address.ts";
 
 // Joining a cluster.
 export type { FindAddresses, RetryJoinOptions } from "./joining/retry-join.ts";

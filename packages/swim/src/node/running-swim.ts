@@ -12,7 +12,7 @@ import {
   type Payload,
   payloadBytes,
   shownValue,
-} from "../core/argument-validation.ts";
+} from "../support/argument-validation.ts";
 import { SwimError, type SeedFailure } from "../errors.ts";
 import type { Keyring } from "../keyring.ts";
 import type { Member } from "../member.ts";
@@ -21,7 +21,7 @@ import type { PingOutcome, Recipient } from "../calls/direct-messages.ts";
 import type { Swim } from "../swim.ts";
 import type { SwimEvent } from "../swim-event.ts";
 import type { SwimReport } from "../swim-report.ts";
-import type { Clock } from "./runtime/clock.ts";
+import type { Clock } from "./support/clock.ts";
 import { ReadinessGate } from "./joining/readiness-gate.ts";
 import {
   type AddressOutcome,

@@ -10,9 +10,9 @@ import {
   checkArgument,
   checkOptions,
   type ArgumentKind,
-} from "../core/argument-validation.ts";
+} from "../support/argument-validation.ts";
 import type { SwimQuantity, TrafficQuantity } from "../core/metrics.ts";
-import { warnOfExposure, warnOfMisplacing } from "../core/unknown-option.ts";
+import { warnOfExposure, warnOfMisplacing } from "../support/unknown-option.ts";
 import { Keyring } from "../keyring.ts";
 import { Swim } from "../swim.ts";
 import type { SwimDelegate } from "../swim-delegate.ts";
@@ -23,13 +23,13 @@ import type { SwimReport } from "../swim-report.ts";
 import { whereFound } from "./addresses/advertised-address.ts";
 import { nodeAead } from "./runtime/aes-gcm.ts";
 import { parseBindAddress } from "./addresses/bind-address.ts";
-import { systemClock } from "./runtime/clock.ts";
+import { systemClock } from "./support/clock.ts";
 import { ReadinessGate } from "./joining/readiness-gate.ts";
 import { joinResolver } from "./lookup/join-resolver.ts";
 import { NodeDriver, type DriverListener } from "./driver/node-driver.ts";
 import { logOptionAliases, MemberLog } from "./member-log.ts";
 import { guardedCallback, guardedSwimHooks } from "./runtime/guarded-callback.ts";
-import type { Logger } from "./runtime/logger.ts";
+import type { Logger } from "./support/logger.ts";
 import { fillRandom } from "./runtime/random-pool.ts";
 import { RunningSwim } from "./running-swim.ts";
 import {
@@ -42,7 +42,7 @@ import { parseStartNumbers } from "./start-numbers.ts";
 import { startSwimRetryJoin } from "./swim-retry-join.ts";
 import { SwimSubscribers } from "./swim-subscribers.ts";
 import { SocketTransport } from "./transport/socket-transport.ts";
-import { endpointText } from "../address.ts";
+import { endpointText } from "../support/address.ts";
 import { swimReportText } from "../report-text.ts";
 import type { Transport, TransportReport } from "./transport/transport.ts";
 

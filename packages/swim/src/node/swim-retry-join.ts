@@ -1,5 +1,5 @@
 /** Connects a `RunningSwim` to the seed poller that implements `retryJoin`. */
-import type { Endpoint } from "../endpoint.ts";
+import type { Endpoint } from "../support/endpoint.ts";
 import { addressKey } from "../exchange/address-key.ts";
 import type { InitialJoinAttempts, SearchingMember } from "./joining/seed-poller.ts";
 import { type RetryJoinSetup, startRetryJoin } from "./joining/retry-join.ts";

@@ -1,5 +1,5 @@
 /** Fans a member's events out to the `onEvent` callback and the consumers of `events()`. */
-import { shownValue } from "../core/argument-validation.ts";
+import { shownValue } from "../support/argument-validation.ts";
 import type { SwimEvent } from "../swim-event.ts";
 import { DEFAULT_BYTES_LIMIT, EventBuffer } from "./driver/event-buffer.ts";
 import { guardedCallback } from "./runtime/guarded-callback.ts";

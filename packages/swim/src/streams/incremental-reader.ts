@@ -5,9 +5,9 @@
  * the driver after each batch of records, so that pings are still acked promptly.
  */
 import type { CoreContext } from "../core-context.ts";
-import type { Endpoint } from "../endpoint.ts";
-import type { Timer } from "../core/timer-table.ts";
-import { toWireError } from "../wire/error-boundary.ts";
+import type { Endpoint } from "../support/endpoint.ts";
+import type { Timer } from "../support/timer-table.ts";
+import { toWireError } from "../support/codec/error-boundary.ts";
 import {
   StreamReader,
   type WireError,

@@ -7,15 +7,15 @@
  *
  * Source: wire specification §13.
  */
-import { WireError } from "./errors.ts";
-import { isMemberAddress } from "./ip.ts";
+import { WireError } from "../support/codec/errors.ts";
+import { isMemberAddress } from "../support/ip.ts";
 import {
   WireState,
   type AliveMessage,
   type DatagramMessage,
   type PushPullNode,
 } from "./message.ts";
-import { nameByteLength } from "./utf8.ts";
+import { nameByteLength } from "../support/utf8.ts";
 import type { WireLimits } from "./wire-limits.ts";
 
 /**

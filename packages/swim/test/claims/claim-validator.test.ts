@@ -1,7 +1,7 @@
 import { addressBytes } from "@x/swim/wire";
 import { describe, expect, it } from "vitest";
 import { ClaimValidator } from "../../src/claims/claim-validator.ts";
-import { NetworkList } from "../../src/cidr-allowlist.ts";
+import { NetworkList } from "../../src/support/cidr-allowlist.ts";
 import { aliveOf } from "../support/core-harness.ts";
 
 const validator = new ClaimValidator({

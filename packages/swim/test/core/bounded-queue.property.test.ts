@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { BoundedQueue } from "../../src/core/bounded-queue.ts";
+import { BoundedQueue } from "../../src/support/bounded-queue.ts";
 
 describe("BoundedQueue laws", () => {
   it("agrees with the naive model", () => {

@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { TimerTable, type Timer } from "../../src/core/timer-table.ts";
+import { TimerTable, type Timer } from "../../src/support/timer-table.ts";
 
 describe("TimerTable", () => {
   it("runs due timers in deadline order, breaking ties by insertion order", () => {

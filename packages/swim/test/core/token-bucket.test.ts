@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { TokenBucket } from "../../src/core/token-bucket.ts";
+import { TokenBucket } from "../../src/support/token-bucket.ts";
 
 function takeAll(bucket: TokenBucket, nowMs: number): number {
   return Array.from({ length: 50 }, () => bucket.take(nowMs)).filter(Boolean).length;

@@ -3,7 +3,7 @@ import type { Socket } from "node:dgram";
 import { once } from "node:events";
 import { freePort, until } from "@x/test-support";
 import { describe, expect, it, onTestFinished } from "vitest";
-import { createUdpSocket } from "../../src/node/transport/create-udp-socket.ts";
+import { createUdpSocket } from "../../src/node/support/create-udp-socket.ts";
 import { UdpSocket } from "../../src/node/transport/udp-socket.ts";
 
 const HOST = "127.0.0.1";

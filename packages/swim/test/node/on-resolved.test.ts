@@ -1,5 +1,5 @@
 import { describe, expect, it, vi } from "vitest";
-import { onResolved } from "../../src/node/runtime/on-resolved.ts";
+import { onResolved } from "../../src/node/support/on-resolved.ts";
 
 describe("onResolved", () => {
   it("calls the listeners that are still subscribed, before a later await continues", async () => {

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { dialTimeout, streamFailure } from "../../src/node/transport/stream-failure.ts";
-import { endpointText } from "../../src/address.ts";
-import { errorCode } from "../../src/node/runtime/error-inspection.ts";
+import { endpointText } from "../../src/support/address.ts";
+import { errorCode } from "../../src/support/error-inspection.ts";
 
 const REMOTE = { address: "10.0.0.1", port: 7_946 };
 const systemError = (code: string): Error => Object.assign(new Error(`boom ${code}`), { code });

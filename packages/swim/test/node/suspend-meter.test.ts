@@ -1,7 +1,7 @@
 import { performance } from "node:perf_hooks";
 import { describe, expect, it, vi } from "vitest";
-import { systemClock, systemTimeOf } from "../../src/node/runtime/clock.ts";
-import { SuspendMeter } from "../../src/node/runtime/suspend-meter.ts";
+import { systemClock, systemTimeOf } from "../../src/node/support/clock.ts";
+import { SuspendMeter } from "../../src/node/support/suspend-meter.ts";
 
 /**
  * A `SuspendMeter` with fake monotonic, wall and uptime clocks. The meter sees the uptime rounded

@@ -5,7 +5,7 @@
 import { threadCode } from "#thread-code";
 import { expect, it } from "vitest";
 import { Keyring, KeyringError, payloadText, SwimError } from "@x/swim";
-import { MemberThread } from "@x/swim/internal";
+import { MemberThread } from "../../src/node/thread/member-thread.ts";
 import { startSwim } from "@x/swim/node";
 import { startSwimThread } from "@x/swim/thread";
 

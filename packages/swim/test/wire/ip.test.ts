@@ -8,7 +8,7 @@ import {
   canonicalAddress,
   isMemberAddress,
   sameAddress,
-} from "../../src/wire/ip.ts";
+} from "../../src/support/ip.ts";
 import { hex, unhex } from "../support/vectors.ts";
 
 const ipv4 = fc.uint8Array({ minLength: 4, maxLength: 4 });

@@ -1,7 +1,7 @@
 import { runCount } from "@x/test-support";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { WireError } from "../../src/wire/errors.ts";
+import { WireError } from "../../src/support/codec/errors.ts";
 import { decodeMessage, encodeMessage } from "../../src/wire/message-codec.ts";
 import { hex, readVectors, unhex } from "../support/vectors.ts";
 import { datagramMessage } from "../support/wire-arbitraries.ts";

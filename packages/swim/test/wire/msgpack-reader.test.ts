@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import { WireError } from "../../src/wire/errors.ts";
-import { MsgpackFields } from "../../src/wire/msgpack-dialect.ts";
-import { MsgpackReader } from "../../src/wire/msgpack-reader.ts";
+import { WireError } from "../../src/support/codec/errors.ts";
+import { MsgpackFields } from "../../src/support/codec/msgpack-dialect.ts";
+import { MsgpackReader } from "../../src/support/codec/msgpack-reader.ts";
 import { hex, unhex } from "../support/vectors.ts";
 
 function reader(bytes: string): MsgpackReader {

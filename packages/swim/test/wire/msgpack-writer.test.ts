@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { encodeKey } from "../../src/wire/msgpack-dialect.ts";
-import { MsgpackWriter } from "../../src/wire/msgpack-writer.ts";
+import { encodeKey } from "../../src/support/codec/msgpack-dialect.ts";
+import { MsgpackWriter } from "../../src/support/codec/msgpack-writer.ts";
 import { hex } from "../support/vectors.ts";
 
 function written(write: (writer: MsgpackWriter) => void): string {

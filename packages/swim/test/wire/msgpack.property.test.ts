@@ -2,11 +2,11 @@ import { decode, encode } from "@msgpack/msgpack";
 import { runCount } from "@x/test-support";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { WireError } from "../../src/wire/errors.ts";
-import { encodeKey, MsgpackFields } from "../../src/wire/msgpack-dialect.ts";
-import { MsgpackReader } from "../../src/wire/msgpack-reader.ts";
-import { MsgpackScanner } from "../../src/wire/msgpack-scanner.ts";
-import { MsgpackWriter } from "../../src/wire/msgpack-writer.ts";
+import { WireError } from "../../src/support/codec/errors.ts";
+import { encodeKey, MsgpackFields } from "../../src/support/codec/msgpack-dialect.ts";
+import { MsgpackReader } from "../../src/support/codec/msgpack-reader.ts";
+import { MsgpackScanner } from "../../src/support/codec/msgpack-scanner.ts";
+import { MsgpackWriter } from "../../src/support/codec/msgpack-writer.ts";
 
 const unsigned64 = fc.oneof(fc.bigInt(0n, 2n ** 64n - 1n), fc.bigInt(0n, 70_000n));
 const signed64 = fc.oneof(fc.bigInt(-(2n ** 63n), 2n ** 63n - 1n), fc.bigInt(-70_000n, 70_000n));

@@ -1,8 +1,8 @@
 import { runCount } from "@x/test-support";
 import fc from "fast-check";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { rethrowDecoderBugs } from "../../src/wire/error-boundary.ts";
-import { WireError } from "../../src/wire/errors.ts";
+import { rethrowDecoderBugs } from "../../src/support/codec/error-boundary.ts";
+import { WireError } from "../../src/support/codec/errors.ts";
 import type { DatagramMessage } from "../../src/wire/message.ts";
 import { encodeMessage } from "../../src/wire/message-codec.ts";
 import { openPacket, sealPacket, type PacketSettings } from "../../src/wire/packet.ts";

@@ -1,6 +1,10 @@
 /** Tests `StreamBuffer` and the pool that reuses its memory across streams. */
 import { describe, expect, it } from "vitest";
-import { POOL_LIMIT_BYTES, pooledBytes, StreamBuffer } from "../../src/wire/stream-buffer.ts";
+import {
+  POOL_LIMIT_BYTES,
+  pooledBytes,
+  StreamBuffer,
+} from "../../src/support/codec/stream-buffer.ts";
 
 const KIB = 1_024;
 

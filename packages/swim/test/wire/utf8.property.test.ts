@@ -1,7 +1,7 @@
 import { runCount } from "@x/test-support";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { decodeName, encodeName, nameByteLength } from "../../src/wire/utf8.ts";
+import { decodeName, encodeName, nameByteLength } from "../../src/support/utf8.ts";
 
 const text = fc.string({ unit: "binary", maxLength: 100 });
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { didYouMean } from "../../src/formatting/did-you-mean.ts";
+import { didYouMean } from "../../src/support/did-you-mean.ts";
 
 describe("didYouMean", () => {
   const known = ["members", "monitor", "event", "info"];

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { DurationError, durationText, parseDuration } from "../../src/formatting/duration.ts";
+import { DurationError, durationText, parseDuration } from "../../src/support/duration.ts";
 
 describe("parseDuration (agent specification §1)", () => {
   it.each([

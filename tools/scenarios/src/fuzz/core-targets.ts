@@ -2,9 +2,9 @@
 import { resolveSerfOptions, Serf } from "@x/serf";
 import { SeededRandom } from "@x/simulator";
 import { Keyring, type SwimOptionsInput } from "@x/swim";
-import { nodeAead } from "@x/swim/internal";
+import { nodeAead } from "@x/swim/node/internal";
 import { sealPacket } from "@x/swim/wire";
-import { encodeName } from "@x/swim/wire/internal";
+import { encodeName } from "@x/swim/support/internal";
 import { sealFrame } from "../../../../packages/swim/src/wire/stream-frame.ts";
 import { packetSettings } from "../../../../packages/swim/test/support/packet-settings.ts";
 import { pieces, type FuzzTarget } from "./fuzz-target.ts";

@@ -2,7 +2,8 @@
  * Fuzz targets for mDNS packets and for files, which may be truncated or written by other tools.
  */
 import { KeyringFileError } from "@x/serf/node";
-import { JsonError, parseKeyringFile, readFirstJson } from "@x/serf/node/internal";
+import { JsonError, readFirstJson } from "@x/swim/node/support/internal";
+import { parseKeyringFile } from "@x/serf/node/internal";
 import { decode, encode, type Packet } from "dns-packet";
 import {
   ConfigDecodeError,

@@ -1,7 +1,7 @@
 /** A converged Serf cluster with a keyring and with counters for traffic, drops and failures. */
 import { Serf } from "@x/serf";
 import { Keyring } from "@x/swim";
-import { MemberRecordPool } from "@x/swim/core/internal";
+import { MemberRecordPool } from "@x/swim/internal";
 import type { Cluster, ClusterSimulation, CoreEvent } from "../cluster.ts";
 import { formAtOnce } from "../formed-at-once.ts";
 import { toyCipher } from "../toy-cipher.ts";

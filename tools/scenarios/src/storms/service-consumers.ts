@@ -7,7 +7,8 @@
 import { setImmediate as promisesSettled } from "node:timers/promises";
 import type { QueryAnswer } from "@x/serf/node";
 import { DocumentFetcher } from "@x/services/node/internal";
-import { announcement, Catalogue, documentAnswer, instanceFields } from "@x/services/internal";
+import { announcement, documentAnswer, instanceFields } from "@x/services/internal";
+import { Catalogue } from "@x/services";
 import { hashedDocument } from "@x/services/node";
 import type { Clock } from "@x/swim/node";
 import type { InstrumentedCluster } from "./instrumented-cluster.ts";

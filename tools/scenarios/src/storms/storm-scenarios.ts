@@ -4,7 +4,7 @@
  *
  * Read next: `instrumented-cluster.ts`, `service-consumers.ts`.
  */
-import { encodeBase64, encodeSerfMessage } from "@x/serf/internal";
+import { encodeBase64, encodeSerfMessage } from "@x/serf/node/internal";
 import { quantile } from "../measurements.ts";
 import { type Readers, readNewDocument } from "./service-consumers.ts";
 import type { Load, InstrumentedCluster } from "./instrumented-cluster.ts";

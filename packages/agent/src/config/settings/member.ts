@@ -1,5 +1,5 @@
 /** Settings for the member's identity, services, event handlers and RPC server. */
-import type { ServiceEntry } from "@x/services/internal";
+import type { ServiceEntry } from "@x/services";
 import { legacySetting, setting, type Settings } from "./setting.ts";
 
 /** The default address of the RPC server. */

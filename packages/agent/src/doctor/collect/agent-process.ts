@@ -5,9 +5,8 @@
  * Source: proc(5).
  */
 import { existsSync, readdirSync, readFileSync, readlinkSync, type Stats } from "node:fs";
-import { lookupHost } from "@x/swim/internal";
-import { addressBytes } from "@x/swim/wire/internal";
-import { isLoopback } from "@x/swim/address/internal";
+import { lookupHost } from "@x/swim/node/internal";
+import { addressBytes, isLoopback } from "@x/swim/support/internal";
 import { readAgentFlags } from "../../config/agent-flags.ts";
 import { readConfigFiles } from "../../config/config-file.ts";
 import { defaultAgentConfig } from "../../config/config-keys.ts";

@@ -5,8 +5,8 @@
  */
 import { isIP } from "node:net";
 import { networkInterfaces } from "node:os";
-import { serviceJson } from "@x/serf/services";
-import { isLoopback, portNumber, splitAddress } from "@x/swim/address/internal";
+import { serviceJson } from "@x/services";
+import { isLoopback, portNumber, splitAddress } from "@x/swim/support/internal";
 import { readStateFileErrors } from "../../services/state-file-errors.ts";
 import { fetchInstanceDetails } from "../../services/instance-details-query.ts";
 import {

@@ -1,5 +1,5 @@
 /** The doctor's interface to an agent, implemented both in-process and over RPC. */
-import type { FollowedServices } from "@x/serf/services/node";
+import type { FollowedServices } from "@x/services/node";
 import type { Readiness } from "../../readiness.ts";
 import type { TcpOutcome, PathTests, ObservedMember } from "../facts/examination.ts";
 import type { Acks, Ask } from "./reachability-query.ts";

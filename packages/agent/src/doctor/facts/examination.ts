@@ -1,5 +1,5 @@
 /** The types of the data that the doctor collects. This data is the only input to its rules. */
-import type { MissingDocument, ServiceJson } from "@x/serf/services";
+import type { MissingDocument, ServiceJson } from "@x/services";
 import type { CompleteAgentConfig } from "../../config/agent-config.ts";
 import type { CertificateDates } from "../../formats/certificate-dates.ts";
 import type { WriteAccessError } from "../../config/write-access.ts";

@@ -1,5 +1,5 @@
 /** The findings of `serf doctor` and the dashboard, as plain data. */
-import type { LastResort } from "@x/serf/services";
+import type { LastResort } from "@x/services";
 
 /**
  * A machine-readable identifier for the kind of problem. Existing values are stable, but later

@@ -2,7 +2,7 @@
  * Detects local problems that isolate the agent: a wrong address, a wrong key or failing joins.
  * These rules run first, because each of these problems also breaks the path to every member.
  */
-import { otherSeeds } from "@x/swim/internal";
+import { otherSeeds } from "@x/swim/node/internal";
 import { hasReachedNoPeer } from "../../readiness.ts";
 import { type Examination, isLiving, type JoinAttempt } from "../facts/examination.ts";
 import { isUnencryptedResponse } from "../facts/log-parser.ts";

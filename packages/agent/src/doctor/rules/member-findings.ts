@@ -1,5 +1,5 @@
 /** Findings about members that are down, unreachable or running outside this cluster. */
-import type { InstanceJson } from "@x/serf/services";
+import type { InstanceJson } from "@x/services";
 import {
   type Examination,
   isLiving,

@@ -2,7 +2,7 @@
  * Detects remote members that advertise an address of this machine, such as 127.0.0.1. Packets for
  * such a member never leave this machine, so all connectivity tests to it are meaningless.
  */
-import { pointsToLocalMachine } from "@x/serf/internal";
+import { pointsToLocalMachine } from "@x/serf/node/internal";
 import { type Examination, isLiving, isStillAlive, type Path } from "../facts/examination.ts";
 import { at } from "../facts/quoting.ts";
 import type { Finding } from "./finding.ts";

@@ -1,6 +1,6 @@
 /** Findings about services on alive members. `member-findings.ts` covers members that are down. */
 import { hasReachedNoPeer } from "../../readiness.ts";
-import { drainReason, type InstanceJson, type ServiceJson, shownState } from "@x/serf/services";
+import { drainReason, type InstanceJson, type ServiceJson, shownState } from "@x/services";
 import type { Examination } from "../facts/examination.ts";
 import { quoted, quoteIfNeeded, formatNameList } from "../facts/quoting.ts";
 import type { Finding } from "./finding.ts";

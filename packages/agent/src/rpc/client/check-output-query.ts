@@ -10,7 +10,7 @@
  *
  * To fetch the details of one member's instances, see `services/instance-details-query.ts`.
  */
-import type { CheckState, ServiceInstance } from "@x/serf/services";
+import type { CheckState, ServiceInstance } from "@x/services";
 import { serviceTagName } from "@x/services/internal";
 import { CHECK_QUERY } from "../commands/service-queries.ts";
 import type { RpcAnswer } from "./client-records.ts";

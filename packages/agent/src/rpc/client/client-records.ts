@@ -1,7 +1,6 @@
 /** The RPC client's result types, and their conversion from wire records. */
-import { addressText as addressOf } from "@x/swim/wire/internal";
+import { addressText as addressOf, joinHostPort } from "@x/swim/support/internal";
 import type { Coordinate } from "@x/vivaldi";
-import { joinHostPort } from "@x/swim/address/internal";
 import { eventKinds } from "../../formats/event-filter.ts";
 import { sortedKeys } from "../../formats/json.ts";
 import { recordCodecs } from "../commands/command.ts";

@@ -6,7 +6,7 @@
  */
 import { connect } from "node:net";
 import type { Socket } from "node:net";
-import { joinHostPort, splitAddress } from "@x/swim/address/internal";
+import { joinHostPort, splitAddress } from "@x/swim/support/internal";
 import { AddressError, parsePort, splitHostPort } from "../../formats/host-port.ts";
 import { parseUnixAddress } from "../unix-address.ts";
 import { RpcError } from "./rpc-error.ts";

@@ -3,18 +3,21 @@
  * for older releases, which have no `drain` command.
  */
 import type { Tags } from "@x/serf";
-import { instancesOf, startDrain } from "@x/serf/services";
+import {
+  type DrainTarget,
+  instancesOf,
+  type ServiceCalls,
+  ServiceError,
+  startDrain,
+} from "@x/services";
 import {
   covers,
   DOCUMENT_TAG,
   drainsInTags,
   drainTagName,
-  type DrainTarget,
   findTarget,
   type NamedInstance,
   planDrainEnd,
-  type ServiceCalls,
-  ServiceError,
 } from "@x/services/internal";
 import { type AskCluster, isChecked } from "./check-output-query.ts";
 

@@ -25,12 +25,11 @@ export type {
   RpcMemberEventKind,
 } from "./client-records.ts";
 export type { Readiness } from "../../readiness.ts";
-export { ServiceError } from "@x/services/internal";
-export type { ServiceCalls } from "@x/services/internal";
+export { type ServiceCalls, ServiceError } from "@x/services";
 export { RpcError } from "./rpc-error.ts";
 export type { RpcErrorCode, RpcRefusal } from "./rpc-error.ts";
 export { memberJson } from "./client-records.ts";
 export type { MemberJson } from "./client-records.ts";
-export { decodeName as decodeText, encodeName as encodeText } from "@x/swim/wire/internal";
+export { decodeName as decodeText, encodeName as encodeText } from "@x/swim/support/internal";
 
 export * from "../../compat/rpc-client-names.ts";

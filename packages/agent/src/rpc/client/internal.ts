@@ -1,9 +1,11 @@
 /**
- * `@x/agent/rpc-client/internal`: RPC client internals for our own packages. This API is unstable.
+ * `@x/agent/rpc-client/internal`: the table of RPC calls and other parts of the client.
+ * It is reserved for this project's packages, and may change in any release.
  *
  * @packageDocumentation
  */
-export { AUTHENTICATION_REQUIRED, NO_ROOM, UNSUPPORTED_COMMAND } from "../commands/command.ts";
+export { hasReachedNoPeer } from "../../readiness.ts";
+export type { TokenSource } from "./token-source.ts";
 export {
   type CallFields,
   callOf,
@@ -12,5 +14,4 @@ export {
   type CallWith,
   type Permission,
 } from "../commands/calls.ts";
-export { hasReachedNoPeer } from "../../readiness.ts";
-export type { TokenSource } from "./token-source.ts";
+export { AUTHENTICATION_REQUIRED, NO_ROOM, UNSUPPORTED_COMMAND } from "../commands/command.ts";

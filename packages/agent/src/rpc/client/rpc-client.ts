@@ -9,7 +9,8 @@ import type { Coordinate } from "@x/vivaldi";
 import type { ReloadOutcome } from "../../config/config-reload.ts";
 import type { ShownConfig } from "../../config/redacted-config.ts";
 import type { Readiness } from "../../readiness.ts";
-import { forwardedCalls, type ServiceCalls } from "@x/services/internal";
+import { forwardedCalls } from "@x/services/internal";
+import type { ServiceCalls } from "@x/services";
 import type { KeysResponse } from "../codec/body-schema.ts";
 import {
   commandCodecs,

@@ -4,7 +4,7 @@ import {
   type ServiceCalls,
   ServiceError,
   type ServiceErrorCode,
-} from "@x/services/internal";
+} from "@x/services";
 import { type TagAgent, tagDrains, unsupported } from "./drain-via-tags.ts";
 import type { RequestBody, ResponseBody, ServiceCommand } from "../commands/command.ts";
 import { checkNames, nanosecondsOf, stringOf } from "./validate-arguments.ts";

@@ -5,7 +5,7 @@
  */
 import type { Socket } from "node:net";
 import { WireError } from "@x/swim/wire";
-import type { Format } from "@x/swim/wire/internal";
+import type { Format } from "@x/swim/support/internal";
 import { IPC_VERSION, commandCodecs, recordCodecs } from "../commands/command.ts";
 import type { CommandName, RequestBody, ResponseBody } from "../commands/command.ts";
 import { decodeValue, encodeValue } from "../codec/rpc-values.ts";

@@ -6,8 +6,7 @@
  * The validators in `@x/swim` are not reused, so that the client does not load the gossip protocol.
  */
 import { types } from "node:util";
-import { warnOfMisspelling } from "@x/swim/options/internal";
-import { encodeName } from "@x/swim/wire/internal";
+import { encodeName, warnOfMisspelling } from "@x/swim/support/internal";
 
 /** The payload types that an RPC client can send. Text is sent as UTF-8. */
 export type RpcPayload = string | Uint8Array;

@@ -9,7 +9,7 @@ import {
   signed64,
   unsigned64,
   zeroValue,
-} from "@x/swim/wire/internal";
+} from "@x/swim/support/internal";
 import { REQUEST_LIST_LIMIT } from "./frame-codec.ts";
 import { bin, nullable, str, textMap } from "./rpc-values.ts";
 

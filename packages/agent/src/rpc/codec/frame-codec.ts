@@ -8,7 +8,7 @@
  * Source: RPC specification §1 (framing) and §15 (limits).
  */
 import { WireError } from "@x/swim/wire";
-import { MsgpackScanner, StreamBuffer } from "@x/swim/wire/internal";
+import { MsgpackScanner, StreamBuffer } from "@x/swim/support/internal";
 
 /** The size limit for one MessagePack value, which is a message's header or its body. */
 export interface FrameLimits {

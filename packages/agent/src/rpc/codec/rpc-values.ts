@@ -14,7 +14,7 @@ import {
   MsgpackReader,
   MsgpackWriter,
   nameByteLength,
-} from "@x/swim/wire/internal";
+} from "@x/swim/support/internal";
 import { joinFrames } from "./frame-codec.ts";
 
 /**

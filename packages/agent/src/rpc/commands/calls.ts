@@ -6,9 +6,8 @@
  * Handlers get their dependencies from `CallHost` instead of importing them, because clients load
  * this file too and should not have to load the agent's large modules.
  */
-import type { CheckState } from "@x/serf/services";
+import type { CheckState, ServiceCalls, ServiceInput } from "@x/services";
 import type { LocalSerf } from "@x/serf/node";
-import type { ServiceCalls, ServiceInput } from "@x/services/internal";
 import type { CompleteAgentConfig } from "../../config/agent-config.ts";
 import type { ReloadOutcome } from "../../config/config-reload.ts";
 import type { ShownConfig } from "../../config/redacted-config.ts";

@@ -1,11 +1,7 @@
 /** Warns about health check definitions that are valid but probably a mistake. */
 import { existsSync } from "node:fs";
-import {
-  type CheckDefinition,
-  type InstanceFields,
-  readDeclarations,
-  quoteIfNeeded,
-} from "@x/services/internal";
+import { type CheckDefinition, quoteIfNeeded, readDeclarations } from "@x/services/internal";
+import type { InstanceFields } from "@x/services";
 import { commandOf } from "./probes.ts";
 
 const MYSQL_PORT = 3306;

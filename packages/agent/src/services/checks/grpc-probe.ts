@@ -5,8 +5,9 @@
  * Source: https://github.com/grpc/grpc/blob/master/doc/health-checking.md and PROTOCOL-HTTP2.md.
  */
 import { unescape } from "node:querystring";
-import type { CheckState, GrpcProbe } from "@x/services/internal";
-import { joinHostPort } from "@x/swim/address/internal";
+import type { CheckState } from "@x/services";
+import type { GrpcProbe } from "@x/services/internal";
+import { joinHostPort } from "@x/swim/support/internal";
 import { callHttp2, type Http2Response, NoHttp2Error } from "./http2-client.ts";
 import { encodeVarint } from "./hpack.ts";
 import { connectCheck } from "./tls-connection.ts";

@@ -4,8 +4,8 @@
  */
 import { unescape } from "node:querystring";
 import type { Duplex } from "node:stream";
-import type { CheckState } from "@x/serf/services";
-import { withoutBrackets } from "@x/swim/address/internal";
+import type { CheckState } from "@x/services";
+import { withoutBrackets } from "@x/swim/support/internal";
 import type { HttpProbe } from "@x/services/internal";
 import { readResponse } from "./http-response-parser.ts";
 import { connectCheck } from "./tls-connection.ts";

@@ -8,7 +8,7 @@ import {
   OUTPUT_BYTES,
   type Probe,
 } from "@x/services/internal";
-import { joinHostPort } from "@x/swim/address/internal";
+import { joinHostPort } from "@x/swim/support/internal";
 import { runScript, type ScriptRun } from "../../handler/script-runner.ts";
 import { shellWord } from "../../shell/shell.ts";
 import { probeGrpc } from "./grpc-probe.ts";

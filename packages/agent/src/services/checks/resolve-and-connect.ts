@@ -11,7 +11,7 @@ import { Resolver } from "node:dns/promises";
 import { addAbortListener, once } from "node:events";
 import { readFile } from "node:fs/promises";
 import { connect, isIP, type Socket } from "node:net";
-import { ipv4First, lookupHost, readResolverFile, searchedNames } from "@x/swim/internal";
+import { ipv4First, lookupHost, readResolverFile, searchedNames } from "@x/swim/node/internal";
 
 const HOSTS_FILE =
   process.platform === "win32"

@@ -8,9 +8,9 @@ import {
   type InstanceDefinition,
   type LoneCheck,
   readDeclarations,
-  type ServiceEntry,
   type ServiceEntryError,
 } from "@x/services/internal";
+import type { ServiceEntry } from "@x/services";
 
 /**
  * A hint for files that contain a bare service object, which is the format of Consul's HTTP API.

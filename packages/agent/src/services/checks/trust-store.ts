@@ -2,7 +2,7 @@
 import { readdirSync, readFileSync, statSync } from "node:fs";
 import { delimiter, join } from "node:path";
 import type * as NodeTls from "node:tls";
-import { errnoText } from "@x/serf/node/internal";
+import { errnoText } from "@x/swim/node/support/internal";
 
 /** Where systems keep their CA bundle. The first readable file is used. */
 const SYSTEM_BUNDLES = [

@@ -4,19 +4,22 @@
  */
 import type { QueryEvent, Tags } from "@x/serf";
 import type { RunningSerf } from "@x/serf/node";
-import { respondWithin } from "@x/serf/internal";
-import { agentLists, type ServiceList, STOP_REASON, TagAnnouncer } from "@x/serf/services/internal";
+import {
+  agentLists,
+  respondWithin,
+  type ServiceList,
+  STOP_REASON,
+  TagAnnouncer,
+} from "@x/serf/node/internal";
 import {
   type AcceptedChange,
   DOCUMENT_QUERY,
   DOCUMENT_TAG,
-  type Drain,
   drainOf,
   SERF_CHECK_TAG,
-  type MemberChange,
-  type MemberState,
 } from "@x/services/internal";
-import { systemClock } from "@x/swim/internal";
+import type { Drain, MemberChange, MemberState } from "@x/services";
+import { systemClock } from "@x/swim/node/support/internal";
 import { AgentError } from "../../agent-error.ts";
 import type { CompleteAgentConfig } from "../../config/agent-config.ts";
 import { type Environment, rpcEnvironment } from "../../handler/rpc-environment.ts";

@@ -2,7 +2,7 @@
 import { isIPv6 } from "node:net";
 import { networkInterfaces } from "node:os";
 import { SwimError } from "@x/swim";
-import { advertisedAddress, configuredAddresses } from "@x/swim/internal";
+import { advertisedAddress, configuredAddresses } from "@x/swim/node/internal";
 import type { AgentNetwork } from "../../config/agent-network.ts";
 
 /**

@@ -1,15 +1,14 @@
 /** Responds to queries for instance details that are not gossiped, such as check output. */
 import {
   announcedInstances,
-  type Drain,
   drainOf,
   heldUntilMs,
   isSameService,
-  type MemberState,
   outputOf,
   selectForPortTags,
   unhealthySinceMs,
 } from "@x/services/internal";
+import type { Drain, MemberState } from "@x/services";
 import { encodeCheckResponse } from "../../rpc/client/check-output-query.ts";
 import { CHECK_QUERY, INSTANCE_QUERY } from "../../rpc/commands/service-queries.ts";
 import { encodeDetailsResponse } from "../instance-details-query.ts";

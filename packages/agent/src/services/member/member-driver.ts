@@ -7,26 +7,28 @@
  */
 import {
   type AcceptedChange,
-  applyChange,
   type CheckResult,
-  checksOf,
   type CheckStatus,
-  emptyMember,
   hasFirstFailure,
-  type MemberChange,
   type MemberNote,
   type MemberSettings,
-  type MemberState,
   type NewChecks,
   type Now,
   quoteIfNeeded,
   uncheckedReplacements,
-  waitMsOf,
 } from "@x/services/internal";
+import {
+  applyChange,
+  checksOf,
+  emptyMember,
+  type MemberChange,
+  type MemberState,
+  waitMsOf,
+} from "@x/services";
 import { documentHash } from "@x/services/node";
-import { startLongTimer } from "@x/swim/internal";
+import { startLongTimer } from "@x/swim/node/support/internal";
 import { limitLines, type WriteLine } from "../../log/line-limit.ts";
-import { Mutex } from "../../tasks/mutex.ts";
+import { Mutex } from "@x/swim/support/internal";
 import { settlesWithin } from "../../tasks/task-scope.ts";
 import type { definitionWarnings } from "../checks/definition-warnings.ts";
 import type { CheckPorts, RunningCheck } from "../checks/running-check.ts";

@@ -1,7 +1,8 @@
 /**
  * The error for a rejected state change, with conversions to the error type that each API promises.
  */
-import { type MemberFault, ServiceError, ServiceEntryError } from "@x/services/internal";
+import { type MemberFault, ServiceEntryError } from "@x/services/internal";
+import { ServiceError } from "@x/services";
 
 /**
  * Thrown when a change to the member's services or tags is invalid. It holds one error per problem,

@@ -4,16 +4,13 @@
  */
 import { SerfError } from "@x/serf";
 import type { RunningSerf } from "@x/serf/node";
+import { type DrainTarget, type ServiceCalls, ServiceError, type ServiceInput } from "@x/services";
 import {
-  type DrainTarget,
-  fieldsOf,
   covers,
+  fieldsOf,
   listChecks,
   listInstances,
   type NamedInstance,
-  type ServiceCalls,
-  ServiceError,
-  type ServiceInput,
 } from "@x/services/internal";
 import type { AskCluster } from "../../rpc/client/check-output-query.ts";
 import { instancesInTags, restartWarnings } from "../../rpc/client/drain-via-tags.ts";

@@ -5,17 +5,16 @@
 import { existsSync } from "node:fs";
 import { copyFile, rename } from "node:fs/promises";
 import type { Tags } from "@x/serf";
-import { errnoText, JsonError } from "@x/serf/node/internal";
+import { errnoText, JsonError } from "@x/swim/node/support/internal";
 import {
   isDrainTag,
   keptTags,
-  type MemberState,
   NOTHING_SAVED_TEXT,
-  savedText,
   type TagsEdit,
   tagsWhere,
   UNSAVED_PREFIX,
 } from "@x/services/internal";
+import { type MemberState, savedText } from "@x/services";
 import type { WriteLine } from "../../log/line-limit.ts";
 import { formatDrainFile } from "../../state/drain-file.ts";
 import { type FileEdit, StateFileWriter } from "../../state/state-file-writer.ts";

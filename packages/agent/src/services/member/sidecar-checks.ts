@@ -7,7 +7,7 @@
  * events by up to three seconds.
  */
 import type { Tags } from "@x/serf";
-import { answerBytes } from "@x/serf/internal";
+import { answerBytes } from "@x/serf/node/internal";
 import {
   allCritical,
   announcementOf,
@@ -15,16 +15,16 @@ import {
   drainsInTags,
   fieldsOf,
   type InstanceDefinition,
-  type LoneCheck,
   isDrainTag,
-  SERF_CHECK_TAG,
-  type MemberState,
+  type LoneCheck,
+  quoteIfNeeded,
   RecentDocuments,
   requireDrainRoom,
+  SERF_CHECK_TAG,
   tagsWhere,
-  quoteIfNeeded,
   withPublishedStates,
 } from "@x/services/internal";
+import type { MemberState } from "@x/services";
 import { isDeepStrictEqual } from "node:util";
 import { rpcEnvironment } from "../../handler/rpc-environment.ts";
 import type { LogLevel } from "../../log/log-level.ts";

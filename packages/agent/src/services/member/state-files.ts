@@ -9,15 +9,14 @@
  */
 import { existsSync, readFileSync } from "node:fs";
 import type { Tags } from "@x/serf";
-import { errnoText, JsonError, refuseSpecialFile } from "@x/serf/node/internal";
+import { decodeText, errnoText, JsonError, refuseSpecialFile } from "@x/swim/node/support/internal";
 import {
   type MemberSettings,
   type MemberStart,
   NOTHING_SAVED,
-  readSaved,
   type SavedServices,
 } from "@x/services/internal";
-import { decodeText } from "@x/swim/internal";
+import { readSaved } from "@x/services";
 import type { CompleteAgentConfig } from "../../config/agent-config.ts";
 import {
   type DrainFile,

@@ -8,9 +8,13 @@
  */
 import { createHash } from "node:crypto";
 import { readFile } from "node:fs/promises";
-import { errnoText, refuseSpecialFile, replaceFile } from "@x/serf/node/internal";
+import {
+  errnoText,
+  longDelay,
+  refuseSpecialFile,
+  replaceFile,
+} from "@x/swim/node/support/internal";
 import { afterRestart, type Memories } from "@x/services/internal";
-import { longDelay } from "@x/swim/internal";
 import type { WriteLine } from "../../log/line-limit.ts";
 import type { RpcMember } from "../../rpc/client/client-records.ts";
 import { withAddressBytes } from "./catalogue-page.ts";

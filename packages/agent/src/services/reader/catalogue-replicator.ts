@@ -10,8 +10,8 @@
  * agents delay those events by up to three seconds.
  */
 import { CatalogueReader, tryTcp } from "@x/services/node/internal";
-import { longDelay, systemClock } from "@x/swim/internal";
-import { harmless } from "../../formats/escape-unprintable.ts";
+import { longDelay, systemClock } from "@x/swim/node/support/internal";
+import { harmless } from "@x/swim/support/internal";
 import type { ReaderLink } from "../../readiness.ts";
 import type { RpcMember } from "../../rpc/client/client-records.ts";
 import type { RpcClient } from "../../rpc/client/rpc-client.ts";

@@ -1,12 +1,9 @@
 /** Watches a cluster's services, either over RPC or through a member in this process. */
 import type { Member } from "@x/serf";
 import type { HasMember, RunningSerf } from "@x/serf/node";
-import { checkFollowOptions } from "@x/serf/services/internal";
-import {
-  type FollowedServices,
-  followServices as followMember,
-  type FollowServicesOptions,
-} from "@x/serf/services/node";
+import { checkFollowOptions } from "@x/serf/node/internal";
+import type { FollowedServices, FollowServicesOptions } from "@x/services/node";
+import { followServices as followMember } from "@x/serf/services/node";
 import { followedServices, START_WAIT_MS } from "@x/services/node/internal";
 import { areCompatible, estimatedRttSeconds } from "@x/vivaldi";
 import type { RpcMember } from "../../rpc/client/client-records.ts";

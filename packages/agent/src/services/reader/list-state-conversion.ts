@@ -2,7 +2,8 @@
  * Converts the list state between its internal form and the forms used by the RPC protocol and the
  * public API. The list state says how far the catalogue can be trusted.
  */
-import { type AgentFacts, describeListReason, type TaggedMember } from "@x/services/internal";
+import { type AgentFacts, describeListReason } from "@x/services/internal";
+import type { TaggedMember } from "@x/services";
 import type { CatalogueReader, UpstreamStatus } from "@x/services/node/internal";
 import type { AgentKnowledge, ReaderLink } from "../../readiness.ts";
 

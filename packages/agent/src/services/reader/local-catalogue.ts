@@ -9,20 +9,19 @@
  */
 import type { Member, MissingMember, QueryEvent } from "@x/serf";
 import type { LocalSerf, RunningSerf } from "@x/serf/node";
-import { respondWithin } from "@x/serf/internal";
-import { documentSourceOf, MemberNewsFeed } from "@x/serf/services/internal";
+import { documentSourceOf, MemberNewsFeed, respondWithin } from "@x/serf/node/internal";
 import {
   DOCUMENT_QUERY,
   mayBeRemembered,
   type MemberNews,
   type Memories,
   readDocumentTag,
-  type TaggedMember,
 } from "@x/services/internal";
+import type { TaggedMember } from "@x/services";
 import { CatalogueReader, type ReaderOptions, tryTcp } from "@x/services/node/internal";
-import { systemClock } from "@x/swim/internal";
+import { systemClock } from "@x/swim/node/support/internal";
 import type { Clock } from "@x/swim/node";
-import { harmless } from "../../formats/escape-unprintable.ts";
+import { harmless } from "@x/swim/support/internal";
 import type { AgentKnowledge } from "../../readiness.ts";
 import { addressText, type RpcMember } from "../../rpc/client/client-records.ts";
 import type { SavedCatalogue } from "./catalogue-file.ts";

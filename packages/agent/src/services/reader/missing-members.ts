@@ -3,9 +3,9 @@
  * that the snapshot stores.
  */
 import type { MissingMember } from "@x/serf";
-import { afterRestart, type CatalogueView, isIpAddress, type Memories } from "@x/services/internal";
-import { endpointText, splitAddress } from "@x/swim/address/internal";
-import { addressBytes } from "@x/swim/wire/internal";
+import { afterRestart, isIpAddress, type Memories } from "@x/services/internal";
+import type { CatalogueView } from "@x/services";
+import { addressBytes, endpointText, splitAddress } from "@x/swim/support/internal";
 import type { RpcMember } from "../../rpc/client/client-records.ts";
 
 const NO_VERSIONS: RpcMember["versions"] = {

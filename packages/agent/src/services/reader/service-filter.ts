@@ -1,5 +1,5 @@
 /** Selects the part of the catalogue that is needed to list one service. */
-import type { TaggedMember } from "@x/services/internal";
+import type { TaggedMember } from "@x/services";
 import type { CatalogueReader } from "@x/services/node/internal";
 
 /**

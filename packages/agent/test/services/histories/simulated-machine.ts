@@ -3,7 +3,7 @@
  * announcer, readiness tracker and catalogue.
  */
 import { respondWithin } from "@x/serf/services";
-import { TagAnnouncer } from "@x/serf/services/internal";
+import { TagAnnouncer } from "@x/serf/node/internal";
 import type { SerfTestNetwork } from "@x/serf/testing";
 import {
   applyChange,

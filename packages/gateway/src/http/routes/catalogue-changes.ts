@@ -3,8 +3,8 @@
  * since a cursor. A client that has applied the last page has an exact copy of both lists.
  */
 import { memberJson } from "@x/agent/rpc-client";
-import { ChangeLog } from "@x/agent/readers/internal";
-import { serviceJson } from "@x/serf/services";
+import { ChangeLog } from "@x/agent/internal";
+import { serviceJson } from "@x/services";
 import { instanceJson } from "@x/services/internal";
 import type { ClusterCatalogue } from "../../agent/cluster-agent.ts";
 

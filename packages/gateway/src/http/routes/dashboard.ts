@@ -2,7 +2,7 @@
  * Routes that only the dashboard uses. The gateway serves the dashboard's code too, so their format
  * may change between releases.
  */
-import { serviceJson } from "@x/serf/services";
+import { serviceJson } from "@x/services";
 import * as z from "zod";
 import { instanceDetails } from "../../agent/instance-details-cache.ts";
 import { currentList } from "../../agent/list-state-policy.ts";

@@ -1,7 +1,7 @@
 /** Routes for draining the agent's own member. */
-import { DurationError, parseDuration } from "@x/agent/formats";
+import { DurationError, parseDuration } from "@x/swim/support/internal";
 import { calls } from "@x/agent/rpc-client/internal";
-import { ServiceError } from "@x/agent/services";
+import { ServiceError } from "@x/services";
 import { isInstanceName } from "@x/services/internal";
 import * as z from "zod";
 import { HttpProblem } from "../problem-details.ts";

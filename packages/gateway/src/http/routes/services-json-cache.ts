@@ -5,7 +5,7 @@
  * that DNS queries and pings are not delayed.
  */
 import { jsonText } from "@x/agent/formats";
-import { type CatalogueService, serviceJson } from "@x/serf/services";
+import { type CatalogueService, serviceJson } from "@x/services";
 import { instanceJson } from "@x/services/internal";
 import { TimeSlicer } from "../time-slicer.ts";
 

@@ -2,10 +2,10 @@
 import {
   INSTANCE_STATES,
   type InstanceJson,
-  type ServiceJson,
   LAST_RESORTS,
   serviceJson,
-} from "@x/serf/services";
+  type ServiceJson,
+} from "@x/services";
 import * as z from "zod";
 import { instanceDetails } from "../../agent/instance-details-cache.ts";
 import { asServed } from "../../agent/last-resort-view.ts";

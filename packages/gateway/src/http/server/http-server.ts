@@ -1,6 +1,6 @@
 /** Starts an HTTP or HTTPS server with limits for its clients. */
-import { joinHostPort } from "@x/agent/formats";
-import { spareSockets } from "@x/serf/services/internal";
+import { joinHostPort } from "@x/swim/support/internal";
+import { spareSockets } from "@x/serf/node/internal";
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
 import { type AddressInfo, isIP, type Server as Listener, type Socket } from "node:net";
 import type { Server as TlsServer } from "node:tls";

@@ -5,7 +5,7 @@
  * has heard from its cluster. Callers of `CatalogueDriver` never say so. In this class, missing
  * members therefore start to expire immediately.
  */
-import type { TaggedMember } from "@x/services/internal";
+import type { TaggedMember } from "@x/services";
 import { CatalogueReader, type ReaderDuties, type ReaderOptions } from "@x/services/node/internal";
 
 /**

@@ -1,14 +1,22 @@
 /** Deprecated exports of `@x/serf/node`, kept for backward compatibility. */
 export {
+  /** @deprecated Use the error's `message`. */
+  errnoText,
   /** @deprecated Use `JSON.parse`. */
   JsonError,
+  /** @deprecated Use `JSON.parse`. */
+  type JsonValue,
   /** @deprecated Use `JSON.parse`. */
   readFirstJson,
   /** @deprecated Use `JSON.parse`. */
   readJson,
-  /** @deprecated Use `JSON.parse`. */
-  type JsonValue,
-} from "../../node/json-reader.ts";
+  /** @deprecated Use `node:fs`. */
+  readTextFile,
+  /** @deprecated Use `node:fs`. */
+  refuseSpecialFile,
+  /** @deprecated Use `node:fs`. */
+  replaceFile,
+} from "@x/swim/node/support/internal";
 export {
   /** @deprecated Use the filters of `serf.query`. */
   RequestFilters,
@@ -20,10 +28,6 @@ export {
   type SnapshotFileOptions,
 } from "../../node/snapshot-file.ts";
 export {
-  /** @deprecated Use the error's `message`. */
-  errnoText,
-} from "../../node/errno-text.ts";
-export {
   /** @deprecated Use `readKeyringFile` and `writeKeyringFile`. */
   keyringFileText,
   /** @deprecated Use `readKeyringFile` and `writeKeyringFile`. */
@@ -33,18 +37,6 @@ export {
   /** @deprecated Use the option `snapshotPath` of `startSerf`. */
   openSnapshot,
 } from "../../node/open-snapshot.ts";
-export {
-  /** @deprecated Use `node:fs`. */
-  readTextFile,
-} from "../../node/read-text-file.ts";
-export {
-  /** @deprecated Use `node:fs`. */
-  refuseSpecialFile,
-} from "../../node/special-file.ts";
-export {
-  /** @deprecated Use `node:fs`. */
-  replaceFile,
-} from "../../node/replace-file.ts";
 export {
   /** @deprecated Use the option `retryJoin` of `startSerf`. */
   searchingSerf,

@@ -1,6 +1,7 @@
 /** The options of `announceService`. */
 import type { Server } from "node:net";
-import { type CheckState, isCheckState } from "@x/services/internal";
+import type { CheckState } from "@x/services";
+import { isCheckState } from "@x/services/internal";
 import {
   type ArgumentKind,
   argumentKinds,

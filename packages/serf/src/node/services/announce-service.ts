@@ -3,7 +3,7 @@
  *
  * Read next: `program-services.ts`.
  */
-import type { CheckState, InstanceEntry } from "@x/services/internal";
+import type { CheckState, InstanceEntry } from "@x/services";
 import { argumentKinds, checkArgument } from "../../core/arguments.ts";
 import { type HasMember, unwrapMember } from "../unwrap-member.ts";
 import type { StartedSerf } from "../running-serf.ts";

@@ -2,13 +2,13 @@
 import type { MemberNews } from "@x/services/internal";
 import {
   CatalogueReader,
-  type FollowedServices,
   followedServices,
-  type FollowServicesOptions,
   START_WAIT_MS,
   tryTcp,
 } from "@x/services/node/internal";
-import { guardedCallback, onResolved, systemClock } from "@x/swim/internal";
+import type { FollowedServices, FollowServicesOptions } from "@x/services/node";
+import { guardedCallback } from "@x/swim/node/internal";
+import { onResolved, systemClock } from "@x/swim/node/support/internal";
 import type { Clock } from "@x/swim/node";
 import { argumentKinds, checkAllOptions } from "../../core/arguments.ts";
 import type { Member } from "../../member.ts";

@@ -1,7 +1,7 @@
 /** A health check that periodically calls a function supplied by the application. */
-import { type CheckState, isCheckState } from "@x/services/internal";
-import { shownValue } from "@x/swim/core/internal";
-import { isError, messageOf } from "@x/swim/internal";
+import type { CheckState } from "@x/services";
+import { isCheckState } from "@x/services/internal";
+import { isError, messageOf, shownValue } from "@x/swim/support/internal";
 import type { Clock } from "@x/swim/node";
 
 /** The settings of a health check, with defaults applied. */

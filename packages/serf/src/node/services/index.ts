@@ -6,12 +6,13 @@
  */
 export { followServices } from "./follow-services.ts";
 export {
+  type FollowedServices,
+  type FollowServicesOptions,
   type ServiceCallOptions,
-  type ServiceClient,
   serviceClient,
+  type ServiceClient,
   ServiceClientError,
   type ServiceClientOptions,
 } from "@x/services/node";
-export type { FollowedServices, FollowServicesOptions } from "@x/services/node/internal";
 
 export * from "../../compat/node/services-names.ts";

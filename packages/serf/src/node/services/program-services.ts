@@ -3,15 +3,9 @@
  * published as member tags, so this file also merges those tags with the ones that the application
  * sets itself.
  */
-import {
-  type CheckState,
-  findById,
-  type InstanceEntry,
-  type InstanceFields,
-  type ProgramSource,
-  serviceTagName,
-} from "@x/services/internal";
-import { shownValue } from "@x/swim/core/internal";
+import type { CheckState, InstanceEntry, InstanceFields } from "@x/services";
+import { findById, type ProgramSource, serviceTagName } from "@x/services/internal";
+import { shownValue } from "@x/swim/support/internal";
 import { SerfError } from "../../errors.ts";
 import type { Tags } from "../../member.ts";
 import type { StartedSerf } from "../running-serf.ts";

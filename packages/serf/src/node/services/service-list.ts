@@ -7,14 +7,13 @@ import {
   type AcceptedChange,
   DOCUMENT_TAG,
   fieldsOf,
-  type MemberChange,
-  type MemberState,
   readDocumentTag,
   readWithheld,
   type RecentDocuments,
   tagsWhere,
   WITHHELD_TAG,
 } from "@x/services/internal";
+import type { MemberChange, MemberState } from "@x/services";
 import type { Tags } from "../../member.ts";
 import type { RunningSerf } from "../running-serf.ts";
 

@@ -5,17 +5,19 @@
  */
 import {
   type AcceptedChange,
-  applyChange,
   DOCUMENT_QUERY,
   DOCUMENT_TAG,
+  type Now,
+  type RecentDocuments,
+} from "@x/services/internal";
+import {
+  applyChange,
   emptyMember,
   type MemberChange,
   type MemberState,
-  type Now,
-  type RecentDocuments,
   startDrain,
   waitMsOf,
-} from "@x/services/internal";
+} from "@x/services";
 import { documentHash } from "@x/services/node";
 import { SerfError } from "../../errors.ts";
 import type { Tags } from "../../member.ts";

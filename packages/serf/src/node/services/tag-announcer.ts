@@ -1,7 +1,8 @@
 /** Publishes the latest service state as member tags, with rate limiting. */
 import { isDeepStrictEqual } from "node:util";
-import { type MemberState, RecentDocuments, tagsWhere } from "@x/services/internal";
-import { TokenBucket } from "@x/swim/core/internal";
+import type { MemberState } from "@x/services";
+import { RecentDocuments, tagsWhere } from "@x/services/internal";
+import { TokenBucket } from "@x/swim/support/internal";
 import type { Clock } from "@x/swim/node";
 import type { Tags } from "../../member.ts";
 import type { RunningSerf } from "../running-serf.ts";

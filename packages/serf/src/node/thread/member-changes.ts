@@ -4,7 +4,7 @@
  * The worker keeps only the latest change of each member until the parent thread requests the next
  * batch. A blocked parent therefore builds up no backlog, and cannot lose a change to an overflow.
  */
-import type { MemberThread } from "@x/swim/internal";
+import type { MemberThread } from "@x/swim/node/internal";
 import type { MemberWatcher } from "../../members/member-registry.ts";
 import type { Serf } from "../../serf.ts";
 

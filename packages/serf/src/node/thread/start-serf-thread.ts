@@ -1,14 +1,14 @@
 /** Starts a worker thread that runs a member, and returns a proxy for that member. */
 import { threadCode } from "#thread-code";
+import { isLogger } from "@x/swim/node/support/internal";
 import {
-  isLogger,
   MemberLog,
   MemberThread,
   parseStartNumbers,
   rejectMainThreadOptions,
   runInThread,
   type ThreadOptions,
-} from "@x/swim/internal";
+} from "@x/swim/node/internal";
 import { argumentKinds, checkArgument } from "../../core/arguments.ts";
 import { SerfError } from "../../errors.ts";
 import { Base64Error } from "../../keys/base64.ts";

@@ -1,5 +1,6 @@
 /** The parent thread's proxy for a member in a worker. `running-serf.ts` documents the methods. */
-import { type MemberThread, systemClock, warnOfFailedThread } from "@x/swim/internal";
+import { type MemberThread, warnOfFailedThread } from "@x/swim/node/internal";
+import { systemClock } from "@x/swim/node/support/internal";
 import type { Clock, Overflow } from "@x/swim/node";
 import type { Coordinate } from "@x/vivaldi";
 import {
@@ -14,7 +15,7 @@ import type { MissingMember } from "../../members/missing-members.ts";
 import type { InstanceState } from "../../serf-context.ts";
 import type { SerfEvent } from "../../serf-event.ts";
 import type { Serf } from "../../serf.ts";
-import type { TagChange } from "@x/services/internal";
+import type { TagChange } from "@x/services";
 import type { EventSubscribers } from "../event-subscribers.ts";
 import { notifyUnsent } from "../lost-events.ts";
 import { QueryAnswerStream } from "../query-answer-stream.ts";

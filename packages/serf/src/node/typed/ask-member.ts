@@ -1,8 +1,7 @@
 /**
  * A request/response call to a single member, with a distinct error code for each kind of failure.
  */
-import { shownValue } from "@x/swim/core/internal";
-import { messageOf } from "@x/swim/internal";
+import { messageOf, shownValue } from "@x/swim/support/internal";
 import { argumentKinds, checkArgument, checkOptions } from "../../core/arguments.ts";
 import { SerfError } from "../../errors.ts";
 import { rejectNodeArgument } from "../unwrap-member.ts";

@@ -13,7 +13,7 @@ import {
   EXT_TIMESTAMP,
   ExtensionCodec,
 } from "@msgpack/msgpack";
-import { MsgpackScanner } from "@x/swim/wire/internal";
+import { MsgpackScanner } from "@x/swim/support/internal";
 
 /**
  * A function that validates a received value and returns it with its proper type, like zod's

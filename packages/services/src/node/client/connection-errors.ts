@@ -3,7 +3,7 @@
  * them.
  */
 import { isIPv4 } from "node:net";
-import type { AttemptOutcome } from "../../internal.ts";
+import type { AttemptOutcome } from "../../balancer/load-balancer.ts";
 
 const REFUSED = new Set<unknown>(["ECONNREFUSED", "ConnectionRefused"]);
 const NOT_CONNECTED = new Set([...REFUSED, "ENOTFOUND", "EAI_AGAIN", "UND_ERR_CONNECT_TIMEOUT"]);

@@ -1,5 +1,6 @@
 /** An HTTP request as an operation of the retry loop: how to send it, and when a retry is safe. */
-import type { AttemptOutcome, TaggedMember } from "../../internal.ts";
+import type { AttemptOutcome } from "../../balancer/load-balancer.ts";
+import type { TaggedMember } from "../../instance/instance.ts";
 import { concernsOtherServer, errorOutcome, neverConnected } from "./connection-errors.ts";
 import { followsRedirects, methodOf, redirectInit, redirectLocation } from "./redirect.ts";
 import { copyRequest } from "./request-copy.ts";

@@ -1,15 +1,14 @@
 /** Runs the attempts of a call on the instances that the load balancer chooses. */
-import type { LogWriter } from "@x/swim/internal";
+import type { LogWriter } from "@x/swim/node/support/internal";
 import type { Clock } from "@x/swim/node";
 import {
   type Attempt,
   type AttemptOutcome,
-  type Backend,
   type BalancerOptions,
   LoadBalancer,
-  shownState,
-  type TaggedMember,
-} from "../../internal.ts";
+} from "../../balancer/load-balancer.ts";
+import type { Backend } from "../../balancer/backend.ts";
+import { shownState, type TaggedMember } from "../../instance/instance.ts";
 import type { FollowedServices } from "../followed-services.ts";
 import { ChangeFanout } from "./change-fanout.ts";
 import { ServiceClientError } from "./client-error.ts";

@@ -1,6 +1,6 @@
 /** Runs one attempt of a call, until it settles, times out or is aborted. */
 import type { Clock } from "@x/swim/node";
-import type { AttemptOutcome } from "../../internal.ts";
+import type { AttemptOutcome } from "../../balancer/load-balancer.ts";
 import { forwardAbort } from "./forward-abort.ts";
 
 /** The protocol-specific part of one attempt. */

@@ -5,11 +5,11 @@ import {
   checkAllOptions,
   checkArgument,
   checkOptions,
-} from "@x/swim/core/internal";
-import { logOptionWriter, systemClock } from "@x/swim/internal";
+  warnOfMisplacing,
+} from "@x/swim/support/internal";
+import { logOptionWriter, systemClock } from "@x/swim/node/support/internal";
 import type { Clock, Logger } from "@x/swim/node";
-import { warnOfMisplacing } from "@x/swim/options/internal";
-import type { Instance, TaggedMember } from "../../internal.ts";
+import type { Instance, TaggedMember } from "../../instance/instance.ts";
 import type { FollowedServices } from "../followed-services.ts";
 import { errorOutcome } from "./connection-errors.ts";
 import { httpOperation } from "./http-operation.ts";

@@ -40,7 +40,7 @@ export {
   decodeText,
   /** @deprecated Use `TextDecoder`. */
   type DecodedText,
-} from "../../node/runtime/decode-text.ts";
+} from "../../node/support/decode-text.ts";
 export {
   /** @deprecated Use `randomFillSync` from `node:crypto`. */
   fillRandom,
@@ -48,7 +48,7 @@ export {
 export {
   /** @deprecated Use `node:net` and `URL`. */
   isMalformedIpv4,
-} from "../../address.ts";
+} from "../../support/address.ts";
 export {
   /** @deprecated Use `setTimeout`, which supports delays of up to 24 days. */
   longDelay,
@@ -58,7 +58,7 @@ export {
   type LongTimer,
   /** @deprecated Use `setTimeout`, which supports delays of up to 24 days. */
   type LongTimerOptions,
-} from "../../node/runtime/long-timer.ts";
+} from "../../node/support/long-timer.ts";
 export {
   /** @deprecated Use `startSwim`, which handles this internally. */
   parseBindAddress,

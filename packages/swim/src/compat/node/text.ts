@@ -9,4 +9,4 @@ export {
   decodeText,
   /** @deprecated Use `TextDecoder`. */
   type DecodedText,
-} from "../../node/runtime/decode-text.ts";
+} from "../../node/support/decode-text.ts";

@@ -11,7 +11,7 @@
  * Source: behaviour specification §17.
  */
 import { isIP } from "node:net";
-import { unmappedAddress, withoutZone } from "../../address.ts";
+import { unmappedAddress, withoutZone } from "../../support/address.ts";
 import { SwimError } from "../../errors.ts";
 import type { Endpoint } from "../../core/protocol-core.ts";
 import { parseBindAddress } from "./bind-address.ts";

@@ -1,6 +1,6 @@
 /** Parses the `bind` option into an IP address and a port. */
 import { isIPv4, isIPv6 } from "node:net";
-import { portNumber, splitAddress } from "../../address.ts";
+import { portNumber, splitAddress } from "../../support/address.ts";
 
 /** An IP address and a port to bind. @internal */
 export interface BindAddress {

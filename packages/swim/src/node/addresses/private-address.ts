@@ -7,8 +7,8 @@
 import { readFileSync } from "node:fs";
 import { BlockList, isIPv4 } from "node:net";
 import { networkInterfaces } from "node:os";
-import { isLinkLocal, isLoopback } from "../../address.ts";
-import { addressText } from "../../wire/ip.ts";
+import { isLinkLocal, isLoopback } from "../../support/address.ts";
+import { addressText } from "../../support/ip.ts";
 
 /** An IP address assigned to a local network interface. @internal */
 export interface InterfaceAddress {

@@ -3,10 +3,14 @@
  * the seeds. The loop itself is in `seed-poller.ts`, which is shared with the agent.
  */
 import { isIPv6 } from "node:net";
-import { endpointText } from "../../address.ts";
+import { endpointText } from "../../support/address.ts";
 import { parseJoinAddress } from "../../calls/parse-join-address.ts";
-import { argumentKinds, checkArgument, type ArgumentKind } from "../../core/argument-validation.ts";
-import { systemClock } from "../runtime/clock.ts";
+import {
+  argumentKinds,
+  checkArgument,
+  type ArgumentKind,
+} from "../../support/argument-validation.ts";
+import { systemClock } from "../support/clock.ts";
 import { joinResolver } from "../lookup/join-resolver.ts";
 import { type AddressOutcome, unresolvedOutcome } from "./address-outcome.ts";
 import type { LookUp } from "./attempt-lookups.ts";
@@ -18,9 +22,9 @@ import {
   type SearchingMember,
 } from "./seed-poller.ts";
 import { timedDiscovery } from "./timed-discovery.ts";
-import { longDelay } from "../runtime/long-timer.ts";
+import { longDelay } from "../support/long-timer.ts";
 import { lookupSrv, type SrvLookupOptions } from "../lookup/srv-lookup.ts";
-import { messageOf } from "../runtime/error-inspection.ts";
+import { messageOf } from "../../support/error-inspection.ts";
 import type { Transport } from "../transport/transport.ts";
 
 /**

@@ -10,7 +10,7 @@
  * Source: behaviour specification §9.
  */
 import type { Endpoint } from "../../core/protocol-core.ts";
-import { endpointText } from "../../address.ts";
+import { endpointText } from "../../support/address.ts";
 
 export interface AddressQuery {
   readonly server: Endpoint;

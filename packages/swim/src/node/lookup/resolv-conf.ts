@@ -5,9 +5,9 @@
  */
 import { open } from "node:fs/promises";
 import { isIP } from "node:net";
-import { endpointText, portNumber, splitAddress } from "../../address.ts";
+import { endpointText, portNumber, splitAddress } from "../../support/address.ts";
 import type { Endpoint } from "../../core/protocol-core.ts";
-import { errorCode } from "../runtime/error-inspection.ts";
+import { errorCode } from "../../support/error-inspection.ts";
 
 /** The parsed contents of `resolv.conf`. */
 export interface ResolverFile {

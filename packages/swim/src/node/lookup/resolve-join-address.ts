@@ -4,7 +4,7 @@
  * Source: behaviour specification §9, "Address syntax".
  */
 import { isIP } from "node:net";
-import { endpointText, isMalformedIpv4 } from "../../address.ts";
+import { endpointText, isMalformedIpv4 } from "../../support/address.ts";
 import { parseJoinAddress, type JoinAddress } from "../../calls/parse-join-address.ts";
 import { SwimError } from "../../errors.ts";
 import type { JoinTarget } from "../../exchange/join.ts";
@@ -13,7 +13,7 @@ import { lookupHost, malformedIpv4Advice } from "./host-lookup.ts";
 import { podLookupAdvice } from "./pod-lookup-advice.ts";
 import { DEFAULT_DNS_CONFIG_PATH, readFirstNameServer } from "./resolv-conf.ts";
 import { queryAddresses } from "./dns-query.ts";
-import { errorCode, isError } from "../runtime/error-inspection.ts";
+import { errorCode, isError } from "../../support/error-inspection.ts";
 
 /** @internal */
 export interface ResolveOptions {

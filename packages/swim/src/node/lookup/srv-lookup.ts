@@ -7,7 +7,7 @@
  * Source: resolv.conf(5); RFC 2782.
  */
 import { readResolverFile, searchedNames } from "./resolv-conf.ts";
-import { errorCode } from "../runtime/error-inspection.ts";
+import { errorCode } from "../../support/error-inspection.ts";
 
 /** The target host and port of an SRV record. */
 export interface SrvTarget {

@@ -11,10 +11,10 @@ import {
   checkArgument,
   checkOptions,
   shownValue,
-} from "../../core/argument-validation.ts";
+} from "../../support/argument-validation.ts";
 import { SwimError } from "../../errors.ts";
 import type { JoinTarget } from "../../exchange/join.ts";
-import type { Clock } from "../runtime/clock.ts";
+import type { Clock } from "../support/clock.ts";
 import type { Transport } from "../transport/transport.ts";
 import { MemoryTransport, type NetworkFabric } from "./memory-transport.ts";
 import { VirtualClock } from "./virtual-clock.ts";

@@ -6,7 +6,7 @@
  * asynchronous.
  */
 import type { MessagePort } from "node:worker_threads";
-import { isError } from "../runtime/error-inspection.ts";
+import { isError } from "../../support/error-inspection.ts";
 
 /** The `workerData` passed to the worker at startup. */
 export interface ThreadData {

@@ -3,7 +3,7 @@
  *
  * Source: behaviour specification §15 ("bind with port 0").
  */
-import { errorCode } from "../runtime/error-inspection.ts";
+import { errorCode } from "../../support/error-inspection.ts";
 
 export interface SamePortOptions<First, Second> {
   /** Port 0 lets the operating system pick a free port. */

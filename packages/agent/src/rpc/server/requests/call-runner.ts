@@ -2,8 +2,8 @@
  * Executes the RPC commands that this project adds to HashiCorp Serf's protocol. They are declared
  * in `calls.ts`.
  */
-import { JsonError, readLimitedJson } from "@x/serf/node/internal";
-import { ServiceError, type ServiceInput } from "@x/services/internal";
+import { JsonError, readLimitedJson } from "@x/swim/node/support/internal";
+import { ServiceError, type ServiceInput } from "@x/services";
 import { REQUEST_LIST_LIMIT } from "../../codec/frame-codec.ts";
 import { membersJson } from "../../../formats/json.ts";
 import { type CallHost, type CallName, callOf } from "../../commands/calls.ts";

@@ -3,9 +3,8 @@
  *
  * Source: RPC specification §5.1, members-filtered.
  */
-import { Re2Error } from "@x/serf/internal";
-import { RequestFilters } from "@x/serf/node/internal";
-import type { TaggedMember } from "@x/services/internal";
+import { Re2Error, RequestFilters } from "@x/serf/node/internal";
+import type { TaggedMember } from "@x/services";
 import type { RequestBody } from "../../commands/command.ts";
 
 /**

@@ -3,7 +3,7 @@
  *
  * Source: RPC specification §5.
  */
-import { type Format, zeroValue } from "@x/swim/wire/internal";
+import { type Format, zeroValue } from "@x/swim/support/internal";
 import type { KeyOutcome, RunningQuery } from "@x/serf/node";
 import { redactHandlerCommands } from "../../../formats/redact-commands.ts";
 import {

@@ -2,9 +2,9 @@
 import { chmodSync, lstatSync, statSync, unlinkSync } from "node:fs";
 import { connect, isIP, type Server } from "node:net";
 import { dirname } from "node:path";
-import { errnoText } from "@x/serf/node/internal";
-import { lookupHost } from "@x/swim/internal";
-import { withoutZone } from "@x/swim/address/internal";
+import { errnoText } from "@x/swim/node/support/internal";
+import { lookupHost } from "@x/swim/node/internal";
+import { withoutZone } from "@x/swim/support/internal";
 import { splitHostPort } from "../../../formats/host-port.ts";
 import type { UnixAddress } from "../../unix-address.ts";
 

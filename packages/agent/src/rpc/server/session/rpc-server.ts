@@ -7,8 +7,13 @@
  */
 import { createServer } from "node:net";
 import type { AddressInfo, Server, Socket } from "node:net";
-import { argumentKinds, checkArgument, checkOptions } from "@x/swim/core/internal";
-import { joinHostPort, unmappedAddress } from "@x/swim/address/internal";
+import {
+  argumentKinds,
+  checkArgument,
+  checkOptions,
+  joinHostPort,
+  unmappedAddress,
+} from "@x/swim/support/internal";
 import type { EventOrLoss } from "../../../events/agent-event.ts";
 import { Authenticator } from "./authenticator.ts";
 import { ConnectionDriver } from "./connection-driver.ts";

@@ -6,8 +6,8 @@
  *
  * Source: RPC specification §6 and §10.
  */
-import { eventBytes } from "@x/serf/internal";
-import { BoundedQueue, type OfferOutcome } from "@x/swim/queue/internal";
+import { eventBytes } from "@x/serf/node/internal";
+import { BoundedQueue, type OfferOutcome } from "@x/swim/support/internal";
 import { recordCodecs } from "../../commands/command.ts";
 import { encodeValue } from "../../codec/rpc-values.ts";
 import type { RecordSource } from "./record-source.ts";

@@ -4,7 +4,7 @@
  *
  * Source: RPC specification §7.
  */
-import { BoundedQueue, type OfferOutcome } from "@x/swim/queue/internal";
+import { BoundedQueue, type OfferOutcome } from "@x/swim/support/internal";
 import type { LogLevel } from "../../../log/log-level.ts";
 import { isLogLevel, isLevelEnabled } from "../../../log/log-level.ts";
 import { recordCodecs } from "../../commands/command.ts";

@@ -4,7 +4,7 @@
  * Source: RPC specification §5.1 (respond) and §6 (ID).
  */
 import type { QueryEvent } from "@x/serf";
-import { eventBytes } from "@x/serf/internal";
+import { eventBytes } from "@x/serf/node/internal";
 
 /**
  * A query larger than this is stored without its name, sender name and payload. This saves memory,

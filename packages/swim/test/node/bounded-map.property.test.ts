@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, it, vi } from "vitest";
-import { setBounded } from "../../src/core/bounded-map.ts";
+import { setBounded } from "../../src/support/bounded-map.ts";
 
 describe("setBounded", () => {
   it("evicts the oldest entry, whatever was deleted in between", () => {

@@ -15,7 +15,7 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { isRenameRefused, removeFile, replaceFile } from "../../src/node/replace-file.ts";
+import { isRenameRefused, removeFile, replaceFile } from "../../src/node/support/replace-file.ts";
 
 let directory = "";
 beforeEach(async () => {

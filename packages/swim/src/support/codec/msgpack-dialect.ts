@@ -15,7 +15,7 @@
  *
  * Source: wire specification §9.
  */
-import { nameByteLength, writeName } from "./utf8.ts";
+import { nameByteLength, writeName } from "../utf8.ts";
 
 /**
  * The msgpack type bytes. The `fix…` types embed a length or value in their low bits.

@@ -2,7 +2,7 @@
  * Runtime type checks for the public API, since JavaScript callers get no compile-time checks. An
  * invalid argument throws a `TypeError` that includes its name and value.
  */
-import { decodeName, encodeName } from "../wire/utf8.ts";
+import { decodeName, encodeName } from "./utf8.ts";
 import { printWarning, warnOfMisspelling } from "./unknown-option.ts";
 
 /** The payload types that a caller can send. Text is sent as UTF-8. */

@@ -1,7 +1,12 @@
 import { runCount } from "@x/test-support";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { DEPTH_LIMIT, JsonError, readFirstJson, readJson } from "../../src/node/json-reader.ts";
+import {
+  DEPTH_LIMIT,
+  JsonError,
+  readFirstJson,
+  readJson,
+} from "../../src/node/support/json-reader.ts";
 
 describe("readFirstJson (agent specification §2)", () => {
   it("matches JSON.parse on any valid JSON, ignoring trailing content", () => {

@@ -8,7 +8,7 @@
 import { WireError } from "./errors.ts";
 import { MAX_RECORD_KEYS, NIL, prefix, type MsgpackFields } from "./msgpack-dialect.ts";
 import { MsgpackScanner } from "./msgpack-scanner.ts";
-import { decodeName } from "./utf8.ts";
+import { decodeName } from "../utf8.ts";
 
 const float = new DataView(new ArrayBuffer(8));
 

@@ -1,7 +1,7 @@
 /** Tracks this machine's addresses and directly attached subnets. */
 import { BlockList } from "node:net";
 import { networkInterfaces } from "node:os";
-import { isLoopback, withoutZone } from "../../address.ts";
+import { isLoopback, withoutZone } from "../../support/address.ts";
 
 /**
  * How long the list of network interfaces is cached. Reading the list for every packet would cost

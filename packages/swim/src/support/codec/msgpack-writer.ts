@@ -5,7 +5,7 @@
  * serves about a hundred pings without any copying.
  */
 import { NIL, prefix } from "./msgpack-dialect.ts";
-import { nameByteLength, writeName } from "./utf8.ts";
+import { nameByteLength, writeName } from "../utf8.ts";
 
 /**
  * The size of a slab, the buffer that consecutive messages share. It is small, because one

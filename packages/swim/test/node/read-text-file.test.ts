@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, truncateSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
-import { readTextFile } from "../../src/node/read-text-file.ts";
+import { readTextFile } from "../../src/node/support/read-text-file.ts";
 
 const directory = mkdtempSync(join(tmpdir(), "read-text-file-"));
 afterAll(() => rmSync(directory, { recursive: true }));

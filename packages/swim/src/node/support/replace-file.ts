@@ -25,7 +25,7 @@ import {
   stat,
 } from "node:fs/promises";
 import { basename, dirname, join, resolve } from "node:path";
-import { errorCode } from "@x/swim/internal";
+import { errorCode } from "../../support/error-inspection.ts";
 import { errnoText } from "./errno-text.ts";
 import { isNullDevice, refuseSpecialFile } from "./special-file.ts";
 

@@ -3,7 +3,7 @@
  *
  * Source: behaviour specification §13, "CIDR allow list".
  */
-import { addressBytes, canonicalAddress } from "./wire/ip.ts";
+import { addressBytes, canonicalAddress } from "./ip.ts";
 
 interface Network {
   readonly bytes: Uint8Array;

@@ -1,5 +1,5 @@
 /** Spelling suggestions for mistyped commands, flags and settings. */
-import { editDistance } from "../core/unknown-option.ts";
+import { editDistance } from "./unknown-option.ts";
 
 /**
  * Builds a suggestion to append to an error message, such as ` Did you mean "members"?`

@@ -1,6 +1,6 @@
 /** Reads small operator-supplied text files, such as configuration, tags, keys and tokens. */
 import { closeSync, openSync, readSync } from "node:fs";
-import { type DecodedText, decodeText } from "@x/swim/internal";
+import { type DecodedText, decodeText } from "./decode-text.ts";
 
 /** The file size limit. It is far above any realistic size, yet small enough to read quickly. */
 const LIMIT_MEBIBYTES = 16;

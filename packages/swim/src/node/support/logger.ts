@@ -1,7 +1,7 @@
 /** Calls an application's logger, and isolates the member from the logger's failures. */
-import { shownValue } from "../../core/argument-validation.ts";
-import type { ReportLevel } from "../../swim-report.ts";
-import { isError } from "./error-inspection.ts";
+import { shownValue } from "../../support/argument-validation.ts";
+import type { ReportLevel } from "../../support/report-level.ts";
+import { isError } from "../../support/error-inspection.ts";
 
 /**
  * An application's logger, such as `console`, pino or winston. It receives each line as a single

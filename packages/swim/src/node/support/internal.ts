@@ -1,0 +1,36 @@
+/**
+ * `@x/swim/node/support/internal`: clocks, logging, files and sockets.
+ * It is reserved for this project's packages, and may change in any release.
+ *
+ * @packageDocumentation
+ */
+export { AttachedNetworks } from "./attached-networks.ts";
+export { systemClock } from "./clock.ts";
+export { createUdpSocket } from "./create-udp-socket.ts";
+export { type DecodedText, decodeText } from "./decode-text.ts";
+export { errnoText } from "./errno-text.ts";
+export {
+  JsonError,
+  type JsonValue,
+  readFirstJson,
+  readJson,
+  readLimitedJson,
+} from "./json-reader.ts";
+export { guardedWriter, isLogger, loggerOf, logOptionWriter, type LogWriter } from "./logger.ts";
+export { longDelay, type LongTimer, startLongTimer } from "./long-timer.ts";
+export { onResolved } from "./on-resolved.ts";
+export { readTextFile } from "./read-text-file.ts";
+export {
+  copyOwnerAndMode,
+  followLinks,
+  hasCode,
+  isRenameRefused,
+  removeFile,
+  removeLeftovers,
+  replaceFile,
+  statOf,
+  syncDirectory,
+  temporaryPath,
+  writeInPlace,
+} from "./replace-file.ts";
+export { isNullDevice, refuseSpecialFile } from "./special-file.ts";

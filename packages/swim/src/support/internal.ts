@@ -1,0 +1,74 @@
+/**
+ * `@x/swim/support/internal`: general utilities and the MessagePack codec, without Node APIs.
+ * It is reserved for this project's packages, and may change in any release.
+ *
+ * @packageDocumentation
+ */
+export {
+  endpointText,
+  isLinkLocal,
+  isLoopback,
+  isMalformedIpv4,
+  joinHostPort,
+  portNumber,
+  splitAddress,
+  unmappedAddress,
+  withoutBrackets,
+  withoutZone,
+  withZone,
+} from "./address.ts";
+export {
+  type ArgumentKind,
+  argumentKinds,
+  checkAllOptions,
+  checkArgument,
+  checkOptions,
+  payloadBytes,
+  shownValue,
+} from "./argument-validation.ts";
+export { setBounded } from "./bounded-map.ts";
+export { AsyncQueue, BoundedQueue, type OfferOutcome } from "./bounded-queue.ts";
+export { NetworkList } from "./cidr-allowlist.ts";
+export { budgetedReader } from "./codec/decoding-budget.ts";
+export { rethrowDecoderBugs, toWireError } from "./codec/error-boundary.ts";
+export { MsgpackFields } from "./codec/msgpack-dialect.ts";
+export { MsgpackReader } from "./codec/msgpack-reader.ts";
+export { MsgpackScanner } from "./codec/msgpack-scanner.ts";
+export { MsgpackWriter } from "./codec/msgpack-writer.ts";
+export {
+  bytes,
+  checkedCount,
+  type Entries,
+  flag,
+  float,
+  type Format,
+  list,
+  mapOf,
+  optional,
+  record,
+  signed,
+  signed64,
+  text,
+  unsigned,
+  unsigned64,
+  zeroValue,
+} from "./codec/record-format.ts";
+export { StreamBuffer } from "./codec/stream-buffer.ts";
+export { didYouMean } from "./did-you-mean.ts";
+export {
+  type Duration,
+  DurationError,
+  durationText,
+  exactDuration,
+  parseDuration,
+} from "./duration.ts";
+export { errorCode, isError, messageOf } from "./error-inspection.ts";
+export { addressBytes, addressText, canonicalAddress, sameAddress } from "./ip.ts";
+export { clusterJitterMs, JITTER_THRESHOLD_MEMBERS } from "./jitter.ts";
+export { LineLimit } from "./line-limit.ts";
+export { Mutex } from "./mutex.ts";
+export { Timer, TimerTable } from "./timer-table.ts";
+export { TokenBucket } from "./token-bucket.ts";
+export { warnOfExposure, warnOfMisplacing, warnOfMisspelling } from "./unknown-option.ts";
+export { harmless, oneLine, shortened } from "./untrusted-text.ts";
+export { decodeName, encodeName, nameByteLength } from "./utf8.ts";

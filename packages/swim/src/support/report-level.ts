@@ -1,0 +1,2 @@
+/** The log levels used by memberlist. */
+export type ReportLevel = "debug" | "info" | "warn" | "error";
