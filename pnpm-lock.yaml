@@ -76,53 +76,53 @@ importers:
   apps/agent:
     dependencies:
       '@x/agent':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../../packages/agent
       '@x/gateway':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../../packages/gateway
       '@x/swim':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../../packages/swim
     devDependencies:
       '@x/dashboard':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../dashboard
       '@x/test-support':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../../tools/test-support
 
   apps/cli:
     devDependencies:
       '@x/agent':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../../packages/agent
       '@x/agent-app':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../agent
       '@x/cli':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../../packages/cli
       '@x/dashboard':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../dashboard
       '@x/swim':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../../packages/swim
       '@x/test-support':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../../tools/test-support
 
   apps/dashboard:
     dependencies:
       '@x/serf':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../../packages/serf
       '@x/services':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../../packages/services
       '@x/vivaldi':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../../packages/vivaldi
       preact:
         specifier: ^11.3.0
@@ -132,7 +132,7 @@ importers:
         version: 1.6.32
     devDependencies:
       '@x/test-support':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../../tools/test-support
       axe-core:
         specifier: ^4.14.1
@@ -144,25 +144,25 @@ importers:
   apps/lab:
     dependencies:
       '@x/dashboard':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../dashboard
       '@x/scenarios':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../../tools/scenarios
       '@x/serf':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../../packages/serf
       '@x/services':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../../packages/services
       '@x/simulator':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../../tools/simulator
       '@x/swim':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../../packages/swim
       '@x/vivaldi':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../../packages/vivaldi
       preact:
         specifier: ^11.3.0
@@ -175,16 +175,16 @@ importers:
   packages/agent:
     dependencies:
       '@x/serf':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../serf
       '@x/services':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../services
       '@x/swim':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../swim
       '@x/vivaldi':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../vivaldi
       dns-packet:
         specifier: ^5.6.1
@@ -203,10 +203,10 @@ importers:
         specifier: ^7.2.4
         version: 7.2.4
       '@x/simulator':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../../tools/simulator
       '@x/test-support':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../../tools/test-support
       serf-rpc:
         specifier: 0.2.1
@@ -215,41 +215,41 @@ importers:
   packages/cli:
     dependencies:
       '@x/agent':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../agent
       '@x/gateway':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../gateway
       '@x/services':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../services
       '@x/swim':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../swim
       '@x/vivaldi':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../vivaldi
     devDependencies:
       '@x/test-support':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../../tools/test-support
 
   packages/gateway:
     dependencies:
       '@x/agent':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../agent
       '@x/serf':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../serf
       '@x/services':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../services
       '@x/swim':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../swim
       '@x/vivaldi':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../vivaldi
       liquidjs:
         specifier: ^10.31.0
@@ -265,7 +265,7 @@ importers:
         specifier: ^5.6.5
         version: 5.6.5
       '@x/test-support':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../../tools/test-support
       ajv:
         specifier: ^8.20.0
@@ -277,10 +277,10 @@ importers:
   packages/gossip-broadcast:
     devDependencies:
       '@x/simulator':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../../tools/simulator
       '@x/test-support':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../../tools/test-support
 
   packages/serf:
@@ -289,26 +289,26 @@ importers:
         specifier: ^3.1.3
         version: 3.1.3
       '@x/gossip-broadcast':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../gossip-broadcast
       '@x/services':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../services
       '@x/swim':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../swim
       '@x/vivaldi':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../vivaldi
       re2js:
         specifier: ^2.10.0
         version: 2.10.0
     devDependencies:
       '@x/simulator':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../../tools/simulator
       '@x/test-support':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../../tools/test-support
       pino:
         specifier: 10.4.0
@@ -320,30 +320,30 @@ importers:
   packages/services:
     dependencies:
       '@x/swim':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../swim
     devDependencies:
       '@x/simulator':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../../tools/simulator
       '@x/test-support':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../../tools/test-support
 
   packages/shards:
     dependencies:
       '@x/serf':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../serf
       '@x/services':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../services
       '@x/swim':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../swim
     devDependencies:
       '@x/test-support':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../../tools/test-support
       hashring:
         specifier: 3.2.0
@@ -352,42 +352,42 @@ importers:
   packages/swim:
     dependencies:
       '@x/gossip-broadcast':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../gossip-broadcast
     devDependencies:
       '@msgpack/msgpack':
         specifier: ^3.1.3
         version: 3.1.3
       '@x/simulator':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../../tools/simulator
       '@x/test-support':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../../tools/test-support
 
   packages/vivaldi:
     devDependencies:
       '@x/simulator':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../../tools/simulator
       '@x/test-support':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../../tools/test-support
 
   tools/bench:
     dependencies:
       '@x/agent':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../../packages/agent
       '@x/serf':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../../packages/serf
       '@x/services':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../../packages/services
     devDependencies:
       '@x/test-support':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../test-support
       undici:
         specifier: 7.30.4
@@ -396,10 +396,10 @@ importers:
   tools/faults:
     devDependencies:
       '@x/agent':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../../packages/agent
       '@x/test-support':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../test-support
 
   tools/interop:
@@ -408,13 +408,13 @@ importers:
         specifier: 1.14.7
         version: 1.14.7
       '@x/agent':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../../packages/agent
       '@x/serf':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../../packages/serf
       '@x/test-support':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../test-support
       consul:
         specifier: 2.0.1
@@ -432,40 +432,40 @@ importers:
   tools/releases:
     devDependencies:
       '@x/agent':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../../packages/agent
       '@x/agent-app':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../../apps/agent
       '@x/cli':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../../packages/cli
       '@x/gateway':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../../packages/gateway
       '@x/gossip-broadcast':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../../packages/gossip-broadcast
       '@x/serf':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../../packages/serf
       '@x/services':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../../packages/services
       '@x/shards':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../../packages/shards
       '@x/swim':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../../packages/swim
       '@x/vivaldi':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../../packages/vivaldi
 
   tools/run:
     devDependencies:
       '@x/test-support':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../test-support
       pino:
         specifier: 10.4.0
@@ -483,22 +483,22 @@ importers:
   tools/scenarios:
     dependencies:
       '@x/dashboard':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../../apps/dashboard
       '@x/serf':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../../packages/serf
       '@x/services':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../../packages/services
       '@x/simulator':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../simulator
       '@x/swim':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../../packages/swim
       '@x/vivaldi':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../../packages/vivaldi
       dns-packet:
         specifier: ^5.6.1
@@ -508,28 +508,28 @@ importers:
         specifier: ^5.6.5
         version: 5.6.5
       '@x/agent':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../../packages/agent
       '@x/gateway':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../../packages/gateway
       '@x/test-support':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../test-support
 
   tools/simulator:
     devDependencies:
       '@x/test-support':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../test-support
 
   tools/site:
     devDependencies:
       '@x/agent':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../../packages/agent
       '@x/cli':
-        specifier: workspace:^
+        specifier: workspace:*
         version: link:../../packages/cli
       typescript-5:
         specifier: npm:typescript@5.9.3
