@@ -5,7 +5,7 @@
 import { bench, describe } from "vitest";
 import { NodeDriver } from "../src/node/driver/node-driver.ts";
 import { SocketTransport } from "../src/node/transport/socket-transport.ts";
-import { StubCore } from "../test/node/support/stub-core.ts";
+import { StubCore } from "../test/node/harness/stub-core.ts";
 
 const ROUND_TRIPS = 1_000;
 const payload = new Uint8Array(300);

@@ -10,7 +10,7 @@ import { bench, describe } from "vitest";
 import { nodeAead } from "../src/node/runtime/aes-gcm.ts";
 import { fillRandom } from "../src/node/runtime/random-pool.ts";
 import { openPacket, sealPacket } from "../src/wire/packet.ts";
-import { packetSettings } from "../test/support/packet-settings.ts";
+import { packetSettings } from "../test/harness/packet-settings.ts";
 
 const options = { compress: false, checksum: false };
 const sink = {

@@ -27,7 +27,7 @@
  */
 import { bench, describe } from "vitest";
 import { compressLzw, decompressLzw } from "../src/wire/lzw.ts";
-import { xorshift32 } from "../test/support/vectors.ts";
+import { xorshift32 } from "../test/harness/vectors.ts";
 
 const size = 100_000;
 

@@ -13,7 +13,7 @@ import { decodeMessage, encodeMessage } from "../src/wire/message-codec.ts";
 import type { DatagramMessage, PushPullNode } from "../src/wire/message.ts";
 import { openPacket, sealPacket } from "../src/wire/packet.ts";
 import { encodeStream, StreamReader } from "../src/wire/stream-frame.ts";
-import { packetSettings } from "../test/support/packet-settings.ts";
+import { packetSettings } from "../test/harness/packet-settings.ts";
 
 const alive = {
   kind: "alive",

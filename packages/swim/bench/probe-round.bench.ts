@@ -8,8 +8,8 @@ import {
   sealPacket,
   type PushPullNode,
 } from "@x/swim/wire";
-import { packetSettings } from "../test/support/packet-settings.ts";
-import { seededRandom } from "../test/support/cluster.ts";
+import { packetSettings } from "../test/harness/packet-settings.ts";
+import { seededRandom } from "../test/harness/cluster.ts";
 
 const settings = packetSettings();
 const source = { address: "10.0.0.2", port: 7_946 };

@@ -1,6 +1,6 @@
 /** Tests how the local member handles claims about itself, both before and after leaving. */
 import { describe, expect, it } from "vitest";
-import { aliveOf, endpoint, CoreHarness } from "./support/core-harness.ts";
+import { aliveOf, endpoint, CoreHarness } from "./harness/core-harness.ts";
 
 /** Creates a core that knows one peer and has left the cluster. */
 function coreThatLeft(): CoreHarness {

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { Keyring, type SwimOptionsInput } from "@x/swim";
 import { nodeAead } from "../src/node/runtime/aes-gcm.ts";
-import { Cluster, type ClusterMember } from "./support/cluster.ts";
+import { Cluster, type ClusterMember } from "./harness/cluster.ts";
 
 type Settings = Partial<SwimOptionsInput>;
 

@@ -8,8 +8,8 @@ import {
   startJoin,
   state,
   stepUntilAnswered,
-} from "./support/push-pull-helpers.ts";
-import { CoreHarness } from "./support/core-harness.ts";
+} from "./harness/push-pull-helpers.ts";
+import { CoreHarness } from "./harness/core-harness.ts";
 
 /** Creates a core whose delegate supplies `userStateBytes` of highly compressible user state. */
 function coreWith(memberCount: number, userStateBytes: number): CoreHarness {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { aliveOf, CoreHarness, type CoreHarnessSettings } from "./support/core-harness.ts";
+import { aliveOf, CoreHarness, type CoreHarnessSettings } from "./harness/core-harness.ts";
 
 const PROBE_MS = 1_000;
 

@@ -1,7 +1,7 @@
 import { workload } from "@x/test-support";
 import { describe, expect, it } from "vitest";
 import { createTestNetwork } from "@x/swim/testing";
-import { aliveOf, CoreHarness, type CoreHarnessSettings } from "./support/core-harness.ts";
+import { aliveOf, CoreHarness, type CoreHarnessSettings } from "./harness/core-harness.ts";
 
 const namesOf = (count: number): string[] => Array.from({ length: count }, (_, i) => `web-${i}`);
 const SEEDS = workload({ local: [1, 2], full: [1, 2, 3, 4, 5] });

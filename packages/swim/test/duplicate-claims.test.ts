@@ -1,14 +1,14 @@
 /** Tests that duplicate and stale claims have no effect but are still validated. */
 import { describe, expect, it } from "vitest";
 import { encodeMessage, sealPacket, type AliveMessage } from "@x/swim/wire";
-import { recordOf, state, stepUntilAnswered } from "./support/push-pull-helpers.ts";
+import { recordOf, state, stepUntilAnswered } from "./harness/push-pull-helpers.ts";
 import {
   aliveOf,
   endpoint,
   CoreHarness,
   type CoreHarnessSettings,
-} from "./support/core-harness.ts";
-import { packetSettings } from "./support/packet-settings.ts";
+} from "./harness/core-harness.ts";
+import { packetSettings } from "./harness/packet-settings.ts";
 
 function claimOf(number: number, more: Partial<AliveMessage> = {}): AliveMessage {
   return aliveOf(`m${number}`, number, { incarnation: 3, ...more });

@@ -1,9 +1,9 @@
 /** Tests when periodic gossip rounds run and what they send to dead members. */
 import { describe, expect, it } from "vitest";
 import type { SwimDelegate } from "@x/swim";
-import { seededRandom } from "./support/cluster.ts";
-import { aliveOf, CoreHarness } from "./support/core-harness.ts";
-import { idleCore, drainBroadcasts, fillTable, namesIn, news } from "./support/gossip-helpers.ts";
+import { seededRandom } from "./harness/cluster.ts";
+import { aliveOf, CoreHarness } from "./harness/core-harness.ts";
+import { idleCore, drainBroadcasts, fillTable, namesIn, news } from "./harness/gossip-helpers.ts";
 
 const ROUNDS = { gossipIntervalMs: 200, gossipFanout: 3, eagerGossip: false } as const;
 

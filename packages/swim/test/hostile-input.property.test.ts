@@ -3,7 +3,7 @@ import fc from "fast-check";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { rethrowDecoderBugs } from "../src/support/codec/error-boundary.ts";
 import { encodeMessage, type DatagramMessage } from "@x/swim/wire";
-import { aliveOf, endpoint, CoreHarness } from "./support/core-harness.ts";
+import { aliveOf, endpoint, CoreHarness } from "./harness/core-harness.ts";
 
 const names = fc.constantFrom("self", "a", "b", "c", "", "x\u0000", "y".repeat(300));
 const u32 = fc.oneof(fc.nat(3), fc.constant(0xffff_ffff), fc.nat(0xffff_ffff));

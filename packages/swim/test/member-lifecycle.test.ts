@@ -1,11 +1,11 @@
 import { describe, expect, it } from "vitest";
-import { Cluster } from "./support/cluster.ts";
+import { Cluster } from "./harness/cluster.ts";
 import {
   aliveOf,
   endpoint,
   CoreHarness,
   type CoreHarnessSettings,
-} from "./support/core-harness.ts";
+} from "./harness/core-harness.ts";
 
 describe("leaving (behaviour specification §3.6, §10)", () => {
   it("marks the member as left and reduces the live count on both sides", () => {

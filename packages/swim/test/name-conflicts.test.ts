@@ -1,7 +1,7 @@
 /** Tests name conflicts, address changes and the allowed networks. */
 import { describe, expect, it } from "vitest";
 import { addressBytes } from "@x/swim/wire";
-import { aliveOf, endpoint, CoreHarness } from "./support/core-harness.ts";
+import { aliveOf, endpoint, CoreHarness } from "./harness/core-harness.ts";
 
 const left = { kind: "dead", incarnation: 1, node: "a", from: "a" } as const;
 const dead = { kind: "dead", incarnation: 1, node: "a", from: "b" } as const;

@@ -1,8 +1,8 @@
 /** Tests how membership updates and delegate broadcasts share the packet size budget. */
 import { describe, expect, it } from "vitest";
 import { encodeMessage } from "@x/swim/wire";
-import { aliveOf, CoreHarness, type CoreHarnessSettings } from "./support/core-harness.ts";
-import { idleCore, drainBroadcasts, EAGER, fillTable } from "./support/gossip-helpers.ts";
+import { aliveOf, CoreHarness, type CoreHarnessSettings } from "./harness/core-harness.ts";
+import { idleCore, drainBroadcasts, EAGER, fillTable } from "./harness/gossip-helpers.ts";
 
 const UNCOMPRESSED = { compress: false } as const;
 const CHECKSUM_BYTES = 5;

@@ -2,7 +2,7 @@
 import { describe, expect, it } from "vitest";
 import type { PushPullNode } from "@x/swim/wire";
 import { scaledPushPullMs } from "../src/exchange/push-pull-interval.ts";
-import { seededRandom } from "./support/cluster.ts";
+import { seededRandom } from "./harness/cluster.ts";
 import {
   answerJoin,
   asked,
@@ -10,8 +10,8 @@ import {
   joined,
   startJoin,
   state,
-} from "./support/push-pull-helpers.ts";
-import { aliveOf, endpoint, entryOf, CoreHarness } from "./support/core-harness.ts";
+} from "./harness/push-pull-helpers.ts";
+import { aliveOf, endpoint, entryOf, CoreHarness } from "./harness/core-harness.ts";
 
 const HOUR_MS = 3_600_000;
 

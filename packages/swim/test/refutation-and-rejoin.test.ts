@@ -6,7 +6,7 @@ import {
   endpoint,
   CoreHarness,
   type CoreHarnessSettings,
-} from "./support/core-harness.ts";
+} from "./harness/core-harness.ts";
 
 /**
  * Creates a core with probing disabled and peers `a` to `d`, in which `b` has accused `a`. The

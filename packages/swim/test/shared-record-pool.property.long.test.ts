@@ -2,8 +2,8 @@ import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { MemberRecordPool, type Endpoint } from "@x/swim";
 import type { AliveMessage, DatagramMessage, PushPullNode } from "@x/swim/wire";
-import { entries, recordOf, state } from "./support/push-pull-helpers.ts";
-import { aliveOf, CoreHarness, type CoreHarnessSettings } from "./support/core-harness.ts";
+import { entries, recordOf, state } from "./harness/push-pull-helpers.ts";
+import { aliveOf, CoreHarness, type CoreHarnessSettings } from "./harness/core-harness.ts";
 
 const NAMES = ["a", "b", "c"] as const;
 const OWN_ENDPOINTS: readonly Endpoint[] = NAMES.map((_, index) => ({

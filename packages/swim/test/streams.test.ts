@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { encodeStream } from "@x/swim/wire";
-import { endpoint, entryOf, CoreHarness } from "./support/core-harness.ts";
-import { packetSettings } from "./support/packet-settings.ts";
+import { endpoint, entryOf, CoreHarness } from "./harness/core-harness.ts";
+import { packetSettings } from "./harness/packet-settings.ts";
 
 const PAYLOAD = Uint8Array.of(1, 2, 3);
 

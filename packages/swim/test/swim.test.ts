@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { Cluster } from "./support/cluster.ts";
+import { Cluster } from "./harness/cluster.ts";
 
 describe("Swim", () => {
   it("lets two members see each other after a join (behaviour specification §18)", () => {

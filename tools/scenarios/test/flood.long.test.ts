@@ -8,7 +8,7 @@ import { encodeMessage, encodeStream, type DatagramMessage } from "@x/swim/wire"
 import { describe, expect, it } from "vitest";
 import type { SerfMessage } from "../../../packages/serf/src/wire/message.ts";
 import { encodeSerfMessage } from "../../../packages/serf/src/wire/message-codec.ts";
-import { packetSettings } from "../../../packages/swim/test/support/packet-settings.ts";
+import { packetSettings } from "../../../packages/swim/test/harness/packet-settings.ts";
 import { census } from "../src/heap-census.ts";
 
 const MESSAGE_COUNT = 30_000;

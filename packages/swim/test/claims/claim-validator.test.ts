@@ -2,7 +2,7 @@ import { addressBytes } from "@x/swim/wire";
 import { describe, expect, it } from "vitest";
 import { ClaimValidator } from "../../src/claims/claim-validator.ts";
 import { NetworkList } from "../../src/support/cidr-allowlist.ts";
-import { aliveOf } from "../support/core-harness.ts";
+import { aliveOf } from "../harness/core-harness.ts";
 
 const validator = new ClaimValidator({
   allowedNetworks: ["10.0.0.0/8"],

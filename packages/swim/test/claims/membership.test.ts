@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { addressBytes } from "@x/swim/wire";
-import { aliveOf, endpoint, CoreHarness, VERSIONS } from "../support/core-harness.ts";
+import { aliveOf, endpoint, CoreHarness, VERSIONS } from "../harness/core-harness.ts";
 
 const META = Uint8Array.of(1, 2, 3);
 

@@ -8,7 +8,7 @@ import {
   suspicionBounds,
   suspicionTimeoutMs,
 } from "../../src/claims/suspicion.ts";
-import { readVectors, type Vector } from "../support/vectors.ts";
+import { readVectors, type Vector } from "../harness/vectors.ts";
 
 const NS_PER_MS = 1_000_000;
 const vectors = readVectors("suspicion");

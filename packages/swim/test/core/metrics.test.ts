@@ -1,8 +1,8 @@
 /** Tests the metrics that the core passes to the `measure` callback. */
 import { describe, expect, it } from "vitest";
 import type { SwimQuantity } from "../../src/core/metrics.ts";
-import { entries, startJoin, state } from "../support/push-pull-helpers.ts";
-import { aliveOf, CoreHarness, type CoreHarnessSettings } from "../support/core-harness.ts";
+import { entries, startJoin, state } from "../harness/push-pull-helpers.ts";
+import { aliveOf, CoreHarness, type CoreHarnessSettings } from "../harness/core-harness.ts";
 
 /** Creates a core with peers a, b and c and no jitter, and records its metrics. */
 function measured(settings: CoreHarnessSettings = {}): {

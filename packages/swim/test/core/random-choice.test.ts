@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { chooseRows, randomIndex } from "../../src/core/random-choice.ts";
-import { seededRandom } from "../support/cluster.ts";
+import { seededRandom } from "../harness/cluster.ts";
 
 describe("chooseRows (behaviour specification §5.6)", () => {
   it("returns at most the requested number of distinct rows that pass the filter", () => {

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { swimReportLevel, type SwimReport } from "@x/swim";
 import { rateLimitedReportKinds, ReportLimit } from "../../src/core/report-rate-limit.ts";
-import { endpoint, CoreHarness } from "../support/core-harness.ts";
+import { endpoint, CoreHarness } from "../harness/core-harness.ts";
 
 const REJECTED: SwimReport = {
   kind: "packet-rejected",

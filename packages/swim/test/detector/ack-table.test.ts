@@ -3,7 +3,7 @@ import { resolveSwimOptions, type SwimOptionsInput } from "@x/swim";
 import { AckTable, type AckWaiter } from "../../src/detector/ack-table.ts";
 import { createContext, type CoreContext } from "../../src/core-context.ts";
 import { EAGER_BIT } from "../../src/gossip/eager-peers.ts";
-import { endpoint } from "../support/core-harness.ts";
+import { endpoint } from "../harness/core-harness.ts";
 
 function table(settings: Partial<SwimOptionsInput> = {}, random = 0.5, pingMark = 0) {
   const options = resolveSwimOptions({

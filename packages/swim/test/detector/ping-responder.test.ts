@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { addressBytes, type IndirectPingMessage, type PingMessage } from "@x/swim/wire";
-import { aliveOf, endpoint, CoreHarness } from "../support/core-harness.ts";
+import { aliveOf, endpoint, CoreHarness } from "../harness/core-harness.ts";
 
 function ping(more: Partial<PingMessage> = {}): PingMessage {
   return { kind: "ping", sequenceNumber: 5, node: "self", ...more };

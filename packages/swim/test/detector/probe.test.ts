@@ -5,7 +5,7 @@ import {
   endpoint,
   CoreHarness,
   type CoreHarnessSettings,
-} from "../support/core-harness.ts";
+} from "../harness/core-harness.ts";
 
 const PROBING = { probeIntervalMs: 1_000, probeTimeoutMs: 300 } as const;
 

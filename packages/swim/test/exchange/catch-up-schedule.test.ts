@@ -1,6 +1,6 @@
 import type { Member } from "@x/swim";
 import { describe, expect, it } from "vitest";
-import { asked, entries, joined, state } from "../support/push-pull-helpers.ts";
+import { asked, entries, joined, state } from "../harness/push-pull-helpers.ts";
 
 describe("catch-up push/pulls", () => {
   it.each([

@@ -5,8 +5,8 @@
  */
 import { WireState, addressBytes } from "@x/swim/wire";
 import { describe, expect, it } from "vitest";
-import { answerJoin, joined, state } from "../support/push-pull-helpers.ts";
-import { entryOf, CoreHarness } from "../support/core-harness.ts";
+import { answerJoin, joined, state } from "../harness/push-pull-helpers.ts";
+import { entryOf, CoreHarness } from "../harness/core-harness.ts";
 
 const SHORT = addressBytes("10.0.0.1");
 const MAPPED = addressBytes("::ffff:10.0.0.1");

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import { asked, entries, joined, state, stepUntilAnswered } from "../support/push-pull-helpers.ts";
-import { CoreHarness } from "../support/core-harness.ts";
-import { drainBroadcasts } from "../support/gossip-helpers.ts";
+import { asked, entries, joined, state, stepUntilAnswered } from "../harness/push-pull-helpers.ts";
+import { CoreHarness } from "../harness/core-harness.ts";
+import { drainBroadcasts } from "../harness/gossip-helpers.ts";
 
 const HOUR_MS = 3_600_000;
 /**

@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import { resolveSwimOptions, type MemberState } from "@x/swim";
 import { createContext, type CoreContext } from "../../src/core-context.ts";
 import { recordsToSend } from "../../src/exchange/push-pull-records.ts";
-import { aliveOf, endpoint, entryOf } from "../support/core-harness.ts";
+import { aliveOf, endpoint, entryOf } from "../harness/core-harness.ts";
 
 /** Creates a core context with an empty member table. */
 function contextOf(name: string): CoreContext {

@@ -1,13 +1,13 @@
 import { describe, expect, it } from "vitest";
 import type { PushPullNode } from "@x/swim/wire";
-import { asked, startJoin, state } from "../support/push-pull-helpers.ts";
+import { asked, startJoin, state } from "../harness/push-pull-helpers.ts";
 import {
   aliveOf,
   endpoint,
   entryOf,
   CoreHarness,
   type CoreHarnessSettings,
-} from "../support/core-harness.ts";
+} from "../harness/core-harness.ts";
 
 describe("an inbound push/pull (behaviour specification §8)", () => {
   it("is answered with the pre-merge member table, then merged", () => {

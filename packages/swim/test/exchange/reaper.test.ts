@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
 import type { Member } from "@x/swim";
-import { entryOf, CoreHarness } from "../support/core-harness.ts";
-import { fillTable } from "../support/gossip-helpers.ts";
-import { asked, state } from "../support/push-pull-helpers.ts";
+import { entryOf, CoreHarness } from "../harness/core-harness.ts";
+import { fillTable } from "../harness/gossip-helpers.ts";
+import { asked, state } from "../harness/push-pull-helpers.ts";
 
 /** Creates a core in a cluster of 12 live members and advances until it reaps a dead member. */
 function justReaped(random: number, options = {}): CoreHarness {

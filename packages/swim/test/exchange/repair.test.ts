@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { asked, entries, state } from "../support/push-pull-helpers.ts";
-import { aliveOf, CoreHarness, type CoreHarnessSettings } from "../support/core-harness.ts";
+import { asked, entries, state } from "../harness/push-pull-helpers.ts";
+import { aliveOf, CoreHarness, type CoreHarnessSettings } from "../harness/core-harness.ts";
 
 /**
  * Settings that keep periodic push/pulls out of the way: the first one starts after 30 minutes. In

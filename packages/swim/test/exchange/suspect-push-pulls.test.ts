@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { CoreHarness } from "../support/core-harness.ts";
-import { entries, state } from "../support/push-pull-helpers.ts";
+import { CoreHarness } from "../harness/core-harness.ts";
+import { entries, state } from "../harness/push-pull-helpers.ts";
 
 /** Accuses each group of peers in turn, and counts the push/pulls until its suspicions expire. */
 function pushPullCounts(peerCount: number, groupSizes: readonly number[]): number[] {

@@ -5,9 +5,9 @@ import {
   endpoint,
   CoreHarness,
   type CoreHarnessSettings,
-} from "../support/core-harness.ts";
-import { fillTable } from "../support/gossip-helpers.ts";
-import { asked, state } from "../support/push-pull-helpers.ts";
+} from "../harness/core-harness.ts";
+import { fillTable } from "../harness/gossip-helpers.ts";
+import { asked, state } from "../harness/push-pull-helpers.ts";
 
 const PING: PingMessage = { kind: "ping", sequenceNumber: 1, node: "self", sourceNode: "old" };
 

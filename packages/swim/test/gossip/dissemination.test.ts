@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { MessageType } from "../../src/wire/index.ts";
-import { aliveOf, endpoint, CoreHarness } from "../support/core-harness.ts";
-import { drainBroadcasts, fillTable } from "../support/gossip-helpers.ts";
+import { aliveOf, endpoint, CoreHarness } from "../harness/core-harness.ts";
+import { drainBroadcasts, fillTable } from "../harness/gossip-helpers.ts";
 
 const GOSSIP = { gossipIntervalMs: 200, gossipFanout: 3, eagerGossip: false } as const;
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { aliveOf, endpoint, CoreHarness } from "../support/core-harness.ts";
+import { aliveOf, endpoint, CoreHarness } from "../harness/core-harness.ts";
 
 describe("eager peers", () => {
   const PING = { kind: "ping", node: "self", sourcePort: 7_946 } as const;

@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
 import { encodeMessage } from "@x/swim/wire";
 import { EAGER_BIT } from "../../src/gossip/eager-peers.ts";
-import { endpoint, type CoreHarness } from "../support/core-harness.ts";
-import { idleCore, EAGER } from "../support/gossip-helpers.ts";
+import { endpoint, type CoreHarness } from "../harness/core-harness.ts";
+import { idleCore, EAGER } from "../harness/gossip-helpers.ts";
 
 /**
  * Pings the core from member `m<number>` and returns the kinds of the messages that the core sends

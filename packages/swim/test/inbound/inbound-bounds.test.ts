@@ -17,8 +17,8 @@ import {
   type PushPullNode,
 } from "../../src/wire/index.ts";
 import { MsgpackReader } from "../../src/support/codec/msgpack-reader.ts";
-import { aliveOf, CoreHarness, endpoint, entryOf } from "../support/core-harness.ts";
-import { packetSettings } from "../support/packet-settings.ts";
+import { aliveOf, CoreHarness, endpoint, entryOf } from "../harness/core-harness.ts";
+import { packetSettings } from "../harness/packet-settings.ts";
 
 const MEBIBYTE = 1_048_576;
 const settings = packetSettings();

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { InboundQueue, type QueuedMessage } from "../../src/inbound/inbound-queue.ts";
-import { aliveOf, endpoint } from "../support/core-harness.ts";
+import { aliveOf, endpoint } from "../harness/core-harness.ts";
 
 function user(number: number): QueuedMessage {
   return { kind: "user", payload: Uint8Array.of(number) };

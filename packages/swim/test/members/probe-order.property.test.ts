@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { ProbeOrder } from "../../src/members/probe-order.ts";
-import { seededRandom } from "../support/cluster.ts";
+import { seededRandom } from "../harness/cluster.ts";
 
 const always = (): boolean => true;
 

@@ -5,7 +5,7 @@ import { payloadText } from "@x/swim";
 import { endpointText, startSwim, type StartSwimOptions } from "@x/swim/node";
 import { createTestNetwork } from "@x/swim/testing";
 import { startSwimThread } from "@x/swim/thread";
-import { StubTransport } from "./support/stub-transport.ts";
+import { StubTransport } from "./harness/stub-transport.ts";
 
 const bind = "127.0.0.1:0";
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { Cluster } from "../support/cluster.ts";
+import { Cluster } from "../harness/cluster.ts";
 
 const MEMBERS = 8;
 

@@ -1,6 +1,6 @@
 /** Helpers for running each simulation scenario as a campaign over many random seeds. */
 import { Campaign } from "@x/simulator";
-import type { SimulatedCluster, Sighting } from "../support/simulate-cluster.ts";
+import type { SimulatedCluster, Sighting } from "../harness/simulate-cluster.ts";
 import { keptSeeds } from "./regression-seeds.ts";
 
 const SIGHTINGS: readonly Sighting[] = [

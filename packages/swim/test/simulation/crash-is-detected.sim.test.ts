@@ -1,7 +1,7 @@
 import { SeededRandom } from "@x/simulator";
 import { resolveSwimOptions } from "@x/swim";
 import { describe, expect, it } from "vitest";
-import { converged, simulateCluster, type SimulatedCluster } from "../support/simulate-cluster.ts";
+import { converged, simulateCluster, type SimulatedCluster } from "../harness/simulate-cluster.ts";
 import { detectionBoundMs } from "./checkers/convergence-bounds.ts";
 import { campaignOf, tally } from "./campaigns.ts";
 

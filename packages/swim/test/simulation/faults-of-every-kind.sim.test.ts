@@ -13,7 +13,7 @@ import {
   converged,
   simulateCluster,
   type SimulatedCluster,
-} from "../support/simulate-cluster.ts";
+} from "../harness/simulate-cluster.ts";
 import { campaignOf, tally } from "./campaigns.ts";
 
 const campaign = campaignOf("faults of every kind", "faults-of-every-kind");

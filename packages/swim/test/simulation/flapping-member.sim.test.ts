@@ -1,6 +1,6 @@
 import { SeededRandom } from "@x/simulator";
 import { describe, expect, it } from "vitest";
-import { agreeing, converged, simulateCluster } from "../support/simulate-cluster.ts";
+import { agreeing, converged, simulateCluster } from "../harness/simulate-cluster.ts";
 import { campaignOf, tally } from "./campaigns.ts";
 
 const campaign = campaignOf("a flapping member", "flapping-member");

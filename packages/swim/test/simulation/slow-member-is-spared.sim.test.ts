@@ -1,6 +1,6 @@
 import { SeededRandom } from "@x/simulator";
 import { describe, expect, it } from "vitest";
-import { converged, simulateCluster, type SimulatedCluster } from "../support/simulate-cluster.ts";
+import { converged, simulateCluster, type SimulatedCluster } from "../harness/simulate-cluster.ts";
 import { campaignOf, tally } from "./campaigns.ts";
 
 const campaign = campaignOf("a slow member", "slow-member-is-spared");

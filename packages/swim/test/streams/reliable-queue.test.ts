@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { RELIABLE_BYTES_LIMIT } from "../../src/streams/reliable-queue.ts";
-import { endpoint, CoreHarness } from "../support/core-harness.ts";
+import { endpoint, CoreHarness } from "../harness/core-harness.ts";
 
 /** Sends `count` messages to `endpoint(number)` and returns an array that collects the outcomes. */
 function send(

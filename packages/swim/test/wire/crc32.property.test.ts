@@ -3,7 +3,7 @@ import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { portableCrc32 } from "../../src/wire/crc32.ts";
 import { encodeMessage, openPacket, sealPacket, type PacketSettings } from "@x/swim/wire";
-import { packetSettings } from "../support/packet-settings.ts";
+import { packetSettings } from "../harness/packet-settings.ts";
 
 const NACK = encodeMessage({ kind: "nack", sequenceNumber: 5 });
 const CHECKED = { checksum: true, compress: false };

@@ -3,7 +3,7 @@ import { Keyring } from "../../src/keyring.ts";
 import { nodeAead } from "../../src/node/runtime/aes-gcm.ts";
 import { maxSealOverheadBytes, open, seal, sealedBytes } from "../../src/wire/encryption.ts";
 import { WireError } from "../../src/support/codec/errors.ts";
-import { hex, readVectors, unhex } from "../support/vectors.ts";
+import { hex, readVectors, unhex } from "../harness/vectors.ts";
 
 const vectors = readVectors("swim-encryption");
 

@@ -3,7 +3,7 @@ import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { WireError } from "../../src/support/codec/errors.ts";
 import { compressLzw, decompressLzw, LzwDecompression } from "../../src/wire/lzw.ts";
-import { xorshift32 } from "../support/vectors.ts";
+import { xorshift32 } from "../harness/vectors.ts";
 
 const mebibyte = 1_048_576;
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { WireError } from "../../src/support/codec/errors.ts";
 import { compressLzw, decompressLzw } from "../../src/wire/lzw.ts";
-import { bytesOf, hex, readVectors, sha256, unhex, type Described } from "../support/vectors.ts";
+import { bytesOf, hex, readVectors, sha256, unhex, type Described } from "../harness/vectors.ts";
 
 const vectors = readVectors("lzw");
 const limit = 41_943_040;

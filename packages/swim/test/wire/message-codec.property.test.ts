@@ -3,8 +3,8 @@ import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { WireError } from "../../src/support/codec/errors.ts";
 import { decodeMessage, encodeMessage } from "../../src/wire/message-codec.ts";
-import { hex, readVectors, unhex } from "../support/vectors.ts";
-import { datagramMessage } from "../support/wire-arbitraries.ts";
+import { hex, readVectors, unhex } from "../harness/vectors.ts";
+import { datagramMessage } from "../harness/wire-arbitraries.ts";
 
 const recorded = readVectors("swim-messages")
   .map(({ bytes }) => bytes)

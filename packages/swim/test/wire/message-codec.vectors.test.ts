@@ -12,7 +12,7 @@ import {
   textBytesOf,
   unhex,
   type Described,
-} from "../support/vectors.ts";
+} from "../harness/vectors.ts";
 
 type Body = Readonly<Record<string, unknown>>;
 

@@ -6,9 +6,9 @@ import { WireError } from "../../src/support/codec/errors.ts";
 import type { DatagramMessage } from "../../src/wire/message.ts";
 import { encodeMessage } from "../../src/wire/message-codec.ts";
 import { openPacket, sealPacket, type PacketSettings } from "../../src/wire/packet.ts";
-import { packetSettings } from "../support/packet-settings.ts";
-import { readVectors, unhex } from "../support/vectors.ts";
-import { datagramMessage } from "../support/wire-arbitraries.ts";
+import { packetSettings } from "../harness/packet-settings.ts";
+import { readVectors, unhex } from "../harness/vectors.ts";
+import { datagramMessage } from "../harness/wire-arbitraries.ts";
 
 const keys = [16, 24, 32].map((length) => new Uint8Array(length).fill(length));
 

@@ -11,8 +11,8 @@ import {
   sealPacket,
   type PacketSettings,
 } from "../../src/wire/packet.ts";
-import { packetSettings } from "../support/packet-settings.ts";
-import { hex, unhex, xorshift32 } from "../support/vectors.ts";
+import { packetSettings } from "../harness/packet-settings.ts";
+import { hex, unhex, xorshift32 } from "../harness/vectors.ts";
 
 const key = new Uint8Array(16).fill(1);
 const otherKey = new Uint8Array(32).fill(2);

@@ -6,7 +6,7 @@ import { labelHeaderBytes, readLabel } from "../../src/wire/label.ts";
 import { encodeMessage } from "../../src/wire/message-codec.ts";
 import { openPacket, sealPacket } from "../../src/wire/packet.ts";
 import { decodeName } from "../../src/support/utf8.ts";
-import { packetSettings } from "../support/packet-settings.ts";
+import { packetSettings } from "../harness/packet-settings.ts";
 import {
   bytesOf,
   hex,
@@ -15,7 +15,7 @@ import {
   unhex,
   type Described,
   type Vector,
-} from "../support/vectors.ts";
+} from "../harness/vectors.ts";
 
 /** Splits a compound message into its parts and counts the truncated parts. */
 function splitCompound(bytes: Uint8Array): { parts: Uint8Array[]; truncatedCount: number } {

@@ -6,9 +6,9 @@ import type { StreamMessage } from "../../src/wire/message.ts";
 import type { PacketSettings } from "../../src/wire/packet.ts";
 import { encodeStream, StreamReader } from "../../src/wire/stream-frame.ts";
 import type { StreamRole } from "../../src/wire/stream-body.ts";
-import { packetSettings } from "../support/packet-settings.ts";
-import { readVectors, unhex } from "../support/vectors.ts";
-import { reply, request } from "../support/wire-arbitraries.ts";
+import { packetSettings } from "../harness/packet-settings.ts";
+import { readVectors, unhex } from "../harness/vectors.ts";
+import { reply, request } from "../harness/wire-arbitraries.ts";
 
 const keys = [16, 24, 32].map((length) => new Uint8Array(length).fill(length));
 const settings = fc

@@ -4,9 +4,9 @@ import { WireError } from "../../src/support/codec/errors.ts";
 import { encodeStream, errorReply, StreamReader } from "../../src/wire/stream-frame.ts";
 import type { PacketSettings } from "../../src/wire/packet.ts";
 import { defaultWireLimits } from "../../src/wire/wire-limits.ts";
-import { packetSettings } from "../support/packet-settings.ts";
-import { dialled, node, outcome, pushPull } from "../support/stream-outcome.ts";
-import { hex, unhex } from "../support/vectors.ts";
+import { packetSettings } from "../harness/packet-settings.ts";
+import { dialled, node, outcome, pushPull } from "../harness/stream-outcome.ts";
+import { hex, unhex } from "../harness/vectors.ts";
 
 const mebibyte = 1_048_576;
 const key = new Uint8Array(16).fill(1);

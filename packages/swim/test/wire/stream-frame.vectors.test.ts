@@ -9,7 +9,7 @@ import {
 } from "../../src/wire/message.ts";
 import type { PacketSettings } from "../../src/wire/packet.ts";
 import { encodeStream, errorReply, StreamReader } from "../../src/wire/stream-frame.ts";
-import { packetSettings } from "../support/packet-settings.ts";
+import { packetSettings } from "../harness/packet-settings.ts";
 import {
   bytesOf,
   hex,
@@ -17,7 +17,7 @@ import {
   unhex,
   type Described,
   type Vector,
-} from "../support/vectors.ts";
+} from "../harness/vectors.ts";
 
 const vectors = readVectors("swim-streams");
 

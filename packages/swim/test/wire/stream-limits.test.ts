@@ -3,9 +3,9 @@ import { compressEnvelope } from "../../src/wire/compression.ts";
 import type { PacketSettings } from "../../src/wire/packet.ts";
 import { encodeStream, StreamReader } from "../../src/wire/stream-frame.ts";
 import { defaultWireLimits } from "../../src/wire/wire-limits.ts";
-import { packetSettings } from "../support/packet-settings.ts";
-import { dialled, outcome, pushPull } from "../support/stream-outcome.ts";
-import { unhex } from "../support/vectors.ts";
+import { packetSettings } from "../harness/packet-settings.ts";
+import { dialled, outcome, pushPull } from "../harness/stream-outcome.ts";
+import { unhex } from "../harness/vectors.ts";
 
 const mebibyte = 1_048_576;
 const key = new Uint8Array(16).fill(1);

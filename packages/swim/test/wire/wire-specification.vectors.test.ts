@@ -8,8 +8,8 @@ import { decodeMessage, encodeMessage } from "../../src/wire/message-codec.ts";
 import { sealPacket } from "../../src/wire/packet.ts";
 import { open, seal } from "../../src/wire/encryption.ts";
 import { encodeStream, StreamReader } from "../../src/wire/stream-frame.ts";
-import { packetSettings } from "../support/packet-settings.ts";
-import { hex, unhex } from "../support/vectors.ts";
+import { packetSettings } from "../harness/packet-settings.ts";
+import { hex, unhex } from "../harness/vectors.ts";
 
 const none = new Uint8Array(0);
 const loopback = Uint8Array.of(127, 0, 0, 1);

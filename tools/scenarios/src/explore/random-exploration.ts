@@ -16,7 +16,7 @@ import {
   converged,
   simulateCluster,
   type SimulatedCluster,
-} from "../../../../packages/swim/test/support/simulate-cluster.ts";
+} from "../../../../packages/swim/test/harness/simulate-cluster.ts";
 
 /**
  * Event counts summed over the explored seeds. They show whether the random faults actually caused

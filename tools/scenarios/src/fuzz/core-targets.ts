@@ -6,7 +6,7 @@ import { nodeAead } from "@x/swim/node/internal";
 import { sealPacket } from "@x/swim/wire";
 import { encodeName } from "@x/swim/support/internal";
 import { sealFrame } from "../../../../packages/swim/src/wire/stream-frame.ts";
-import { packetSettings } from "../../../../packages/swim/test/support/packet-settings.ts";
+import { packetSettings } from "../../../../packages/swim/test/harness/packet-settings.ts";
 import { pieces, type FuzzTarget } from "./fuzz-target.ts";
 
 const KEY = new Uint8Array(32).fill(7);

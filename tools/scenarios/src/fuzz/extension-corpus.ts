@@ -2,7 +2,7 @@
 import { encodeMessage, encodeStream, type StreamMessage } from "@x/swim/wire";
 import { encodeSerfMessage } from "../../../../packages/serf/src/wire/message-codec.ts";
 import { encodeRepairMessage } from "../../../../packages/serf/src/wire/repair-codec.ts";
-import { packetSettings } from "../../../../packages/swim/test/support/packet-settings.ts";
+import { packetSettings } from "../../../../packages/swim/test/harness/packet-settings.ts";
 
 /** How often each input is listed, so that the hundreds of recordings do not crowd it out. */
 const WEIGHT = 16;

@@ -9,7 +9,7 @@ import {
   WireError,
 } from "@x/swim/wire";
 import { compressEnvelope } from "../../../../packages/swim/src/wire/compression.ts";
-import { packetSettings } from "../../../../packages/swim/test/support/packet-settings.ts";
+import { packetSettings } from "../../../../packages/swim/test/harness/packet-settings.ts";
 import { allowing } from "./fuzz-target.ts";
 import { enlargeMsgpack, largeCount } from "./value-enlarger.ts";
 

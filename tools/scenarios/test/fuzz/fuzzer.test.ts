@@ -4,7 +4,7 @@ import { encodeMessage, openPacket } from "@x/swim/wire";
 import { rethrowDecoderBugs, toWireError } from "@x/swim/support/internal";
 import { workload } from "@x/test-support";
 import { describe, expect, it } from "vitest";
-import { packetSettings } from "../../../../packages/swim/test/support/packet-settings.ts";
+import { packetSettings } from "../../../../packages/swim/test/harness/packet-settings.ts";
 import { enlargeDatagram } from "../../src/fuzz/gossip-enlarger.ts";
 import type { FuzzTarget } from "../../src/fuzz/fuzz-target.ts";
 import { targetNames, allTargets, shareOf } from "../../src/fuzz/all-targets.ts";

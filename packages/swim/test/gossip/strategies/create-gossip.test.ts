@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import { createContext } from "../../../src/core-context.ts";
 import { createGossip } from "../../../src/gossip/strategies/create-gossip.ts";
 import { resolveSwimOptions } from "../../../src/option-defaults.ts";
-import { endpoint } from "../../support/core-harness.ts";
+import { endpoint } from "../../harness/core-harness.ts";
 
 it.each([
   { eagerGossip: true, isOwn: false, lastBurstMs: 7 },

@@ -7,14 +7,14 @@ import {
   endpoint,
   CoreHarness,
   type CoreHarnessSettings,
-} from "../../support/core-harness.ts";
+} from "../../harness/core-harness.ts";
 import {
   idleCore,
   drainBroadcasts,
   EAGER,
   news,
   transmitCounts,
-} from "../../support/gossip-helpers.ts";
+} from "../../harness/gossip-helpers.ts";
 
 const ping = { kind: "ping", sequenceNumber: 1, node: "self" } as const;
 

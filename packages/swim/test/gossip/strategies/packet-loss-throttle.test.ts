@@ -1,8 +1,8 @@
 import { expect, it } from "vitest";
 import type { DatagramMessage } from "@x/swim/wire";
 import { PacketLossThrottle } from "../../../src/gossip/strategies/packet-loss-throttle.ts";
-import { aliveOf } from "../../support/core-harness.ts";
-import { idleCore, EAGER } from "../../support/gossip-helpers.ts";
+import { aliveOf } from "../../harness/core-harness.ts";
+import { idleCore, EAGER } from "../../harness/gossip-helpers.ts";
 
 it.each([
   ["every second round after many suspicions", 10, 8, 0, [true, false, true, false]],

@@ -2,7 +2,7 @@
 import { Outage, VirtualClock, type Checker, type Step } from "@x/simulator";
 import { resolveSwimOptions, type Member, type Swim } from "@x/swim";
 import { describe, expect, it } from "vitest";
-import { GroundTruth } from "../../support/ground-truth.ts";
+import { GroundTruth } from "../../harness/ground-truth.ts";
 import { detectionCompleteness } from "./detection-completeness.ts";
 import { monotonicIncarnations } from "./monotonic-incarnations.ts";
 import { limitsHold } from "./limits-hold.ts";

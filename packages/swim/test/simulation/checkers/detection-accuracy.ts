@@ -4,7 +4,7 @@
  */
 import type { Checker } from "@x/simulator";
 import type { Swim, SwimOptions } from "@x/swim";
-import type { GroundTruth } from "../../support/ground-truth.ts";
+import type { GroundTruth } from "../../harness/ground-truth.ts";
 import { recoveryBoundMs } from "./convergence-bounds.ts";
 
 export function detectionAccuracy(truth: GroundTruth, options: SwimOptions): Checker<Swim> {

@@ -1,7 +1,7 @@
 /** Checks failure detector completeness: every member detects a crash within `detectionBoundMs`. */
 import type { Checker } from "@x/simulator";
 import type { Swim, SwimOptions } from "@x/swim";
-import type { GroundTruth } from "../../support/ground-truth.ts";
+import type { GroundTruth } from "../../harness/ground-truth.ts";
 import { detectionBoundMs } from "./convergence-bounds.ts";
 
 export function detectionCompleteness(truth: GroundTruth, options: SwimOptions): Checker<Swim> {

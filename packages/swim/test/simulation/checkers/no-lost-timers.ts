@@ -5,7 +5,7 @@
  */
 import type { Checker } from "@x/simulator";
 import type { Swim, SwimOptions } from "@x/swim";
-import type { GroundTruth } from "../../support/ground-truth.ts";
+import type { GroundTruth } from "../../harness/ground-truth.ts";
 
 /** The interval at which each member's sent datagram count is sampled. */
 const SAMPLE_MS = 2_000;

@@ -1,0 +1,165 @@
+/** Tests the dashboard's polling against the real HTTP server. */
+import fc from "fast-check";
+import { describe, expect, it, onTestFinished, vi } from "vitest";
+import { eventRecord } from "../../../../../packages/gateway/src/agent/event-record.ts";
+import { FEED_RECORD_LIMIT } from "../../../../../packages/gateway/src/records/record-feed.ts";
+import { serve } from "../../../../../packages/gateway/test/support/http-harness.ts";
+import { enter, member } from "../../../../../packages/gateway/test/support/members.ts";
+import { ClusterModel } from "../../../src/model/cluster-model.ts";
+import { entryText } from "../../../src/model/timeline-entry-text.ts";
+import { ChangePoller } from "../../../src/source/http/change-poller.ts";
+import { GatewayClient } from "../../../src/source/http/gateway-client.ts";
+import { readMember } from "../../../src/source/http/gateway-records.ts";
+
+async function openTab(token = "full") {
+  const { agent, server } = await serve({ token: "full", readToken: "read" });
+  const client = new GatewayClient(new URL(server.url));
+  client.key = token;
+  const model = new ClusterModel();
+  const poller = new ChangePoller(client, model, AbortSignal.abort());
+  const poll = async () => {
+    const pages = await poller.fetch(30_000);
+    poller.deliver(pages, model.status);
+    return pages;
+  };
+  const timeline = () =>
+    model.timeline.entries.map(entryText).map(({ subject, verb }) => `${subject} ${verb}`);
+  return { agent, client, model, poll, timeline };
+}
+
+const web = (name: string, state: string) => member(name, { "service.web": `80:${state}` });
+
+describe("ChangePoller", () => {
+  it("delivers the same lists as /v1/members and /v1/services after any changes", async () => {
+    const { agent, client, model, poll } = await openTab();
+    const [members, services] = [
+      vi.spyOn(model, "membersListed"),
+      vi.spyOn(model, "servicesListed"),
+    ];
+    const { known } = agent;
+    const offer = fc.record({
+      service: fc.constantFrom("web", "WEB", "db"),
+      id: fc.constantFrom("x", "y", "z"),
+      port: fc.constant(80),
+      state: fc.constantFrom("passing", "critical"),
+      failOpen: fc.boolean(),
+    });
+    const step = fc.record({
+      kind: fc.constantFrom("alive", "alive", "failed", "left", "suspect", "reap", "restart"),
+      name: fc.constantFrom("own", "a", "B", "__proto__"),
+      offers: fc.uniqueArray(offer, { selector: ({ id }) => id, maxLength: 3 }),
+    });
+    agent.members = async () => known.members().filter(({ name }) => !known.missing.has(name));
+
+    await fc.assert(
+      fc.asyncProperty(fc.array(step, { maxLength: 3 }), async (steps) => {
+        for (const { kind, name, offers } of steps) {
+          if (kind === "suspect") known.update({ suspects: [name] }, 0);
+          else if (kind === "reap") known.update({ removed: [name] }, 0);
+          else if (kind === "restart") {
+            known.noteRestart(0, 0);
+            known.update({ listed: [name], isComplete: true }, 0);
+          } else enter(known, member(name, {}, { status: kind }), offers);
+        }
+        await poll();
+
+        const listed = (await client.json("GET", "v1/members")) as { members: unknown[] | null };
+        const expected = listed.members
+          ?.map(readMember)
+          .map((each) => ({ ...each, isSuspect: known.suspects.has(each.name) }));
+        expect(new Set(members.mock.lastCall?.[0])).toEqual(new Set(expected));
+        expect({ services: services.mock.lastCall?.[0] }).toEqual(
+          await client.json("GET", "v1/services"),
+        );
+      }),
+      // Each run continues from the previous state, so a failure cannot be shrunk.
+      { endOnFailure: true },
+    );
+  });
+
+  it("loads a large cluster in pages, and then fetches only what has changed", async () => {
+    const { agent, client, model, poll } = await openTab();
+    agent.list = Array.from({ length: 1_100 }, (_, index) => web(`m${index}`, "passing"));
+    expect((await poll()).length).toBeGreaterThan(1);
+
+    agent.known.update({ members: [web("m7", "critical")] }, 0);
+    const responses = [await poll(), await client.json("GET", "v1/dashboard/details/web")];
+
+    expect(JSON.stringify(responses).length).toBeLessThan(2_000);
+    expect(model.counts.alive).toBe(1_100);
+    expect(model.services.all).toMatchObject([
+      { usableCount: 1_099, notPassing: [{ name: "m7" }] },
+    ]);
+  });
+
+  it("lets the member list override a delayed event", async () => {
+    const { agent, model, poll, timeline } = await openTab();
+    await poll();
+
+    const members = [member("a", {}, { status: "failed" })];
+    agent.events.push(eventRecord({ kind: "member-failed", members }));
+    await poll();
+
+    expect([model.counts.alive, timeline()]).toEqual([1, ["a failed"]]);
+  });
+
+  it("keeps only the agent's current suspicions after events were lost", async () => {
+    const { agent, model, poll } = await openTab();
+    agent.list = [member("a"), member("b")];
+    await poll();
+    agent.events.push(eventRecord({ kind: "member-suspected", members: agent.list }));
+    await poll();
+    expect(model.counts.suspect).toBe(2);
+
+    agent.known.update({ suspects: ["b"] }, 0);
+    agent.events.pushGap("agent-connection-lost");
+    await poll();
+
+    expect(model.memberList.map(({ condition }) => condition)).toEqual(["alive", "suspect"]);
+  });
+
+  it("shows an outage that began and ended while the tab was frozen", async () => {
+    const { agent, poll, timeline } = await openTab();
+    agent.list = [web("a", "passing")];
+    await poll();
+    onTestFinished(() => void vi.useRealTimers());
+
+    for (const state of ["critical", "passing"]) {
+      vi.setSystemTime(Date.now() + 60_000);
+      agent.list = [web("a", state)];
+      agent.events.push(eventRecord({ kind: "member-update", members: agent.list }));
+    }
+    await poll();
+
+    expect(timeline()).toEqual(["a reports web is critical", "a reports web is passing"]);
+  });
+
+  it("reports evicted events, even if the tab had not received any event before", async () => {
+    const { agent, poll, timeline } = await openTab();
+    await poll();
+
+    for (let count = 0; count < FEED_RECORD_LIMIT + 5; count += 1)
+      agent.events.push({ event: "user", name: "tick", fields: { name: "tick" } });
+    await poll();
+
+    expect(timeline()[0]).toBe("5 events missed");
+  });
+
+  it.each([
+    ["full", 1_000, ["Some events may be missing here"]],
+    ["read", 0, []],
+  ])(
+    "with the %s token, shows %i lines after the log overflows",
+    async (token, lineCount, entries) => {
+      const { agent, model, poll, timeline } = await openTab(token);
+
+      for (let count = 0; count < FEED_RECORD_LIMIT + 5; count += 1) {
+        agent.logFeed.push({ event: "log", name: "", fields: { line: `line ${count}` } });
+        if (count === 0) await poll();
+      }
+      await poll();
+
+      expect([model.log.newestFirst().length, timeline()]).toEqual([lineCount, entries]);
+    },
+  );
+});
