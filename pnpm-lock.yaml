@@ -402,7 +402,7 @@ importers:
         specifier: workspace:*
         version: link:../test-support
 
-  tools/interop:
+  tools/e2e:
     devDependencies:
       '@grpc/grpc-js':
         specifier: 1.14.7

@@ -36,7 +36,7 @@ const excludedKinds = ["long", "nightly"].filter((kind) => {
  */
 const ownProcess = [
   // Long tests of real programs and sockets, many of which measure time or memory.
-  "{apps/*,tools/{bench,faults,interop,run,site,tidy}}/**/*.{long,nightly}.test.ts",
+  "{apps/*,tools/{bench,e2e,faults,run,site,tidy}}/**/*.{long,nightly}.test.ts",
   "packages/*/test/node/**/*.{long,nightly}.test.ts",
   // These inspect the process's heap, buffer pool, clock, timers or sockets.
   "packages/swim/test/node/driver/node-driver.test.ts",
@@ -44,7 +44,7 @@ const ownProcess = [
   "packages/swim/test/node/support/suspend-meter.test.ts",
   "packages/swim/test/node/transport/transport.test.ts",
   "packages/swim/test/support/codec/stream-buffer.test.ts",
-  "tools/interop/test/object-leaks.test.ts",
+  "tools/e2e/test/soak/object-leaks.test.ts",
   "tools/scenarios/test/fuzz/*.test.ts",
   // These expect warnings that a process emits only once.
   "packages/gateway/test/node/start-node.test.ts",
@@ -90,8 +90,8 @@ const needsPosix = [
   "packages/serf/test/node/files-on-disk.test.ts",
   "packages/swim/test/node/support/replace-file.test.ts",
   "packages/serf/test/node/special-file.test.ts",
-  "tools/interop/test/beginner-errors.test.ts",
-  "tools/interop/test/handlers.test.ts",
+  "tools/e2e/test/cli/beginner-errors.test.ts",
+  "tools/e2e/test/handlers/handlers.test.ts",
 ];
 
 const excludedFiles = ["**/node_modules/**", "**/dist/**", "**/*.types.test.ts"].concat(

@@ -44,7 +44,7 @@ jobs:
             run: npx vitest run rolling-migration.nightly
           - what: Vault, Nomad and differential tests against Consul
             run: >-
-              micromamba create --yes --prefix "$PWD/.cache/conda-nightly" --file tools/interop/conda-forge-nightly.yml &&
+              micromamba create --yes --prefix "$PWD/.cache/conda-nightly" --file tools/e2e/conda-forge-nightly.yml &&
               HISTORY_SEED=$((GITHUB_RUN_NUMBER * 200)) npx vitest run consul-vault-nomad.nightly consul-histories.nightly
           - what: the acceptance tests of the npm package consul
             run: >-

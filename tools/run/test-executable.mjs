@@ -1,6 +1,6 @@
 /**
  * `node tools/run/test-executable.mjs [FILE]`: runs the I/O unit tests under Bun, and the CLI and
- * interop tests against the standalone binary FILE. Without FILE, it builds the binary first.
+ * end-to-end tests against the standalone binary FILE. Without FILE, it builds the binary first.
  */
 import { existsSync } from "node:fs";
 import { resolve } from "node:path";
@@ -13,4 +13,4 @@ const file = given === undefined ? undefined : resolve(given);
 if (file !== undefined && !existsSync(file)) fail(`${file} does not exist.`);
 await prepare();
 const reports = new TestReports((line) => console.log(line));
-process.exit(reports.finish(testExecutable(reports, ["tools/interop", "apps/cli"], file)));
+process.exit(reports.finish(testExecutable(reports, ["tools/e2e", "apps/cli"], file)));

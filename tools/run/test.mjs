@@ -23,7 +23,7 @@ import { TestReports } from "./test-reports.mjs";
 import { packageFolders } from "./workspace.mjs";
 
 /** The tools whose tests exercise the product rather than the tool. */
-const PRODUCT_SUITES = ["tools/interop", "tools/releases", "tools/scenarios"];
+const PRODUCT_SUITES = ["tools/e2e", "tools/releases", "tools/scenarios"];
 
 const args = process.argv.slice(2);
 const isCheck = args.includes("--check");

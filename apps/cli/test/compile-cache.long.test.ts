@@ -4,8 +4,8 @@ import fs from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, it, onTestFinished } from "vitest";
-import { condaProgram } from "../../../tools/interop/src/conda-programs.ts";
-import { ourProgram } from "../../../tools/interop/src/programs.ts";
+import { condaProgram } from "../../../tools/e2e/src/conda-programs.ts";
+import { ourProgram } from "../../../tools/e2e/src/programs.ts";
 
 const { words } = ourProgram();
 const NODES = [process.execPath, condaProgram("node") ?? []].flat();

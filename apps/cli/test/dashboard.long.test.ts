@@ -1,7 +1,7 @@
 import { freePort } from "@x/test-support";
 import { expect, it } from "vitest";
-import { AgentProcess } from "../../../tools/interop/src/agent-process.ts";
-import { ourProgram } from "../../../tools/interop/src/programs.ts";
+import { AgentProcess } from "../../../tools/e2e/src/agent-process.ts";
+import { ourProgram } from "../../../tools/e2e/src/programs.ts";
 
 it("the built program includes the dashboard, even as a standalone binary", async () => {
   const httpPort = await freePort();

@@ -5,9 +5,9 @@ import { join } from "node:path";
 import { freePort, until } from "@x/test-support";
 import { type Browser, chromium } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { AgentGroup, type AgentProcess } from "../../../tools/interop/src/agent-process.ts";
-import { ourProgram, programOnPath } from "../../../tools/interop/src/programs.ts";
-import { curl, RunningProgram } from "../../../tools/interop/src/running-program.ts";
+import { AgentGroup, type AgentProcess } from "../../../tools/e2e/src/agent-process.ts";
+import { ourProgram, programOnPath } from "../../../tools/e2e/src/programs.ts";
+import { curl, RunningProgram } from "../../../tools/e2e/src/running-program.ts";
 import { chromiumPath } from "./support/browser.ts";
 
 const NAME = "IP-10-0-1-185.a-rather-long-subdomain.eu-west-1.compute.internal";

@@ -2,8 +2,8 @@
 import { setMaxListeners } from "node:events";
 import { connectRpc, type RpcClient, type RpcEvent } from "@x/agent/rpc-client";
 import { until } from "@x/test-support";
-import { AgentGroup, type AgentProcess } from "../../interop/src/agent-process.ts";
-import type { Program } from "../../interop/src/programs.ts";
+import { AgentGroup, type AgentProcess } from "../../e2e/src/agent-process.ts";
+import type { Program } from "../../e2e/src/programs.ts";
 
 /** An agent process and an RPC client that is connected to it. */
 export interface BenchMember {

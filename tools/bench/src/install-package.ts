@@ -3,7 +3,7 @@ import { execFileSync } from "node:child_process";
 import { mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import type { Program } from "../../interop/src/programs.ts";
+import type { Program } from "../../e2e/src/programs.ts";
 import { root } from "./update-docs.ts";
 
 /** Packs the CLI and installs it with npm into a temporary directory. */

@@ -13,7 +13,7 @@
 import { spawnSync } from "node:child_process";
 import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
-import { type Program, referenceProgram } from "../../interop/src/programs.ts";
+import { type Program, referenceProgram } from "../../e2e/src/programs.ts";
 import type { Programs } from "./run-interleaved.ts";
 import { currentConditions, requireIdleMachine } from "./run-conditions.ts";
 import { installedProgram, standaloneProgram, useNodeDefaults } from "./install-package.ts";

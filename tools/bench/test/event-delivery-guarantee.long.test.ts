@@ -6,7 +6,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, it, onTestFinished } from "vitest";
-import { ourProgram, type Program, referenceProgram } from "../../interop/src/programs.ts";
+import { ourProgram, type Program, referenceProgram } from "../../e2e/src/programs.ts";
 import { BenchCluster } from "../src/bench-cluster.ts";
 import { streamEvents } from "../src/measure/throughput-during-crash.ts";
 

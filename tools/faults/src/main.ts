@@ -7,7 +7,7 @@
  *
  * `--table services`: injects faults into a load-balanced website and counts the failed requests.
  * It compares our agents, HashiCorp Serf combined with `serf check`, and Consul if that is
- * installed (see tools/interop/conda-forge.yml).
+ * installed (see tools/e2e/conda-forge.yml).
  *
  * `--table detection`: measures how long the same products take to detect a fault, over 20 runs by
  * default.
@@ -33,7 +33,7 @@ import { DETECTION_RUNS_MIN, sectionRows } from "../../bench/src/metric-definiti
 import { machine, today, writeBlocks } from "../../bench/src/update-docs.ts";
 import { serviceDetectionTable, writePages } from "../../bench/src/report.ts";
 import { writeResults as writeBenchResults } from "../../bench/src/results.ts";
-import { ourProgram, type Program, referenceProgram } from "../../interop/src/programs.ts";
+import { ourProgram, type Program, referenceProgram } from "../../e2e/src/programs.ts";
 import { SeededRandom } from "../../simulator/src/seeded-random.ts";
 import { FaultCluster, pause } from "./cluster.ts";
 import { disturbances } from "./fault-injection/injected-faults.ts";

@@ -2,7 +2,7 @@
 import type { ChildProcess } from "node:child_process";
 import { closeSync, openSync, readFileSync } from "node:fs";
 import { connectRpc, type RpcClient } from "@x/agent/rpc-client";
-import type { Program } from "../../interop/src/programs.ts";
+import type { Program } from "../../e2e/src/programs.ts";
 import { commandPort, type TestHost } from "./namespace-network.ts";
 
 const clockTicksPerSecond = 100;

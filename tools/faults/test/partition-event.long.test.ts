@@ -5,8 +5,8 @@ import { join } from "node:path";
 import { connectRpc } from "@x/agent/rpc-client";
 import { until } from "@x/test-support";
 import { afterAll, expect, it } from "vitest";
-import { AgentGroup, allList } from "../../interop/src/agent-process.ts";
-import { ourProgram } from "../../interop/src/programs.ts";
+import { AgentGroup, allList } from "../../e2e/src/agent-process.ts";
+import { ourProgram } from "../../e2e/src/programs.ts";
 
 const directory = mkdtempSync(join(tmpdir(), "partition-event-"));
 afterAll(() => rmSync(directory, { recursive: true, force: true }));

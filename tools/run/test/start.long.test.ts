@@ -5,9 +5,9 @@
 import { join } from "node:path";
 import { programOnPath, until } from "@x/test-support";
 import { expect, it, onTestFinished } from "vitest";
-import { canCreateNamespaces } from "../../interop/src/network-namespace.ts";
-import { root } from "../../interop/src/recipe-cluster.ts";
-import { outputOf, RunningProgram } from "../../interop/src/running-program.ts";
+import { canCreateNamespaces } from "../../e2e/src/network-namespace.ts";
+import { root } from "../../e2e/src/recipe-cluster.ts";
+import { outputOf, RunningProgram } from "../../e2e/src/running-program.ts";
 import { pastedIntoZsh, quickStart } from "./support/quick-start.ts";
 
 /** Variables that the user has exported for another agent. */

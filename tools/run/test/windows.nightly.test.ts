@@ -15,8 +15,8 @@ import {
 import { join } from "node:path";
 import { freePort, waitTimeoutMs } from "@x/test-support";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { ourProgram } from "../../interop/src/programs.ts";
-import { outputOf, RunningProgram } from "../../interop/src/running-program.ts";
+import { ourProgram } from "../../e2e/src/programs.ts";
+import { outputOf, RunningProgram } from "../../e2e/src/running-program.ts";
 import { root } from "../workspace.mjs";
 import { Wine, type WineProgram } from "./support/wine.ts";
 

@@ -1,7 +1,7 @@
 /**
  * Converts members and instances to Consul's JSON formats.
  *
- * Source: Consul 1.7.3, as verified by tools/interop/test/consul-differential.long.test.ts.
+ * Source: Consul 1.7.3, as verified by tools/e2e/test/consul/consul-differential.long.test.ts.
  */
 import { sortedKeys } from "@x/agent/formats/internal";
 import type { Instance, InstanceFields } from "@x/services";

@@ -3,8 +3,8 @@ import { Resolver } from "node:dns/promises";
 import { setTimeout as delay } from "node:timers/promises";
 import { connectRpc } from "@x/agent/rpc-client";
 import { freePort } from "@x/test-support";
-import { AgentGroup, type AgentProcess } from "../../../interop/src/agent-process.ts";
-import type { Program } from "../../../interop/src/programs.ts";
+import { AgentGroup, type AgentProcess } from "../../../e2e/src/agent-process.ts";
+import type { Program } from "../../../e2e/src/programs.ts";
 import { summarize } from "../statistics.ts";
 
 const SMALL_CLUSTER = 16;

@@ -2,10 +2,10 @@
 import { setTimeout as delay } from "node:timers/promises";
 import { connectRpc } from "@x/agent/rpc-client";
 import { freePort, until } from "@x/test-support";
-import { AgentProcess } from "../../../interop/src/agent-process.ts";
-import { ConsulApi } from "../../../interop/src/consul-api.ts";
-import type { Program } from "../../../interop/src/programs.ts";
-import { RunningProgram } from "../../../interop/src/running-program.ts";
+import { AgentProcess } from "../../../e2e/src/agent-process.ts";
+import { ConsulApi } from "../../../e2e/src/consul-api.ts";
+import type { Program } from "../../../e2e/src/programs.ts";
+import { RunningProgram } from "../../../e2e/src/running-program.ts";
 import { addressOf, indexesBelow, nameOf, servicesOf } from "./cluster-shape.ts";
 import { type Condition, EmulatedMembers } from "./emulated-members.ts";
 

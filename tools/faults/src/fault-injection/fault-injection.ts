@@ -6,8 +6,8 @@
 import { join } from "node:path";
 import { figureNames, TUNED_CONFIG } from "../../../bench/src/metric-definitions.ts";
 import type { Values } from "../../../bench/src/results.ts";
-import { condaProgram } from "../../../interop/src/conda-programs.ts";
-import { ourProgram, referenceProgram } from "../../../interop/src/programs.ts";
+import { condaProgram } from "../../../e2e/src/conda-programs.ts";
+import { ourProgram, referenceProgram } from "../../../e2e/src/programs.ts";
 import { pause } from "../cluster.ts";
 import type { TestHost } from "../namespace-network.ts";
 import type { FaultScenario, Extras } from "./injected-faults.ts";

@@ -1,8 +1,8 @@
 /** Runs Traefik on the load balancer. Traefik discovers services through the local Consul API. */
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { condaProgram } from "../../../interop/src/conda-programs.ts";
-import { adapted } from "../../../interop/src/recipe-cluster.ts";
+import { condaProgram } from "../../../e2e/src/conda-programs.ts";
+import { adapted } from "../../../e2e/src/recipe-cluster.ts";
 import type { Machine } from "./machine.ts";
 import type { Target } from "./load-generator.ts";
 

@@ -2,8 +2,8 @@
 import { execFileSync } from "node:child_process";
 import { mkdirSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { programOnPath } from "../../../interop/src/programs.ts";
-import { RunningProgram } from "../../../interop/src/running-program.ts";
+import { programOnPath } from "../../../e2e/src/programs.ts";
+import { RunningProgram } from "../../../e2e/src/running-program.ts";
 import { root } from "../../workspace.mjs";
 
 /** Utilities that macOS, slim container images and BusyBox all provide. */

@@ -1,0 +1,33 @@
+/** Locates test dependencies from conda-forge. See `../conda-forge*.yml` for installation. */
+import { existsSync } from "node:fs";
+import { fileURLToPath } from "node:url";
+import { reportMissing } from "@x/test-support";
+
+/**
+ * Returns the path of a binary from conda-forge. These binaries are kept off `PATH`, where their
+ * Prometheus would clash with Debian's. If the binary is missing, this warns and returns
+ * `undefined`, or throws in the full suite.
+ */
+export function condaProgram(
+  name: "consul" | "node" | "nomad" | "prometheus" | "traefik" | "vault",
+): string | undefined {
+  const kind = name === "nomad" || name === "vault" ? "-nightly" : "";
+  const executable = fileURLToPath(
+    new URL(`../../../.cache/conda${kind}/bin/${name}`, import.meta.url),
+  );
+  if (existsSync(executable)) return executable;
+  reportMissing(`${name} in .cache/conda${kind} (see tools/e2e/conda-forge${kind}.yml)`);
+  return undefined;
+}
+
+/** Flags that disable Traefik's update check and telemetry. */
+export const quietTraefik: readonly string[] = [
+  "--global.checkNewVersion=false",
+  "--global.sendAnonymousUsage=false",
+];
+
+/** Settings that disable Consul's update check and service mesh, which no test needs. */
+export const quietConsul = {
+  disable_update_check: true,
+  connect: { enabled: false },
+} as const;

@@ -1,0 +1,101 @@
+/**
+ * Faults that the runtime handles, and that versions of Bun have handled differently from Node.
+ * Needs Linux and root.
+ */
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { connect } from "node:net";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { until } from "@x/test-support";
+import { afterEach, beforeEach, describe, expect, it, onTestFinished } from "vitest";
+import { canCreateNamespaces, NetworkNamespace } from "../../src/network-namespace.ts";
+import { ourProgram, programOnPath } from "../../src/programs.ts";
+import { outputOf, type RunningProgram } from "../../src/running-program.ts";
+
+const { executable, words } = ourProgram();
+let network: NetworkNamespace;
+let directory = "";
+
+async function startAgent(config: object): Promise<RunningProgram> {
+  const file = join(directory, "agent.json");
+  writeFileSync(file, JSON.stringify({ node_name: "a", bind: "127.0.0.1", ...config }));
+  const agent = network.start(executable, ...words, "agent", `-config-file=${file}`);
+  await agent.sees("Log data will now stream in");
+  return agent;
+}
+
+/** Returns the output of a command, even if it fails. */
+async function serf(...args: readonly string[]): Promise<string> {
+  const command = network.start(executable, ...words, ...args);
+  await command.ends();
+  return command.output;
+}
+
+async function startNameServer(address: string): Promise<RunningProgram> {
+  const flags = ["--no-daemon", "--conf-file=/dev/null", "--no-resolv", "--bind-interfaces"];
+  const zone = ["--local=/#/", "--host-record=db.example.test,127.0.0.1"];
+  const server = network.start("dnsmasq", ...flags, ...zone, `--listen-address=${address}`);
+  await server.sees("started");
+  return server;
+}
+
+describe.runIf(canCreateNamespaces() && programOnPath("dnsmasq", "dnsmasq-base"))(
+  "an agent",
+  () => {
+    beforeEach(async () => {
+      directory = mkdtempSync(join(tmpdir(), "serf-runtime-"));
+      network = await NetworkNamespace.open();
+    });
+    afterEach(async () => {
+      await network.close();
+      rmSync(directory, { recursive: true });
+    });
+
+    it("distinguishes an unreachable host from a refused connection", async () => {
+      await network.shell(`ip link add near type veth peer name far
+      ip address add 192.0.2.1/24 dev near; ip link set near up; ip link set far up`);
+      await startAgent({ bind: "192.0.2.1" });
+
+      expect(await serf("join", "192.0.2.2")).toContain("no route to host");
+      expect(await serf("join", "192.0.2.1:1")).toContain("connection refused");
+    });
+
+    it("passes a check by host name while the first of two name servers is silent", async () => {
+      const resolverFile = join(directory, "resolv.conf");
+      writeFileSync(resolverFile, "nameserver 127.0.0.2\nnameserver 127.0.0.3\n");
+      await network.run("mount", "--bind", resolverFile, "/etc/resolv.conf");
+      (await startNameServer("127.0.0.2")).signal("SIGSTOP");
+      await startNameServer("127.0.0.3");
+
+      await startAgent({
+        services: [{ name: "db", port: 7373, check: { tcp: "db.example.test:7373" } }],
+      });
+
+      await expect
+        .poll(() => serf("services", "db"), { timeout: 20_000, interval: 500 })
+        .toContain("passing");
+    });
+
+    it("does not spin while it has no descriptors to accept connections with", async () => {
+      const path = join(directory, "rpc");
+      const agent = await startAgent({ rpc_addr: `unix:${path}` });
+      await outputOf("prlimit", [`--pid=${agent.pid}`, "--nofile=64"]);
+
+      const sockets = Array.from({ length: 400 }, () => connect(path).on("error", () => {}));
+      onTestFinished(() => sockets.forEach((socket) => socket.destroy()));
+      await agent.sees("Accepted client");
+
+      // Unlike CPU time, the scheduler state does not depend on how busy the machine is.
+      let sleepingCount = 0;
+      await until(
+        "the agent sleeps in ten consecutive samples",
+        () => {
+          const isSleeping = readFileSync(`/proc/${agent.pid}/stat`, "utf8").includes(") S ");
+          sleepingCount = isSleeping ? sleepingCount + 1 : 0;
+          return sleepingCount === 10;
+        },
+        20_000,
+      );
+    });
+  },
+);

@@ -1,0 +1,76 @@
+/** Tests direct queries in a mixed cluster, through the sharding recipe and `serf query`. */
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { freePort, until } from "@x/test-support";
+import { expect, it, onTestFinished } from "vitest";
+import { AgentGroup } from "../../src/agent-process.ts";
+import { ourProgram, referenceProgram } from "../../src/programs.ts";
+import { recipes, ServerGroup } from "../../src/recipe-cluster.ts";
+import { releasedProgram } from "../../src/released-program.ts";
+
+const ours = ourProgram();
+const reference = referenceProgram();
+const KEYS = Array.from({ length: 40 }, (_, index) => `customer-${index}`);
+
+function agents(): AgentGroup {
+  const group = new AgentGroup();
+  onTestFinished(() => group.close());
+  return group;
+}
+
+it("the rate limiter reassigns only the keys of a killed process, and fails no request", async () => {
+  const seed = await agents().start(reference ?? ours, { node: "agent" });
+  const servers = new ServerGroup();
+  onTestFinished(() => servers.close());
+  const start = async (name: string) => {
+    const [bind, port] = [`127.0.0.1:${await freePort()}`, String(await freePort())];
+    const words = [`${recipes}/sharding/limiter.mjs`, name, bind, port, seed.bind];
+    return { port, program: servers.start(process.execPath, words) };
+  };
+  const [first, , third] = [await start("first"), await start("second"), await start("third")];
+  const ownerOf = async (key: string): Promise<string> => {
+    const response = await fetch(`http://127.0.0.1:${first.port}/${key}`);
+    const text = await response.text();
+    if (response.status === 503) throw new Error(text);
+    return (JSON.parse(text) as { owner: string }).owner;
+  };
+  const owners = (): Promise<string[]> => Promise.all(KEYS.map(ownerOf));
+  await until("all own keys", async () => new Set(await owners().catch(() => [])).size === 3);
+  const before = await owners();
+
+  await third.program.kill("SIGKILL");
+  const after = await owners();
+
+  expect(KEYS.filter((_, index) => before[index] !== after[index])).toEqual(
+    KEYS.filter((_, index) => before[index] === "third"),
+  );
+}, 60_000);
+
+it.skipIf(reference === undefined).for(["HashiCorp Serf", "e206de5"])(
+  "an agent of %s answers `serf query -node`, also after a restart from its snapshot",
+  { timeout: 120_000 },
+  async (name) => {
+    const program = name === "e206de5" ? await releasedProgram(name) : (reference ?? ours);
+    const directory = mkdtempSync(join(tmpdir(), "direct-query-"));
+    onTestFinished(() => rmSync(directory, { recursive: true, force: true }));
+    const group = agents();
+    const sender = await group.start(ours, { node: "asker" });
+    const flags = [`-join=${sender.bind}`, "-event-handler=query=wc -c"];
+    const options = {
+      node: "other",
+      flags: [...flags, `-snapshot=${join(directory, "snapshot")}`],
+    };
+    const other = await group.start(program, options);
+    await sender.lists({ asker: "alive", other: "alive" });
+    const query = async (payload: string): Promise<string> =>
+      (await sender.command(ours, ["query", "-node=other", "-timeout=5s", "size", payload])).stdout;
+
+    expect(await query("x".repeat(30_000))).toContain("Response from 'other': 30001");
+    await other.kill("SIGTERM");
+    await group.start(program, { ...options, bindPort: other.bindPort });
+    await sender.lists({ asker: "alive", other: "alive" });
+
+    expect(await query("x")).toContain("Response from 'other': 2");
+  },
+);

@@ -1,0 +1,13 @@
+import { afterAll, describe, it } from "vitest";
+import { programOnPath } from "../../src/programs.ts";
+import { closeGroup, runChurn } from "./autoscaling/scaling-group.ts";
+
+afterAll(closeGroup);
+
+describe.skipIf(programOnPath("prometheus") === undefined)("an autoscaling group", () => {
+  it(
+    "completes all deployments and clears all alerts as 200 machines churn",
+    { timeout: 900_000 },
+    () => runChurn(200),
+  );
+});

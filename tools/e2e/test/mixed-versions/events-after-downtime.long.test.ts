@@ -1,0 +1,150 @@
+/** Tests catch-up and replay of events that are hours old, between all kinds of agents. */
+import { copyFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { fileURLToPath } from "node:url";
+import { until } from "@x/test-support";
+import { describe, expect, it, onTestFinished } from "vitest";
+import { AgentGroup, type AgentProcess, allList } from "../../src/agent-process.ts";
+import { ourProgram, type Program, referenceProgram } from "../../src/programs.ts";
+import { releasedProgram } from "../../src/released-program.ts";
+
+const ours = ourProgram();
+const reference = referenceProgram();
+const hashiCorp = reference === undefined ? [] : ["HashiCorp"];
+
+/** Preloaded into an agent, this makes SIGUSR2 advance its monotonic clock by two hours. */
+const CLOCK_JUMP = `data:text/javascript,${encodeURIComponent(`
+  const now = performance.now.bind(performance);
+  let offsetMs = 0;
+  performance.now = () => now() + offsetMs;
+  process.on("SIGUSR2", () => {
+    offsetMs += 2 * 3_600_000;
+    console.log("two hours later");
+  });
+`)}`;
+
+/** Our versions always run on Node.js here, because the standalone binary cannot preload code. */
+async function programOf(version: string): Promise<Program> {
+  if (version === "HashiCorp") return reference as Program;
+  const script = fileURLToPath(new URL("../../../../apps/cli/bin/serf.js", import.meta.url));
+  const { words } = version === "this build" ? { words: [script] } : await releasedProgram(version);
+  return { name: "ours", executable: process.execPath, words: ["--import", CLOCK_JUMP, ...words] };
+}
+
+/** Agents with snapshots, whose handlers write the name of each event to a file. */
+class Fleet {
+  readonly #group = new AgentGroup();
+  readonly #directory = mkdtempSync(join(tmpdir(), "events-after-downtime-"));
+
+  constructor() {
+    onTestFinished(async () => {
+      await this.#group.close();
+      rmSync(this.#directory, { recursive: true, force: true });
+    });
+  }
+
+  snapshotOf(node: string): string {
+    return join(this.#directory, node);
+  }
+
+  start(program: Program, node: string, flags: readonly string[] = [], bindPort?: number) {
+    const file = `${this.snapshotOf(node)}.events`;
+    writeFileSync(file, "", { flag: "a" });
+    const handler = `-event-handler=user=echo $SERF_USER_EVENT >> ${file}`;
+    return this.#group.start(program, {
+      node,
+      flags: [handler, `-snapshot=${this.snapshotOf(node)}`, ...flags],
+      ...(bindPort !== undefined && { bindPort }),
+    });
+  }
+
+  ran(node: string): readonly string[] {
+    return readFileSync(`${this.snapshotOf(node)}.events`, "utf8")
+      .split("\n")
+      .slice(0, -1);
+  }
+
+  async send(sender: AgentProcess, name: string, to: readonly AgentProcess[]): Promise<void> {
+    await sender.command(ours, ["event", "-coalesce=false", name]);
+    await this.awaitEvent(name, to);
+  }
+
+  async awaitEvent(name: string, agents: readonly AgentProcess[]): Promise<void> {
+    const hasRun = (): boolean => agents.every(({ node }) => this.ran(node).includes(name));
+    await until(`the handlers have run ${name}`, hasRun, 100_000);
+  }
+
+  /**
+   * Forms a cluster of three. Its member `away` runs v0 and stops. The other two then send v1 to v3
+   * in turn, and stay idle for two hours.
+   */
+  async missEvents(peerProgram: Program, awayProgram: Program) {
+    const a = await this.start(peerProgram, "a");
+    const b = await this.start(peerProgram, "b", [`-join=${a.bind}`]);
+    const away = await this.start(awayProgram, "away", [`-join=${a.bind}`]);
+    await allList([a, b, away], { a: "alive", b: "alive", away: "alive" });
+    await this.send(a, "v0", [a, b, away]);
+    await away.kill("SIGTERM");
+    for (const [index, sender] of [a, b, a].entries())
+      await this.send(sender, `v${index + 1}`, [a, b]);
+    // By then gossip has ended, so that only a catch-up can deliver the events.
+    await allList([a, b], { a: "alive", b: "alive", away: "failed" });
+    for (const peer of peerProgram === reference ? [] : [a, b]) {
+      peer.signal("SIGUSR2");
+      await peer.sees("two hours later");
+    }
+    return { a, b, restart: () => this.start(awayProgram, "away", [], away.bindPort) };
+  }
+}
+
+describe("events that are two hours old", { timeout: 300_000 }, () => {
+  it.each(["this build", "10c81bf7", "afed908c", ...hashiCorp])(
+    "reach only returning and replaying members, if the peers run %s",
+    async (version) => {
+      const fleet = new Fleet();
+      const { a, b, restart } = await fleet.missEvents(await programOf(version), ours);
+      copyFileSync(fleet.snapshotOf("away"), fleet.snapshotOf("clone"));
+      const seeds = [`-join=${a.bind}`, `-join=${b.bind}`];
+
+      const away = await restart();
+      await fleet.awaitEvent("v3", [away]);
+      const replaying = await fleet.start(ours, "replaying", [...seeds, "-replay"]);
+      await fleet.awaitEvent("v3", [replaying]);
+      const others = [await fleet.start(ours, "new", seeds), await fleet.start(ours, "clone")];
+      const all = [a, b, away, replaying, ...others];
+      await allList(all, Object.fromEntries(all.map(({ node }) => [node, "alive"])));
+      await fleet.send(b, "v4", all);
+
+      for (const { node, output } of [a, b, away, replaying]) {
+        expect(`${node}: ${fleet.ran(node).join(" ")}`).toBe(`${node}: v0 v1 v2 v3 v4`);
+        expect(output).not.toContain("Lost user events");
+      }
+      expect(fleet.ran("new")).toEqual(["v4"]);
+      // HashiCorp Serf does not say how old an event is.
+      const inherited = version === "HashiCorp" ? ["v1", "v2", "v3"] : [];
+      expect(fleet.ran("clone")).toEqual([...inherited, "v4"]);
+    },
+  );
+
+  it("are reported as lost by a returning member of 10c81bf7, as among its own kind", async () => {
+    const fleet = new Fleet();
+    const peers = await programOf("this build");
+    const { b, restart } = await fleet.missEvents(peers, await releasedProgram("10c81bf7"));
+
+    const away = await restart();
+    await away.sees("Lost user events");
+    await fleet.send(b, "v4", [away]);
+
+    expect(fleet.ran("away")).toEqual(["v0", "v4"]);
+  });
+
+  it.skipIf(reference === undefined)("reach a returning HashiCorp Serf agent", async () => {
+    const fleet = new Fleet();
+    const { restart } = await fleet.missEvents(await programOf("this build"), reference as Program);
+
+    await fleet.awaitEvent("v3", [await restart()]);
+
+    expect(fleet.ran("away")).toEqual(["v0", "v1", "v2", "v3"]);
+  });
+});

@@ -1,0 +1,29 @@
+/** Tests upgrades from earlier releases, and rollbacks, in a HashiCorp Serf cluster. */
+import { beforeAll, describe, it } from "vitest";
+import { canRunPods } from "../../src/pod-network.ts";
+import { ourProgram, referenceProgram, type Program } from "../../src/programs.ts";
+import { releasedProgram } from "../../src/released-program.ts";
+import { ADDRESSINGS, replaceInTurn } from "../../src/rolling-migration.ts";
+
+const reference = referenceProgram() as Program;
+const canRun = reference !== undefined && (await canRunPods());
+
+describe.skipIf(!canRun).each(["38cab67", "c1e7e54", "e206de5", "a9de168a", "10c81bf7"])(
+  "upgrade from %s and rollback",
+  (commit) => {
+    let earlier: Program;
+    beforeAll(async () => void (earlier = await releasedProgram(commit)), 900_000);
+
+    describe.each([false, true])("after a failure: %s", { timeout: 240_000 }, (awaitsFailure) => {
+      it.concurrent.for(Object.entries(ADDRESSINGS))("%s", async ([, addressing], { expect }) => {
+        const programs = [earlier, ourProgram(), earlier];
+        // Do not use a keyring file with release 38cab67, which rejects every such file.
+        const options = { awaitsFailure, hasKeyringFile: commit !== "38cab67" };
+
+        const { handled } = await replaceInTurn(reference, programs, addressing, options);
+
+        expect(handled).toEqual(["event-0 0", "event-1 1", "event-2 2"]);
+      });
+    });
+  },
+);

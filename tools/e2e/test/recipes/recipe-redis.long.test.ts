@@ -1,0 +1,105 @@
+/** Runs the Redis recipe's commands against Debian's packages, and then injects faults. */
+import { cpSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
+import { NetworkNamespace } from "../../src/network-namespace.ts";
+import { commandsOf, recipes } from "../../src/recipe-cluster.ts";
+import {
+  canRunRedis,
+  FAILOVER_MS,
+  RedisGroup,
+  type RedisMachine,
+  slowly,
+} from "../../src/redis-group.ts";
+import { compareWithSentinel } from "./redis/comparison.ts";
+import { crash, redisPartition, plannedSwitch, powerOutage, quickRestart } from "./redis/faults.ts";
+
+const UNIT_DIRECTORY = "/etc/systemd/system/redis-server.service.d";
+
+describe.skipIf(!(await canRunRedis()))("the Redis recipe", { timeout: 2 * FAILOVER_MS }, () => {
+  let group: RedisGroup;
+
+  beforeAll(async () => {
+    group = await RedisGroup.withRecipe();
+  });
+
+  afterAll(() => group[Symbol.asyncDispose]());
+
+  it("forms a group around the first machine's data, and overwrites no other data", async () => {
+    const [first, second, third] = group.machines as [RedisMachine, RedisMachine, RedisMachine];
+    await first.ask("set older data");
+    await third.ask("-n 3 set other data");
+    await expect(second.setUp("other")).rejects.toThrow("no Sentinel reports a primary");
+
+    await first.setUp("first");
+    for (const machine of [second, third]) {
+      await slowly("it is known", async () => (await machine.resolve("redis-sentinel")).length > 0);
+    }
+    await expect(second.setUp("first")).rejects.toThrow("the group already exists");
+    await expect(third.setUp("other")).rejects.toThrow("the local Redis has data");
+    await third.ask("flushall");
+    await Promise.all([second.setUp("other"), third.setUp("other")]);
+
+    expect(await group.healthyPrimary()).toBe(first);
+    expect(await third.ask("get older")).toBe("data");
+    for (const machine of group.machines) {
+      expect(await machine.shell("cat /etc/redis/redis.conf")).toMatch(/^appendfsync always$/m);
+      expect(await machine.shell(`ls ${UNIT_DIRECTORY} || true`)).toBe("");
+    }
+  });
+
+  it("removes the earlier recipe's systemd hooks with the documented upgrade steps", async () => {
+    const [first] = group.machines as [RedisMachine];
+    const steps = commandsOf("docs/operations/upgrading.md").find((block) =>
+      block.includes("before-start"),
+    );
+    await first.shell(`mkdir -p ${UNIT_DIRECTORY}; cd /etc/serf-redis
+      touch before-start.sh after-stop.sh
+      printf '[Service]\\nExecStartPre=+%s/before-start.sh\\n' $PWD > ${UNIT_DIRECTORY}/serf.conf
+      redis-cli config set appendfsync everysec; redis-cli config rewrite`);
+
+    await first.shell(steps ?? "false");
+
+    expect(await first.shell(`ls ${UNIT_DIRECTORY} /etc/serf-redis`)).not.toMatch(
+      /serf\.conf|start/,
+    );
+    expect(await first.shell("cat /etc/redis/redis.conf")).toMatch(/^appendfsync always$/m);
+    expect(await group.healthyPrimary()).toBe(first);
+  });
+
+  describe("compared with plain Sentinel", () => {
+    const stalePromotion = powerOutage(["primary", "stale replica", "replica"]);
+    compareWithSentinel(
+      () => group,
+      [plannedSwitch, crash, quickRestart, redisPartition, stalePromotion],
+    );
+  });
+});
+
+it.skipIf(!(await canRunRedis()))(
+  "fails the health check while Redis is loading its data",
+  async () => {
+    const directory = mkdtempSync(join(tmpdir(), "redis-loading-"));
+    const network = await NetworkNamespace.open();
+    onTestFinished(() => network.close().then(() => rmSync(directory, { recursive: true })));
+    cpSync(join(recipes, "redis"), directory, { recursive: true });
+    writeFileSync(join(directory, "password"), "pw");
+    const options = `--dir ${directory} --requirepass pw --enable-debug-command yes --key-load-delay 3000`;
+    await network
+      .start(
+        "redis-server",
+        ...options.split(" "),
+        "--loading-process-events-interval-bytes",
+        "1024",
+      )
+      .sees("Ready to accept");
+    const cli = ["redis-cli", "-a", "pw"];
+    await network.run(...cli, "debug", "populate", "10000");
+
+    network.start(...cli, "debug", "reload");
+
+    const check = (): Promise<string> => network.shell(`${directory}/check.sh redis || echo $?`);
+    await expect.poll(check, { timeout: FAILOVER_MS }).toBe("Redis is loading its data\n2\n");
+  },
+);

@@ -1,0 +1,101 @@
+/**
+ * Runs the key rotation procedure from `docs/operations/security.md`, including its failure cases.
+ */
+import { execFile } from "node:child_process";
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, afterEach, describe, expect, it } from "vitest";
+import { AgentGroup, type AgentProcess, allList } from "../../src/agent-process.ts";
+import { ourProgram, type Program, referenceProgram } from "../../src/programs.ts";
+import { commandsOf, root } from "../../src/recipe-cluster.ts";
+import { cleanEnvironment } from "../../src/running-program.ts";
+
+const ours = ourProgram();
+const reference = referenceProgram();
+const directory = mkdtempSync(join(tmpdir(), "key-change-"));
+const group = new AgentGroup();
+const OLD = Buffer.alloc(32, 7).toString("base64");
+const NEW = Buffer.alloc(32, 8).toString("base64");
+const WEB = "ip-10-0-1-185.eu-west-1.compute.internal";
+const STEPS =
+  commandsOf("docs/operations/security.md").find((block) => block.includes("-install")) ?? "";
+
+mkdirSync(join(directory, "bin"));
+symlinkSync(join(root, "serf"), join(directory, "bin/serf"));
+writeFileSync(join(directory, "old.key"), OLD);
+afterEach(() => group.close());
+afterAll(() => rmSync(directory, { recursive: true }));
+
+function withKeyring(program: Program, node: string, ...flags: string[]): Promise<AgentProcess> {
+  writeFileSync(join(directory, node), JSON.stringify([OLD]));
+  const keyring = `-keyring-file=${join(directory, node)}`;
+  return group.start(program, { node, flags: ["-profile=local", keyring, ...flags] });
+}
+
+const keysOf = (node: string): unknown => JSON.parse(readFileSync(join(directory, node), "utf8"));
+
+function runSteps(agent: AgentProcess): Promise<{ isDone: boolean; stderr: string }> {
+  const PATH = `${directory}/bin:${process.env["PATH"]}`;
+  const options = { cwd: directory, env: cleanEnvironment({ PATH, SERF_RPC_ADDR: agent.rpc }) };
+  return new Promise((resolve) => {
+    execFile("sh", ["-c", STEPS], options, (error, _, stderr) => {
+      resolve({ isDone: error === null, stderr });
+    });
+  });
+}
+
+describe.skipIf(reference === undefined)("key rotation", () => {
+  it("stops while a member is down, and works once it is back", async () => {
+    const theirs = await withKeyring(reference as Program, "theirs");
+    const lb = await withKeyring(ours, "lb", `-join=${theirs.bind}`);
+    const web = await withKeyring(ours, WEB, `-join=${theirs.bind}`);
+    await allList([theirs, lb], { theirs: "alive", lb: "alive", [WEB]: "alive" });
+    await web.kill();
+    await allList([theirs, lb], { theirs: "alive", lb: "alive", [WEB]: "failed" });
+
+    for (const agent of [lb, theirs]) {
+      expect(await runSteps(agent)).toEqual({
+        isDone: false,
+        stderr: expect.stringContaining(`cannot reach ${WEB} (failed)`) as string,
+      });
+    }
+    expect(keysOf("lb")).toEqual([OLD]);
+
+    await withKeyring(ours, WEB, `-join=${lb.bind}`);
+    await allList([theirs, lb], { theirs: "alive", lb: "alive", [WEB]: "alive" });
+
+    expect(await runSteps(lb)).toEqual({ isDone: true, stderr: "" });
+    const newKey = readFileSync(join(directory, "new.key"), "utf8").trim();
+    expect(["theirs", "lb", WEB].map(keysOf)).toEqual([[newKey], [newKey], [newKey]]);
+  });
+
+  it("does not switch to a key that a member lacks", async () => {
+    const lb = await withKeyring(ours, "lb");
+    await lb.command(ours, ["keys", `-install=${NEW}`]);
+    await withKeyring(ours, WEB, `-join=${lb.bind}`);
+    await lb.lists({ lb: "alive", [WEB]: "alive" });
+
+    const { exitCode, stderr } = await lb.command(ours, ["keys", "-strict", `-use=${NEW}`]);
+
+    expect([exitCode, keysOf("lb")]).toEqual([1, [OLD, NEW]]);
+    expect(stderr).toContain("only 1 of 2 members have this key");
+  });
+
+  it("warns about a member without a keyring file, which serf doctor then reports too", async () => {
+    const lb = await withKeyring(ours, "lb");
+    await group.start(ours, { node: WEB, flags: [`-encrypt=${OLD}`, `-join=${lb.bind}`] });
+    await lb.lists({ lb: "alive", [WEB]: "alive" });
+    const warning = expect.stringContaining(`there is no keyring file on ${WEB}.`) as string;
+
+    expect(await runSteps(lb)).toEqual({ isDone: false, stderr: warning });
+    expect(await lb.command(ours, ["doctor"])).toMatchObject({ exitCode: 0 });
+    for (const step of ["-install", "-use"]) {
+      const result = await lb.command(ours, ["keys", step, NEW]);
+      expect(result).toMatchObject({ exitCode: 0, stderr: warning });
+    }
+
+    const { stdout } = await lb.command(ours, ["doctor", "-format=json"]);
+    expect(JSON.parse(stdout)).toMatchObject({ findings: [{ kind: "unsaved-keys", member: WEB }] });
+  });
+});

@@ -1,0 +1,23 @@
+/**
+ * Checks that no response to a gRPC health check can crash the process. Node's built-in HTTP/2
+ * client would fail this test.
+ */
+import { execFile } from "node:child_process";
+import { fileURLToPath } from "node:url";
+import { promisify } from "node:util";
+import { expect, it } from "vitest";
+import { condaProgram } from "../../src/conda-programs.ts";
+
+const fuzzer = fileURLToPath(new URL("../../src/grpc-fuzzer.mjs", import.meta.url));
+const COUNT = 1_000;
+
+it.each([process.execPath, condaProgram("node") ?? []].flat())(
+  "survives random HTTP/2 responses under %s",
+  async (node) => {
+    const { stdout } = await promisify(execFile)(node, [fuzzer, "1", String(COUNT)]);
+
+    const counts = JSON.parse(stdout) as Record<"passing" | "critical" | "late", number>;
+    expect(counts.passing + counts.critical + counts.late).toBe(COUNT);
+    expect(Math.min(counts.passing, counts.critical)).toBeGreaterThan(0);
+  },
+);
