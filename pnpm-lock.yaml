@@ -121,6 +121,9 @@ importers:
       '@x/services':
         specifier: workspace:*
         version: link:../../packages/services
+      '@x/swim':
+        specifier: workspace:*
+        version: link:../../packages/swim
       '@x/vivaldi':
         specifier: workspace:*
         version: link:../../packages/vivaldi
@@ -393,15 +396,6 @@ importers:
         specifier: 7.30.4
         version: 7.30.4
 
-  tools/faults:
-    devDependencies:
-      '@x/agent':
-        specifier: workspace:*
-        version: link:../../packages/agent
-      '@x/test-support':
-        specifier: workspace:*
-        version: link:../test-support
-
   tools/e2e:
     devDependencies:
       '@grpc/grpc-js':
@@ -428,6 +422,15 @@ importers:
       yaml:
         specifier: ^2.9.1
         version: 2.9.1
+
+  tools/faults:
+    devDependencies:
+      '@x/agent':
+        specifier: workspace:*
+        version: link:../../packages/agent
+      '@x/test-support':
+        specifier: workspace:*
+        version: link:../test-support
 
   tools/releases:
     devDependencies:
@@ -470,6 +473,9 @@ importers:
       pino:
         specifier: 10.4.0
         version: 10.4.0
+      rolldown:
+        specifier: 1.2.19
+        version: 1.2.19
       tar:
         specifier: 7.5.24
         version: 7.5.24

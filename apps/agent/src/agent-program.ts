@@ -13,6 +13,7 @@ import { errnoText } from "@x/swim/node/support/internal";
 import { FlagError } from "@x/agent/flags";
 import { agentFlags, flagAdvice } from "@x/agent/formats/internal";
 import { FullNode, SettingError } from "@x/gateway/node/internal";
+import { messageOf } from "@x/swim/support/internal";
 import type { AgentWorld } from "./agent-world.ts";
 import { banner } from "./banner.ts";
 import { unwritableFileWarnings } from "./unwritable-file-warnings.ts";
@@ -265,7 +266,7 @@ class AgentProgram {
     let exitCode = 1;
     const left = agent.leave().then(
       () => (exitCode = 0),
-      (error: unknown) => this.#output.printStatus(`Error: ${(error as Error).message}`, "ERR"),
+      (error: unknown) => this.#output.printStatus(`Error: ${messageOf(error)}`, "ERR"),
     );
     const ended = Promise.race([left, this.#signals.forced]);
     await settlesWithin(ended, limitMs);

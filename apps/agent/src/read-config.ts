@@ -5,6 +5,7 @@
 import { hostname } from "node:os";
 import { examineConfig, type ExaminedFiles } from "@x/agent/internal";
 import { readEncryptWord } from "@x/agent/formats/internal";
+import { messageOf } from "@x/swim/support/internal";
 
 /** A loaded configuration and any errors found in it. */
 export interface ReadConfig extends ExaminedFiles {
@@ -26,7 +27,7 @@ export async function readConfig(args: readonly string[]): Promise<ReadConfig> {
   try {
     words = await readEncryptWord(args);
   } catch (error) {
-    keyErrors.push(`Error reading the encryption key: ${(error as Error).message}`);
+    keyErrors.push(`Error reading the encryption key: ${messageOf(error)}`);
     // Continue without a key, so that other configuration errors are reported too. The appended
     // empty `-encrypt` overrides the `-encrypt` flag that could not be read.
     words = [...args, "-encrypt="];

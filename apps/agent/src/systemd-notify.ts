@@ -8,6 +8,7 @@
  */
 import { spawn } from "node:child_process";
 import type { Agent } from "@x/agent";
+import { messageOf, Mutex } from "@x/swim/support/internal";
 
 type StartingAgent = Pick<Agent, "config" | "readiness" | "subscribeReadiness">;
 
@@ -34,7 +35,7 @@ export class SystemdNotifier {
    * Resolves when the most recently queued notification has been sent or has failed. Each
    * notification waits for the previous one, so that `ready` cannot overtake `reloading`.
    */
-  #lastSend: Promise<void> = Promise.resolve();
+  readonly #sends = new Mutex();
   #isStarting = false;
   #isStopping = false;
 
@@ -75,7 +76,8 @@ export class SystemdNotifier {
   notify(state: SystemdState): Promise<void> {
     // Do not report reloads during startup or shutdown. A reload ends with `READY=1`, which
     // systemd would take to mean that the agent is up.
-    if (this.#isStopping || (this.#isStarting && state !== "stopping")) return this.#lastSend;
+    if (this.#isStopping || (this.#isStarting && state !== "stopping"))
+      return this.#sends.run(async () => {});
     this.#isStopping = state === "stopping";
     const assignments = [MESSAGES[state]];
     if (state === "reloading") {
@@ -85,14 +87,13 @@ export class SystemdNotifier {
   }
 
   #send(assignments: readonly string[]): Promise<void> {
-    if (this.#socket === undefined || this.#socket === "") return this.#lastSend;
+    if (this.#socket === undefined || this.#socket === "") return Promise.resolve();
     const env = { ...process.env, NOTIFY_SOCKET: this.#socket };
-    this.#lastSend = this.#lastSend
-      .then(() => send(assignments, env))
+    return this.#sends
+      .run(() => send(assignments, env))
       .catch((error: unknown) => {
-        this.#onError(`Failed to send ${assignments[0]} to systemd: ${(error as Error).message}`);
+        this.#onError(`Failed to send ${assignments[0]} to systemd: ${messageOf(error)}`);
       });
-    return this.#lastSend;
   }
 }
 

@@ -4,6 +4,7 @@
  */
 import type { KeyOutcome } from "@x/serf";
 import type { KeyChange, KeyResult } from "@x/dashboard/source";
+import { messageOf } from "@x/swim/support/internal";
 import { textOf, type LabCluster } from "./lab-cluster.ts";
 import type { Call, WorkerUpdate } from "./worker-messages.ts";
 
@@ -20,7 +21,7 @@ export function handleCall(
   try {
     perform(lab, id, call, post);
   } catch (error) {
-    const reason = error instanceof Error ? error.message : String(error);
+    const reason = messageOf(error);
     post({ kind: "refused", id, reason });
   }
 }

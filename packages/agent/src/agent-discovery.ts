@@ -1,6 +1,7 @@
 /** Starts an agent's mDNS discovery. The mDNS code is loaded only if `discover` is set. */
 import { hostname } from "node:os";
 import type { Endpoint } from "@x/swim";
+import { messageOf } from "@x/swim/support/internal";
 import { AgentError } from "./agent-error.ts";
 import type { MdnsDiscovery } from "./discovery/mdns.ts";
 import type { CompleteAgentParts } from "./start/agent-parts.ts";
@@ -34,7 +35,7 @@ export async function openDiscovery(
       log: (level, text) => log.log(level, "agent.mdns", text),
     });
   } catch (error) {
-    const text = `Error starting mDNS listener: ${(error as Error).message}`;
+    const text = `Error starting mDNS listener: ${messageOf(error)}`;
     throw new AgentError("listener-failed", text, { cause: error });
   }
 }

@@ -26,7 +26,7 @@ import type { CompleteAgentParts } from "./start/agent-parts.ts";
 import { type AgentFiles, agentFiles, agentKeys } from "./start/load-tags-and-keys.ts";
 import { Findings } from "./start/findings.ts";
 import { prepareAgent } from "./start/prepare-agent.ts";
-import { Mutex } from "@x/swim/support/internal";
+import { messageOf, Mutex } from "@x/swim/support/internal";
 import { TaskScope } from "./tasks/task-scope.ts";
 import type { AgentConfig, CompleteAgentConfig } from "./config/agent-config.ts";
 
@@ -456,7 +456,7 @@ export class Agent {
     for (const text of warnings) onWarning?.(text);
     // A failed tag broadcast does not fail the reload, because the settings are already applied.
     await this.#localServices.announce().catch((error: unknown) => {
-      log.log("WARN", "agent", `Failed to announce the new tags: ${(error as Error).message}`);
+      log.log("WARN", "agent", `Failed to announce the new tags: ${messageOf(error)}`);
     });
     await this.#parts.onReloaded?.(this.#config);
   }

@@ -6,6 +6,7 @@
 import { type FlagSpec, valueFlag } from "@x/agent/flags";
 import { connectRpc, DEFAULT_RPC_ADDRESS, RpcError, type RpcClient } from "@x/agent/rpc-client";
 import { AUTHENTICATION_REQUIRED } from "@x/agent/rpc-client/internal";
+import { messageOf } from "@x/swim/support/internal";
 import { exitFailure, type Invocation, textFlag } from "./command.ts";
 import { sanitiseText } from "./format/sanitise.ts";
 import { type Terminal, writeLog } from "./terminal.ts";
@@ -73,11 +74,6 @@ export function failRequest({ command, terminal }: Invocation, text: string): nu
   return exitFailure;
 }
 
-/** Returns the error message for any thrown value. */
-export function errorText(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
-}
-
 /**
  * Connects to the agent, runs `body`, and closes the connection.
  *
@@ -96,12 +92,12 @@ export async function withAgent(
     client = await connectRpc({ address, authKey });
   } catch (error) {
     const advice = connectionAdvice(error, rpcAddress(invocation));
-    return fail(terminal, `Error connecting to Serf agent: ${errorText(error)}${advice}`);
+    return fail(terminal, `Error connecting to Serf agent: ${messageOf(error)}${advice}`);
   }
   try {
     return await body(client);
   } catch (error) {
-    return failRequest(invocation, `${failure}: ${errorText(error)}`);
+    return failRequest(invocation, `${failure}: ${messageOf(error)}`);
   } finally {
     await client.close();
   }
@@ -184,6 +180,6 @@ async function rpcToken({ flags, terminal }: Invocation, address: string): Promi
   const token = (address === SERF_SELF_RPC_ADDR && SERF_SELF_RPC_AUTH) || SERF_RPC_AUTH;
   if (token || !SERF_RPC_AUTH_FILE) return { authKey: token ?? "" };
   return readToken(SERF_RPC_AUTH_FILE).catch((error: unknown) => {
-    throw new Error(`${errorText(error)} (SERF_RPC_AUTH_FILE)`, { cause: error });
+    throw new Error(`${messageOf(error)} (SERF_RPC_AUTH_FILE)`, { cause: error });
   });
 }

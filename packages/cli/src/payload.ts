@@ -4,8 +4,7 @@
  * Payloads are binary-safe, and can come from an argument, a file or standard input.
  */
 import { type FlagSpec, valueFlag } from "@x/agent/flags";
-import { encodeName as encodeText } from "@x/swim/support/internal";
-import { errorText } from "./agent-connection.ts";
+import { encodeName as encodeText, messageOf } from "@x/swim/support/internal";
 import { type Command, type Invocation, textFlag } from "./command.ts";
 import { readInput } from "./terminal.ts";
 import { usage } from "./usage.ts";
@@ -58,7 +57,7 @@ export async function readNamedPayload(
   try {
     return { name, payload: await readInput(terminal, path, PAYLOAD_LIMIT_BYTES) };
   } catch (error) {
-    return { fault: `Error reading the payload: ${errorText(error)}` };
+    return { fault: `Error reading the payload: ${messageOf(error)}` };
   }
 }
 

@@ -1,7 +1,8 @@
 /** Lets a sidecar follow a rotation of the agent's RPC token without a restart. */
 import type { RpcClient, RpcError } from "@x/agent/rpc-client";
 import type { TokenSource } from "@x/agent/rpc-client/internal";
-import { errorText, type GivenToken } from "./agent-connection.ts";
+import { messageOf } from "@x/swim/support/internal";
+import { type GivenToken } from "./agent-connection.ts";
 import { type Terminal, writeLog } from "./terminal.ts";
 import { isRereadable, readTokenFile } from "./token-file.ts";
 
@@ -44,7 +45,7 @@ export class RotatingToken implements TokenSource {
       await this.onRotate?.(token);
     } catch (cause) {
       await client.close();
-      throw new Error(`cannot switch to the new RPC token: ${errorText(cause)}`, { cause });
+      throw new Error(`cannot switch to the new RPC token: ${messageOf(cause)}`, { cause });
     }
     this.#current = token;
     this.#lastWarning = "";
@@ -59,7 +60,7 @@ export class RotatingToken implements TokenSource {
       if (path !== undefined && isRereadable(path))
         return await readTokenFile(this.#terminal, path, (text) => this.#warn(text));
     } catch (error) {
-      this.#warn(`Failed to reread the RPC token: ${errorText(error)}`);
+      this.#warn(`Failed to reread the RPC token: ${messageOf(error)}`);
     }
     return this.#current;
   }

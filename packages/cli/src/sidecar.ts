@@ -4,7 +4,8 @@
  */
 import { once } from "node:events";
 import type { RemoteAgent } from "@x/gateway";
-import { agentAddress, errorText, failRequest } from "./agent-connection.ts";
+import { messageOf } from "@x/swim/support/internal";
+import { agentAddress, failRequest } from "./agent-connection.ts";
 import type { Invocation } from "./command.ts";
 import { writeLog } from "./terminal.ts";
 import { RotatingToken } from "./rotating-token.ts";
@@ -62,7 +63,7 @@ export class Sidecar {
     try {
       return await body(sidecar);
     } catch (error) {
-      return failRequest(invocation, `Error: ${errorText(error)}`);
+      return failRequest(invocation, `Error: ${messageOf(error)}`);
     } finally {
       await sidecar.#agent?.close();
     }
@@ -114,7 +115,7 @@ export class Sidecar {
     try {
       await this.#reload?.();
     } catch (error) {
-      this.loggers.onFault(`Failed to reload, so nothing has changed: ${errorText(error)}`);
+      this.loggers.onFault(`Failed to reload, so nothing has changed: ${messageOf(error)}`);
     }
   }
 }

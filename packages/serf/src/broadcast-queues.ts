@@ -21,8 +21,8 @@
  */
 import { TransmitLimitedQueue } from "@x/gossip-broadcast";
 import type { NewsVerdict } from "@x/swim";
+import { unshareBytes } from "@x/swim/support/internal";
 import type { SerfQuantity } from "./core/metric-types.ts";
-import { unshareBytes } from "./core/unshare-bytes.ts";
 import { FifoBroadcastQueue } from "./fifo-broadcast-queue.ts";
 import type { QueueName, SerfReport } from "./serf-report.ts";
 

@@ -4,6 +4,7 @@
  * The rotation stops if any member fails a step. Stopping halfway is safe: members can decrypt with
  * any key in their keyring, and no member encrypts with the new key until all members have it.
  */
+import { messageOf } from "@x/swim/support/internal";
 import type { ClusterSource, KeyChange, KeyResult } from "../source/cluster-source.ts";
 import { countText } from "./format-time.ts";
 
@@ -89,7 +90,7 @@ async function runStep(
     if (change === "remove") return undefined;
     return missingKey(await withRetries(() => source.listKeys()), change, newKey);
   } catch (error) {
-    return { fault: error instanceof Error ? error.message : String(error) };
+    return { fault: messageOf(error) };
   }
 }
 

@@ -2,6 +2,7 @@
  * Tracks the progress of an asynchronous action that the user started, such as sending an event.
  */
 import { useState } from "preact/hooks";
+import { messageOf } from "@x/swim/support/internal";
 
 export type ActionState =
   | { readonly kind: "idle" }
@@ -27,8 +28,4 @@ export function useAction(): readonly [
     }
   };
   return [state, run];
-}
-
-export function messageOf(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
 }

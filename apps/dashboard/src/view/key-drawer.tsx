@@ -1,6 +1,7 @@
 /** Lists and rotates the cluster's encryption keys. */
 import type { ComponentChild } from "preact";
 import { useEffect, useState } from "preact/hooks";
+import { messageOf } from "@x/swim/support/internal";
 import type { ClusterModel } from "../model/cluster-model.ts";
 import {
   generateKey,
@@ -12,7 +13,6 @@ import {
 } from "../model/key-rotation.ts";
 import { countText } from "../model/format-time.ts";
 import type { ClusterSource, KeyChange, KeyResult } from "../source/cluster-source.ts";
-import { messageOf } from "./action-state.ts";
 import { Drawer } from "./drawer.tsx";
 
 const STEP_WORDS: Readonly<Record<KeyChange, string>> = {

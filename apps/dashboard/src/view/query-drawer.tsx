@@ -1,11 +1,11 @@
 /** Sends a query and shows acks and responses as they arrive. */
 import type { ComponentChild } from "preact";
 import { useEffect, useRef, useState } from "preact/hooks";
+import { messageOf } from "@x/swim/support/internal";
 import type { ClusterModel } from "../model/cluster-model.ts";
 import { QueryTally, type AnswerGroup } from "../model/query-tally.ts";
 import { countText, numberText } from "../model/format-time.ts";
 import type { ClusterSource, Question } from "../source/cluster-source.ts";
-import { messageOf } from "./action-state.ts";
 import { Drawer } from "./drawer.tsx";
 import { MemberName } from "./member-name.tsx";
 

@@ -3,6 +3,7 @@
  *
  * Source: RPC specification §5.1 (rules and messages), agent specification §4 (log lines).
  */
+import { messageOf } from "@x/swim/support/internal";
 import type { AgentEventHandler, LossEvent } from "../events/agent-event.ts";
 import { SerfError, type QueryEvent, type Tags } from "@x/serf";
 import type { JoinOptions, RunningQuery, RunningSerf } from "@x/serf/node";
@@ -152,7 +153,7 @@ export class AgentBackend {
       const text =
         error instanceof SerfError && error.code === "broadcast-timeout"
           ? "timed out broadcasting node removal"
-          : (error as Error).message;
+          : messageOf(error);
       this.#log("WARN", `failed to remove node${suffix}: ${text}`);
       throw new AgentError("refused", text, { cause: error });
     }
@@ -231,8 +232,8 @@ export class AgentBackend {
 
   async #changeTags(next: (previous: Tags) => Tags): Promise<void> {
     const { told } = await this.#parts.changeTags(next).catch((error: unknown) => {
-      this.#log("ERR", (error as Error).message);
-      throw new AgentError("refused", (error as Error).message, { cause: error });
+      this.#log("ERR", messageOf(error));
+      throw new AgentError("refused", messageOf(error), { cause: error });
     });
     try {
       await told;
@@ -240,7 +241,7 @@ export class AgentBackend {
       if (error instanceof SerfError && error.code === "broadcast-timeout") {
         throw new AgentError("refused", "timeout waiting for update broadcast", { cause: error });
       }
-      throw new AgentError("refused", (error as Error).message, { cause: error });
+      throw new AgentError("refused", messageOf(error), { cause: error });
     }
   }
 
@@ -322,7 +323,7 @@ function adviceFor(failure: string): string {
 /** Combines the join errors of all addresses in HashiCorp Serf's multi-error format. */
 export function joinFailure(error: unknown): AgentError {
   if (!(error instanceof SerfError)) {
-    return new AgentError("join-failed", (error as Error).message, { cause: error });
+    return new AgentError("join-failed", messageOf(error), { cause: error });
   }
   if (error.code === "not-alive") {
     const text = "Serf can't Join after Leave or Shutdown";

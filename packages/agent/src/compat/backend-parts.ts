@@ -5,6 +5,7 @@
 import { SerfError, type Tags } from "@x/serf";
 import type { JoinOptions } from "@x/serf/node";
 import type { ServiceCalls } from "@x/services";
+import { Mutex } from "@x/swim/support/internal";
 import { AgentBackend as CurrentBackend } from "../backend/agent-backend.ts";
 import type { BackendParts } from "../backend/backend-parts.ts";
 import type { OperatorCommands } from "../backend/operator-commands.ts";
@@ -81,22 +82,17 @@ function completeParts(parts: AgentBackendParts): BackendParts {
 
 function storedTags(parts: AgentBackendParts): BackendParts["changeTags"] {
   const baseTags = (): Tags => parts.baseTags?.() ?? parts.serf.localMember.tags;
-  let lastChange: Promise<unknown> = Promise.resolve();
   /** Serialises changes, so that each change sees the result of the previous change. */
-  const inOrder = <Result>(change: () => Promise<Result>): Promise<Result> => {
-    const changed = lastChange.then(change);
-    lastChange = changed.catch(() => undefined);
-    return changed;
-  };
+  const changes = new Mutex();
   const rollBack = async (error: unknown): Promise<never> => {
     const isSet = error instanceof SerfError && error.code === "broadcast-timeout";
     // Deviation: if the member rejects the new tags, we write the previous tags back to storage.
     // HashiCorp Serf leaves the rejected tags in its tags file, which makes its next startup fail.
-    if (!isSet) await inOrder(async () => parts.persistTags(baseTags()));
+    if (!isSet) await changes.run(async () => parts.persistTags(baseTags()));
     throw error;
   };
   return (next) =>
-    inOrder(async () => {
+    changes.run(async () => {
       const tags = next(baseTags());
       await parts.persistTags(tags);
       // Do not await the broadcast here, because the next tag change would have to wait for it too.

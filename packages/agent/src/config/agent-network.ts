@@ -9,6 +9,7 @@ import {
   argumentKinds,
   checkArgument,
   isLinkLocal,
+  messageOf,
   withoutZone,
   withZone,
 } from "@x/swim/support/internal";
@@ -83,7 +84,7 @@ async function resolve(field: "bind" | "advertise", text: string): Promise<Resol
     return { address: await resolveHost(host), port: number };
   } catch (error) {
     throw new NetworkError(
-      `Invalid ${field} address: ${(error as Error).message}${interfaceAdvice(text)}`,
+      `Invalid ${field} address: ${messageOf(error)}${interfaceAdvice(text)}`,
       {
         cause: error,
         field,

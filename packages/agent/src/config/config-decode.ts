@@ -7,7 +7,7 @@
  */
 import { type ConfigKey, configKeys } from "./config-keys.ts";
 import { consulEntries, consulKeyAdvice } from "./consul-keys.ts";
-import { didYouMean, DurationError, parseDuration } from "@x/swim/support/internal";
+import { didYouMean, DurationError, isRecord, parseDuration } from "@x/swim/support/internal";
 import type { PartialAgentConfig } from "./config-merge.ts";
 import { isSet } from "./settings/setting.ts";
 import { REDACTED, redactUrls } from "./redacted-config.ts";
@@ -58,7 +58,7 @@ type JsonObject = { readonly [key: string]: JsonValue };
 export function decodeConfig(value: JsonValue): PartialAgentConfig {
   const config: Record<string, unknown> = {};
   if (value === null) return config;
-  if (!isObject(value)) {
+  if (!isRecord(value)) {
     throw new ConfigDecodeError([`'' expected a map, got '${goKind(value)}'`], true);
   }
   const errors: DecodeErrors = { decoding: [], durations: [] };
@@ -128,7 +128,7 @@ function decodeGroup(
     if (consulDefinitions.length > 0)
       config["services"] = [config["services"] ?? [], consulDefinitions].flat();
     const mdns = take("mdns");
-    if (isObject(mdns)) decodeGroup(mdns, "mdns.", config, errors);
+    if (isRecord(mdns)) decodeGroup(mdns, "mdns.", config, errors);
     else if (mdns !== null) errors.decoding.push(`'mdns' expected a map, got '${goKind(mdns)}'`);
   }
   if (unused.size > 0) {
@@ -212,7 +212,7 @@ function decodeList(key: string, value: JsonValue, errors: DecodeErrors): string
 
 function decodeTags(key: string, value: JsonValue, errors: DecodeErrors): Record<string, string> {
   const tags = new Map<string, string>();
-  if (!isObject(value)) {
+  if (!isRecord(value)) {
     errors.decoding.push(`'${key}' expected a map, got '${goKind(value)}'`);
     return {};
   }
@@ -222,10 +222,6 @@ function decodeTags(key: string, value: JsonValue, errors: DecodeErrors): Record
     else errors.decoding.push(wrongType(`${key}[${name}]`, "string", item));
   }
   return Object.fromEntries(tags);
-}
-
-function isObject(value: JsonValue): value is JsonObject {
-  return typeof value === "object" && value !== null && !Array.isArray(value);
 }
 
 function notAList(key: string, value: JsonValue): string {
@@ -254,7 +250,7 @@ function goKind(value: JsonValue): string {
 function goText(value: JsonValue): string {
   if (Array.isArray(value)) return `[${(value as readonly JsonValue[]).map(goText).join(" ")}]`;
   if (value === null) return "<nil>";
-  if (isObject(value)) {
+  if (isRecord(value)) {
     const pairs = Object.entries(value).map(([key, item]) => `${key}:${goText(item)}`);
     return `map[${pairs.sort().join(" ")}]`;
   }

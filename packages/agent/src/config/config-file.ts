@@ -13,6 +13,7 @@ import {
   readFirstJson,
   readTextFile,
 } from "@x/swim/node/support/internal";
+import { messageOf } from "@x/swim/support/internal";
 import { nameForLog } from "../log/log-line.ts";
 import { ConfigDecodeError, decodeConfig } from "./config-decode.ts";
 import { defaultAgentConfig } from "./config-keys.ts";
@@ -91,8 +92,7 @@ export function readConfigFiles(
       } catch (error) {
         if (error instanceof ConfigDecodeError) configs.push({ file, config: error.decoded });
         const advice = file === path ? "" : unrelatedFileAdvice(error, path);
-        const reasons =
-          error instanceof ConfigDecodeError ? error.faults : [(error as Error).message];
+        const reasons = error instanceof ConfigDecodeError ? error.faults : [messageOf(error)];
         for (const fault of reasons.map(
           (reason) => `Error decoding '${file}': ${reason}${advice}`,
         )) {

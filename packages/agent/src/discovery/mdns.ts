@@ -10,7 +10,7 @@
  * Source: agent specification §10.
  */
 import type { MulticastDNS, QueryPacket, RemoteInfoOutgoing, ResponsePacket } from "multicast-dns";
-import { isLinkLocal, joinHostPort } from "@x/swim/support/internal";
+import { isLinkLocal, joinHostPort, messageOf } from "@x/swim/support/internal";
 import { AttachedNetworks } from "@x/swim/node/support/internal";
 import { limitLines } from "../log/line-limit.ts";
 import type { LogLevel } from "../log/log-level.ts";
@@ -178,7 +178,7 @@ export class MdnsDiscovery {
       this.#options.log("INFO", `Joined ${count} hosts`);
     } catch (error) {
       for (const host of hosts) this.#knownHosts.delete(host);
-      this.#options.log("ERR", `Failed to join: ${(error as Error).message}`);
+      this.#options.log("ERR", `Failed to join: ${messageOf(error)}`);
     }
   }
 }
@@ -202,7 +202,7 @@ async function open(
     socket.on("error", (error) => log("ERR", `mDNS over ${family}: ${error.message}`));
     return socket;
   } catch (error) {
-    onFailure(`${family}: ${(error as Error).message}`);
+    onFailure(`${family}: ${messageOf(error)}`);
     return undefined;
   }
 }

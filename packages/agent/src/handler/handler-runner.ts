@@ -9,7 +9,7 @@
  */
 import type { Member } from "@x/serf";
 import { eventBytes } from "@x/serf/node/internal";
-import { BoundedQueue } from "@x/swim/support/internal";
+import { BoundedQueue, messageOf } from "@x/swim/support/internal";
 import type { EventOrLoss } from "../events/agent-event.ts";
 import { matchesFilter } from "../formats/event-filter.ts";
 import { nameForLog } from "../log/log-line.ts";
@@ -299,7 +299,7 @@ export class HandlerRunner {
     try {
       event.respond(output);
     } catch (error) {
-      const reason = (error as Error).message;
+      const reason = messageOf(error);
       const name = nameForLog(event.name);
       this.#options.log("WARN", `Failed to respond to query 'query: ${name}': ${reason}`);
     }

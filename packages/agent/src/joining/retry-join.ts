@@ -2,7 +2,7 @@
  * Retries a join, with HashiCorp Serf's log lines for `retry_join`. Source: agent specification §9.
  */
 import { type AttemptStep, joinWithBackoff } from "@x/swim/node/internal";
-import { durationText } from "@x/swim/support/internal";
+import { durationText, messageOf } from "@x/swim/support/internal";
 import type { LogLevel } from "../log/log-level.ts";
 
 /** Options for `retryJoin`. */
@@ -71,7 +71,7 @@ export function attemptLine(step: AttemptStep, isReplaying: boolean): [LogLevel,
       return ["INFO", `No other member found yet: ${reason}, ${again}`];
     }
     case "failed": {
-      const reason = (step.error as Error).message;
+      const reason = messageOf(step.error);
       return ["WARN", `Join failed: ${reason}, retrying in ${durationText(step.waitMs)}`];
     }
     case "exhausted":

@@ -16,6 +16,7 @@ import {
 import type { Socket } from "node:net";
 import type { Readable } from "node:stream";
 import { startLongTimer } from "@x/swim/node/support/internal";
+import { messageOf } from "@x/swim/support/internal";
 import { findDescendants } from "./process-tree.ts";
 import { acceptPipes, type CommandStreams, CONTROL_FD, offerPipes } from "./real-pipes.ts";
 
@@ -145,7 +146,7 @@ export async function runShell(command: string, run: ShellRun): Promise<ShellOut
     failure = (await waitForExit(child, sources, run, output)) ?? error;
     if (child.exitCode !== 0) failure ??= run.exitText(child, errorOutput.bytes().toString());
   } catch (thrown) {
-    failure = (thrown as Error).message;
+    failure = messageOf(thrown);
   }
   const { exitCode = null } = child ?? {};
   const heldOutputs = sources.filter((each): each is Socket => each.readable);

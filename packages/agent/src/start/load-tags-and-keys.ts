@@ -8,6 +8,7 @@ import { Base64Error, decodeBase64, encodeBase64 } from "@x/serf/node/internal";
 import { KeyringFileError, readKeyringFile } from "@x/serf/node";
 import { errnoText } from "@x/swim/node/support/internal";
 import { Keyring, KeyringError } from "@x/swim";
+import { messageOf } from "@x/swim/support/internal";
 import { AgentError } from "../agent-error.ts";
 import type { AgentConfig } from "../config/agent-config.ts";
 import { invalidEncodingWarning } from "../config/config-file.ts";
@@ -104,7 +105,7 @@ export async function readTags({ tags, tagsFile: path }: AgentConfig, log: Log):
   try {
     file = await readTagsFile(path);
   } catch (error) {
-    throw setupError((error as Error).message, error);
+    throw setupError(messageOf(error), error);
   }
   if (file === undefined) return {};
   log("INFO", `Restored ${Object.keys(file.tags).length} tag(s) from ${path}`);

@@ -2,6 +2,7 @@
 import { resolveSerfOptions } from "@x/serf";
 import { checkStartOptions, decodeBase64, protocolOptions } from "@x/serf/node/internal";
 import { Keyring, KeyringError } from "@x/swim";
+import { messageOf } from "@x/swim/support/internal";
 import type { CompleteAgentConfig } from "../config/agent-config.ts";
 import { defaultAgentConfig, fieldKeys } from "../config/config-keys.ts";
 import type { Problem } from "./findings.ts";
@@ -50,7 +51,7 @@ function firstError(config: CompleteAgentConfig): string | undefined {
     resolveSerfOptions({ ...protocolOptions(options), name: config.nodeName, swim });
     return undefined;
   } catch (error) {
-    if (!(error instanceof KeyringError)) return (error as Error).message;
+    if (!(error instanceof KeyringError)) return messageOf(error);
     return "Invalid encryption key: key size must be 16, 24 or 32 bytes. 'serf keygen' generates a valid key";
   }
 }

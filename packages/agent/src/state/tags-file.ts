@@ -10,6 +10,7 @@ import {
   readTextFile,
   refuseSpecialFile,
 } from "@x/swim/node/support/internal";
+import { messageOf } from "@x/swim/support/internal";
 import { jsonText, sortedKeys } from "../formats/json.ts";
 
 /** Thrown when a tags file is valid JSON, but is not an object with string values. */
@@ -46,7 +47,7 @@ export async function readTagsFile(path: string): Promise<TagsFile | undefined> 
   try {
     return { tags: parseTags(text), ...notice };
   } catch (error) {
-    throw new Error(`Failed to decode tags file: ${(error as Error).message} in ${path}`, {
+    throw new Error(`Failed to decode tags file: ${messageOf(error)} in ${path}`, {
       cause: error,
     });
   }

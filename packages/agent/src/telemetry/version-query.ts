@@ -5,6 +5,7 @@
  * let clients send a query with that prefix. A HashiCorp Serf agent responds only if it has the
  * handler `query:serf.version=serf version`.
  */
+import { messageOf } from "@x/swim/support/internal";
 import { programBuild } from "../config/program-build.ts";
 import { programVersion } from "../config/program-version.ts";
 import type { AgentEvent } from "../events/agent-event.ts";
@@ -65,7 +66,7 @@ export function handleVersionQuery(event: AgentEvent, parts: VersionQueryParts):
     event.respond(JSON.stringify(response));
   } catch (error) {
     // Log at DEBUG level, because any member could flood the log by sending expired queries.
-    log.log("DEBUG", "agent", `Failed to respond to ${VERSION_QUERY}: ${(error as Error).message}`);
+    log.log("DEBUG", "agent", `Failed to respond to ${VERSION_QUERY}: ${messageOf(error)}`);
   }
   return true;
 }

@@ -4,8 +4,8 @@
  */
 import type { LogLevel } from "@x/agent";
 import { valueFlag } from "@x/agent/flags";
-import { harmless } from "@x/swim/support/internal";
-import { connectionFlags, errorText, fail } from "../agent-connection.ts";
+import { harmless, messageOf } from "@x/swim/support/internal";
+import { connectionFlags, fail } from "../agent-connection.ts";
 import type { Command, Invocation } from "../command.ts";
 import { serviceFlag } from "../service-flag.ts";
 import { Sidecar } from "../sidecar.ts";
@@ -80,7 +80,7 @@ async function runChecks({ terminal, flags }: Invocation, sidecar: Sidecar): Pro
       if (brokenFiles.length === 0) checks.reload(definitions);
       for (const { fault } of brokenFiles) log("ERR", `Failed to reload: ${fault}`);
     } catch (error) {
-      log("ERR", `Failed to reload: ${errorText(error)}`);
+      log("ERR", `Failed to reload: ${messageOf(error)}`);
     }
   });
   await checks.run(sidecar.stop);

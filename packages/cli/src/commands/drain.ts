@@ -5,7 +5,7 @@
 import { userInfo } from "node:os";
 import { setTimeout as delay } from "node:timers/promises";
 import { valueFlag } from "@x/agent/flags";
-import { harmless } from "@x/swim/support/internal";
+import { harmless, messageOf } from "@x/swim/support/internal";
 import { emptyServices } from "@x/agent/internal";
 import type { RpcClient } from "@x/agent/rpc-client";
 import type { DrainTarget } from "@x/services";
@@ -17,7 +17,7 @@ import {
   quoteIfNeeded,
   targetFlag,
 } from "@x/services/internal";
-import { connectionFlags, errorText, fail, withAgent } from "../agent-connection.ts";
+import { connectionFlags, fail, withAgent } from "../agent-connection.ts";
 import { booleanFlag, type Command, type Invocation, numberFlag, textFlag } from "../command.ts";
 import {
   chooseMembers,
@@ -104,7 +104,7 @@ export const drainCommand: Command = {
     try {
       confirmers = readConfirmers(flags);
     } catch (error) {
-      return fail(terminal, `Error: ${errorText(error)}`);
+      return fail(terminal, `Error: ${messageOf(error)}`);
     }
     return withAgent(invocation, "Error", (client) =>
       booleanFlag(flags, "off")
@@ -283,7 +283,7 @@ async function warningsAfterWait(client: RpcClient): Promise<string[]> {
   try {
     return unreachableWarnings(await findUnreachable(client), "this drain");
   } catch (error) {
-    return [`cannot check which members the agent can reach: ${errorText(error)}`];
+    return [`cannot check which members the agent can reach: ${messageOf(error)}`];
   }
 }
 

@@ -1,5 +1,6 @@
 /** Implements `serf keygen`, which prints a new encryption key. Source: CLI specification §5.12. */
-import { errorText, fail } from "../agent-connection.ts";
+import { messageOf } from "@x/swim/support/internal";
+import { fail } from "../agent-connection.ts";
 import type { Command } from "../command.ts";
 
 const KEY_BYTES = 32;
@@ -17,7 +18,7 @@ export const keygenCommand: Command = {
       terminal.writeOut(`${key}\n`);
       return 0;
     } catch (error) {
-      return fail(terminal, `Error reading random data: ${errorText(error)}`);
+      return fail(terminal, `Error reading random data: ${messageOf(error)}`);
     }
   },
 };

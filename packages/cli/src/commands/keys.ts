@@ -6,10 +6,10 @@
  */
 import { valueFlag } from "@x/agent/flags";
 import { jsonText } from "@x/agent/formats";
-import { harmless } from "@x/swim/support/internal";
+import { harmless, messageOf } from "@x/swim/support/internal";
 import { readSecret, sortedKeys } from "@x/agent/formats/internal";
 import type { RpcClient, RpcKeyOutcome } from "@x/agent/rpc-client";
-import { connectionFlags, errorText, fail, withAgent } from "../agent-connection.ts";
+import { connectionFlags, fail, withAgent } from "../agent-connection.ts";
 import { booleanFlag, type Command, exitFailure, formatFlag, textFlag } from "../command.ts";
 import { formatColumns } from "../format/columns.ts";
 import { sanitiseJson, sanitiseText, sanitiseValue } from "../format/sanitise.ts";
@@ -98,7 +98,7 @@ export const keysCommand: Command = {
         readInput(terminal, ...input),
       );
     } catch (error) {
-      return fail(terminal, `Error reading the key: ${errorText(error)}`);
+      return fail(terminal, `Error reading the key: ${messageOf(error)}`);
     }
     const isJson = format === "json";
     const failure = `${isJson ? "" : "\n"}${action.failed}`;

@@ -1,10 +1,10 @@
 /** Implements `serf members`, which lists the cluster's members. Source: CLI specification §5.1. */
 import { type ParsedFlags, valueFlag } from "@x/agent/flags";
 import { jsonText } from "@x/agent/formats";
-import { didYouMean } from "@x/swim/support/internal";
+import { didYouMean, messageOf } from "@x/swim/support/internal";
 import { memberJson, type MembersFilter, type RpcClient } from "@x/agent/rpc-client";
 import { readTags } from "../usage-hints.ts";
-import { connectionFlags, errorText, fail, withAgent } from "../agent-connection.ts";
+import { connectionFlags, fail, withAgent } from "../agent-connection.ts";
 import { booleanFlag, type Command, formatFlag, type Invocation, textFlag } from "../command.ts";
 import { LiveDisplay, paint } from "../format/live-display.ts";
 import { memberTable, sortMembers } from "../format/member-table.ts";
@@ -76,7 +76,7 @@ async function list(
   { terminal, flags }: Invocation,
 ): Promise<number> {
   const found = await client.membersFiltered(filter).catch((error: unknown) => {
-    const text = errorText(error);
+    const text = messageOf(error);
     throw new Error(`${text}${invalidFlagSuffix(text, flags)}`, { cause: error });
   });
   const members = sortMembers(found);

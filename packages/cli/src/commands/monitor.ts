@@ -4,9 +4,9 @@
  */
 import { valueFlag } from "@x/agent/flags";
 import { jsonText } from "@x/agent/formats";
-import { decodeName as decodeText } from "@x/swim/support/internal";
+import { decodeName as decodeText, messageOf } from "@x/swim/support/internal";
 import { type RpcClient, RpcError, type RpcEvent, type RpcMember } from "@x/agent/rpc-client";
-import { connectionFlags, errorText, fail, failRequest, withAgent } from "../agent-connection.ts";
+import { connectionFlags, fail, failRequest, withAgent } from "../agent-connection.ts";
 import { booleanFlag, type Command, formatFlag, type Invocation, textFlag } from "../command.ts";
 import { type GoValue, goSyntax } from "../format/go-syntax.ts";
 import { sanitiseJson, sanitiseText } from "../format/sanitise.ts";
@@ -41,11 +41,11 @@ async function watch(client: RpcClient, invocation: Invocation): Promise<number>
   try {
     const events = wantsEvents ? client.events("*", options) : undefined;
     await events?.ready.catch((error: unknown) => {
-      throw new Error(`Error starting stream: ${errorText(error)}`, { cause: error });
+      throw new Error(`Error starting stream: ${messageOf(error)}`, { cause: error });
     });
     const lines = client.monitor(level, options);
     await lines.ready.catch((error: unknown) => {
-      throw new Error(`Error starting monitor: ${errorText(error)}`, { cause: error });
+      throw new Error(`Error starting monitor: ${messageOf(error)}`, { cause: error });
     });
     const showEvents = async (): Promise<void> => {
       if (events === undefined) return;
@@ -62,7 +62,7 @@ async function watch(client: RpcClient, invocation: Invocation): Promise<number>
   } catch (error) {
     if (terminal.interrupt.aborted) return 0;
     const isLost = error instanceof RpcError && error.code !== "remote";
-    if (!isLost) return failRequest(invocation, errorText(error));
+    if (!isLost) return failRequest(invocation, messageOf(error));
   }
   if (terminal.interrupt.aborted) return 0;
   return fail(

@@ -5,10 +5,10 @@
 import { valueFlag } from "@x/agent/flags";
 import { jsonText } from "@x/agent/formats";
 import { sortedKeys } from "@x/agent/formats/internal";
-import { decodeName as decodeText } from "@x/swim/support/internal";
+import { decodeName as decodeText, messageOf } from "@x/swim/support/internal";
 import type { RpcAnswer, RpcClient, RpcQuery } from "@x/agent/rpc-client";
 import { readTags } from "../usage-hints.ts";
-import { connectionFlags, errorText, fail, withAgent } from "../agent-connection.ts";
+import { connectionFlags, fail, withAgent } from "../agent-connection.ts";
 import {
   booleanFlag,
   type Command,
@@ -118,7 +118,7 @@ async function runQuery(
     if (terminal.interrupt.aborted) return exitFailure;
     // If the query has already been sent, print the partial results before reporting the error.
     if (!isDispatched) throw error;
-    failure = `${FAILURE}: ${errorText(error)}`;
+    failure = `${FAILURE}: ${messageOf(error)}`;
   }
   terminal.writeOut(
     isText

@@ -3,7 +3,8 @@
  * specification §5.7.
  */
 import type { RpcClient } from "@x/agent/rpc-client";
-import { connectionFlags, errorText, fail, withAgent } from "../agent-connection.ts";
+import { messageOf } from "@x/swim/support/internal";
+import { connectionFlags, fail, withAgent } from "../agent-connection.ts";
 import { booleanFlag, type Command, exitFailure, type Invocation } from "../command.ts";
 import { LiveDisplay, paint } from "../format/live-display.ts";
 import { sanitiseValue } from "../format/sanitise.ts";
@@ -62,7 +63,7 @@ async function test(client: RpcClient, { terminal, flags }: Invocation): Promise
   } catch (error) {
     progress.clear();
     if (terminal.interrupt.aborted) return fail(terminal, "Test interrupted");
-    return fail(terminal, `Error sending query: ${errorText(error)}`);
+    return fail(terminal, `Error sending query: ${messageOf(error)}`);
   }
   if (isVerbose) {
     const total = ((performance.now() - startMs) / 1000).toFixed(2);

@@ -1,9 +1,9 @@
 /** Implements `serf register`, which registers service instances with a running agent. */
 import { valueFlag } from "@x/agent/flags";
-import { harmless } from "@x/swim/support/internal";
+import { harmless, messageOf } from "@x/swim/support/internal";
 import { parseShorthand, quoteIfNeeded } from "@x/services/internal";
 import { readDefinitionFiles } from "@x/agent/services/internal";
-import { connectionFlags, errorText, fail, withAgent } from "../agent-connection.ts";
+import { connectionFlags, fail, withAgent } from "../agent-connection.ts";
 import { type Command, numberFlag } from "../command.ts";
 import { awaitPassing, stateLine } from "../await-passing.ts";
 import { withTrailingFlags } from "../trailing-flags.ts";
@@ -55,7 +55,7 @@ export const registerCommand: Command = {
     try {
       read = readDefinitionFiles(positional, shorthands.map(withId));
     } catch (error) {
-      return fail(terminal, `Error: ${errorText(error)}`);
+      return fail(terminal, `Error: ${messageOf(error)}`);
     }
     for (const notice of read.notices) terminal.writeErr(`${harmless(notice)}\n`);
     if (read.brokenFiles.length > 0) {

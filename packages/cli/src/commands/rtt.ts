@@ -5,7 +5,8 @@
 import { goQuote } from "@x/agent/formats/internal";
 import type { RpcClient } from "@x/agent/rpc-client";
 import { estimatedRttSeconds } from "@x/vivaldi";
-import { connectionFlags, errorText, fail, failRequest, withAgent } from "../agent-connection.ts";
+import { messageOf } from "@x/swim/support/internal";
+import { connectionFlags, fail, failRequest, withAgent } from "../agent-connection.ts";
 import type { Command, Invocation } from "../command.ts";
 import { usage } from "../usage.ts";
 
@@ -32,7 +33,7 @@ async function estimate(client: RpcClient, invocation: Invocation): Promise<numb
     try {
       second = (await client.stats())["agent"]?.["name"] ?? "";
     } catch (error) {
-      return failRequest(invocation, `Error querying agent: ${errorText(error)}`);
+      return failRequest(invocation, `Error querying agent: ${messageOf(error)}`);
     }
   }
   const from = await client.coordinate(first);

@@ -1,7 +1,7 @@
 /** Implements `serf ui`, a sidecar that serves the HTTP API and the dashboard for an agent. */
 import { sidecarConfig, sidecarFlags } from "@x/agent/formats/internal";
-import { Mutex } from "@x/swim/support/internal";
-import { connectionFlags, errorText } from "../agent-connection.ts";
+import { messageOf, Mutex } from "@x/swim/support/internal";
+import { connectionFlags } from "../agent-connection.ts";
 import type { Command, Invocation } from "../command.ts";
 import { Sidecar } from "../sidecar.ts";
 import { isRereadable, readTokenFile } from "../token-file.ts";
@@ -79,7 +79,7 @@ async function serve({ terminal, flags }: Invocation, sidecar: Sidecar): Promise
         return rereadable.includes(path) ? await read() : first;
       } catch (error) {
         if (!isRotation) throw error;
-        onFault(`The token in ${path} is disabled: ${errorText(error)}`);
+        onFault(`The token in ${path} is disabled: ${messageOf(error)}`);
         return "";
       }
     };

@@ -11,6 +11,7 @@ import {
 } from "@x/agent/rpc-client/internal";
 import type { RunningSerf } from "@x/serf/node";
 import type { CatalogueReader } from "@x/services/node/internal";
+import { messageOf } from "@x/swim/support/internal";
 import { RecordFeed } from "../records/record-feed.ts";
 import { eventRecord, lossRecord } from "./event-record.ts";
 import {
@@ -128,7 +129,7 @@ export class LocalAgent implements ClusterAgent {
         try {
           yield* answers;
         } catch (cause) {
-          throw new RpcError("client-closed", (cause as Error).message, { cause });
+          throw new RpcError("client-closed", messageOf(cause), { cause });
         }
       },
       close: () => answers.close(),
@@ -183,7 +184,7 @@ export class LocalAgent implements ClusterAgent {
     try {
       return await call(this.#parts.backend);
     } catch (error) {
-      throw new RpcError("remote", (error as Error).message, { cause: error });
+      throw new RpcError("remote", messageOf(error), { cause: error });
     }
   }
 

@@ -14,6 +14,7 @@ import type { ServiceCalls } from "@x/services";
 import { forwardedCalls } from "@x/services/internal";
 import type { CatalogueReader } from "@x/services/node/internal";
 import type { Coordinate } from "@x/vivaldi";
+import { messageOf } from "@x/swim/support/internal";
 import { RecordFeed } from "../records/record-feed.ts";
 import { confirmDrain } from "./confirm-drain.ts";
 import { eventRecord } from "./event-record.ts";
@@ -303,7 +304,7 @@ export class RemoteAgent implements ClusterAgent {
       void client.closed.then(() => this.#dedicatedClients.delete(client));
       return client;
     } catch (error) {
-      throw this.#unreachable((error as Error).message, error);
+      throw this.#unreachable(messageOf(error), error);
     }
   }
 

@@ -1,5 +1,6 @@
 /** A stale-if-error cache, which serves the last response while the agent is unreachable. */
 import { RpcError } from "@x/agent/rpc-client";
+import { setBounded } from "@x/swim/support/internal";
 
 export class StaleIfErrorCache<Value> {
   readonly #limit: () => number;
@@ -29,8 +30,6 @@ export class StaleIfErrorCache<Value> {
   #store(key: string, value: Value): void {
     this.#entries.delete(key);
     if (value === undefined) return;
-    this.#entries.set(key, value);
-    const [oldest] = this.#entries.keys();
-    if (oldest !== undefined && this.#entries.size > this.#limit()) this.#entries.delete(oldest);
+    setBounded(this.#entries, key, value, this.#limit());
   }
 }

@@ -9,6 +9,7 @@
  */
 import { RpcError } from "@x/agent/rpc-client";
 import { type CatalogueChange, ServiceError } from "@x/services";
+import { isRecord } from "@x/swim/support/internal";
 import type { ClusterAgent, ServiceList } from "../agent/cluster-agent.ts";
 import { readyList } from "../agent/list-state-policy.ts";
 import {
@@ -253,7 +254,7 @@ function authorizationOf({ headers }: HttpRequest, query: URLSearchParams): stri
 }
 
 function asObject(value: unknown): object {
-  if (typeof value === "object" && value !== null && !Array.isArray(value)) return value;
+  if (isRecord(value)) return value;
   throw new HttpProblem(400, "The body must be a JSON object");
 }
 

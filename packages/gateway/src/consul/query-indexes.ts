@@ -5,6 +5,7 @@
  * index when its response changes. Indexes follow the wall clock, so they increase across restarts.
  */
 import { createHash, randomInt } from "node:crypto";
+import { setBounded } from "@x/swim/support/internal";
 
 /**
  * How many queries' indexes are kept in the LRU cache, at about 200 bytes each. An evicted query
@@ -43,9 +44,7 @@ export class QueryIndexes {
     const known = this.#known.get(query);
     const index = known?.answer === answer ? known.index : this.#next();
     this.#known.delete(query);
-    this.#known.set(query, { answer, index });
-    const [oldest = ""] = this.#known.keys();
-    if (this.#known.size > this.#limit) this.#known.delete(oldest);
+    setBounded(this.#known, query, { answer, index }, this.#limit);
     return index;
   }
 

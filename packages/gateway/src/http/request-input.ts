@@ -1,5 +1,6 @@
 /** Parses and validates a request's query and body, and reports all invalid fields together. */
 import * as z from "zod";
+import { messageOf } from "@x/swim/support/internal";
 import { headerValue, type HttpRequest } from "./request-response.ts";
 import { HttpProblem } from "./problem-details.ts";
 
@@ -79,7 +80,7 @@ export function parseJson(text: string): unknown {
   try {
     return JSON.parse(text) as unknown;
   } catch (error) {
-    throw new HttpProblem(400, `The body is not valid JSON: ${(error as Error).message}`);
+    throw new HttpProblem(400, `The body is not valid JSON: ${messageOf(error)}`);
   }
 }
 

@@ -1,5 +1,5 @@
 /** Zod schemas that several routes share. */
-import { DurationError, parseDuration } from "@x/swim/support/internal";
+import { DurationError, isRecord, parseDuration } from "@x/swim/support/internal";
 import { parseTag, TagError } from "@x/agent/formats";
 import * as z from "zod";
 
@@ -75,7 +75,7 @@ export const requestList: z.ZodArray<z.ZodString> = z.array(z.string()).max(16_3
 export const requestTexts: typeof texts = z
   .any()
   .superRefine((given: unknown, context) => {
-    if (typeof given !== "object" || given === null || Array.isArray(given)) {
+    if (!isRecord(given)) {
       return context.addIssue({ code: "invalid_type", expected: "record" });
     }
     for (const [key, input] of Object.entries(given)) {

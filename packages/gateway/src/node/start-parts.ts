@@ -17,6 +17,7 @@ import {
   openSyslog,
   resolveNetwork,
 } from "@x/agent";
+import { messageOf } from "@x/swim/support/internal";
 
 /** An unusable setting. The message is shown to the operator verbatim. */
 export class SettingError extends AgentError {
@@ -35,7 +36,7 @@ export async function addSyslog(config: CompleteAgentConfig, log: AgentLog): Pro
   try {
     log.addSink(await openSyslog(config.syslogFacility));
   } catch (error) {
-    throw new SettingError(`Syslog setup failed: ${(error as Error).message}`, "enableSyslog");
+    throw new SettingError(`Syslog setup failed: ${messageOf(error)}`, "enableSyslog");
   }
 }
 
@@ -58,7 +59,7 @@ export function openMetrics(config: CompleteAgentConfig, log: AgentLog): Metrics
       metrics.addSink(open(config[field], { onFault }));
     } catch (error) {
       metrics.close();
-      const text = `Failed to start ${name} sink. Got: ${(error as Error).message}`;
+      const text = `Failed to start ${name} sink. Got: ${messageOf(error)}`;
       throw new SettingError(text, field);
     }
   }
@@ -76,7 +77,7 @@ export async function openNetwork(config: CompleteAgentConfig): Promise<AgentNet
   } catch (error) {
     // Listing the network interfaces can fail too, for example without a free file descriptor.
     throw new SettingError(
-      (error as Error).message,
+      messageOf(error),
       error instanceof NetworkError ? error.field : undefined,
     );
   }
@@ -84,6 +85,6 @@ export async function openNetwork(config: CompleteAgentConfig): Promise<AgentNet
 
 /** Wraps an error that keeps the gateway from starting. */
 export function gatewayError(cause: unknown): AgentError {
-  const text = `Error starting the gateway: ${(cause as Error).message}`;
+  const text = `Error starting the gateway: ${messageOf(cause)}`;
   return new AgentError("listener-failed", text, { cause });
 }

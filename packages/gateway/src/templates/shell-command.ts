@@ -1,6 +1,7 @@
 /** Runs the shell commands that validate and reload rendered files. */
 import type { Socket } from "node:net";
 import { runShell, startShell } from "@x/agent/internal";
+import { messageOf } from "@x/swim/support/internal";
 
 export const COMMAND_TIMEOUT_MS = 30_000;
 /** How long a command has between SIGTERM and SIGKILL, in milliseconds. */
@@ -52,7 +53,7 @@ export async function runCommand(
   try {
     for (const held of heldOutputs) keepReading(held, options.onLaterOutput);
   } catch (error) {
-    fault = (error as Error).message;
+    fault = messageOf(error);
   }
   return { fault, output: output.toString().trimEnd().slice(0, OUTPUT_LIMIT) };
 }

@@ -2,6 +2,7 @@
  * Sends template update results as heartbeats to a TTL check, so that stale files trigger alerts.
  * If this process dies, the TTL expires and the check fails.
  */
+import { messageOf, Mutex } from "@x/swim/support/internal";
 import type { ClusterAgent } from "../agent/cluster-agent.ts";
 
 const HEARTBEAT_INTERVAL_MS = 5_000;
@@ -12,7 +13,7 @@ export class TemplateHeartbeat {
   readonly #report: (text: string) => void;
   #timer: NodeJS.Timeout | undefined;
   /** Serialises heartbeats, so that an old state never overwrites a newer state. */
-  #sending: Promise<boolean> = Promise.resolve(true);
+  readonly #sends = new Mutex();
   #error = "";
   #reportedRejection = "";
   #isClosed = false;
@@ -32,14 +33,13 @@ export class TemplateHeartbeat {
    */
   send(fault: string): Promise<boolean> {
     this.#error = fault;
-    this.#sending = this.#sending.then(async () => {
+    return this.#sends.run(async () => {
       clearTimeout(this.#timer);
       const isAccepted = await this.#sendOnce(this.#error);
       const repeat = (): void => void this.send(this.#error);
       if (!this.#isClosed) this.#timer = setTimeout(repeat, HEARTBEAT_INTERVAL_MS).unref();
       return isAccepted;
     });
-    return this.#sending;
   }
 
   close(): void {
@@ -58,7 +58,7 @@ export class TemplateHeartbeat {
     try {
       await services.heartbeat({ id: this.#id, state, output: fault || waiting });
     } catch (error) {
-      rejection = `Failed to send a heartbeat to the TTL check of ${JSON.stringify(this.#id)}: ${(error as Error).message}`;
+      rejection = `Failed to send a heartbeat to the TTL check of ${JSON.stringify(this.#id)}: ${messageOf(error)}`;
     }
     if (rejection !== "" && rejection !== this.#reportedRejection && !this.#isClosed)
       this.#report(rejection);

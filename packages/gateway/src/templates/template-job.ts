@@ -1,7 +1,7 @@
 /** One template with its output file, and the command that runs after a change. */
 import { readFile } from "node:fs/promises";
 import { goQuote } from "@x/agent/formats/internal";
-import { harmless } from "@x/swim/support/internal";
+import { harmless, messageOf } from "@x/swim/support/internal";
 import { shellWord } from "@x/agent/internal";
 import { replaceFile } from "@x/swim/node/support/internal";
 import { isDrained } from "@x/services";
@@ -127,7 +127,7 @@ export class TemplateJob {
     try {
       this.#template = await readTemplate(this.spec);
     } catch (error) {
-      this.#reportError(`${this.spec.target} keeps its old template: ${(error as Error).message}`);
+      this.#reportError(`${this.spec.target} keeps its old template: ${messageOf(error)}`);
       return;
     }
     this.#report(`${this.spec.source} was reloaded`);
@@ -187,7 +187,7 @@ export class TemplateJob {
       });
       this.#written = stats?.isFile() === false ? bytes : undefined;
     } catch (error) {
-      this.#writeError = `${target} was not updated: ${(error as Error).message}`;
+      this.#writeError = `${target} was not updated: ${messageOf(error)}`;
       this.#reportError(this.#writeError);
       return "failed";
     }

@@ -1,5 +1,5 @@
 /** Runtime argument validation: the checks of `@x/swim`, plus a check for tags. */
-import { argumentKinds, checkArgument, shownValue } from "@x/swim/support/internal";
+import { argumentKinds, checkArgument, isRecord, shownValue } from "@x/swim/support/internal";
 import type { Tags } from "../member.ts";
 
 export type { Payload } from "@x/swim";
@@ -43,8 +43,4 @@ export function normaliseTags(name: string, tags: TagsInput): Tags {
  */
 function isMap(value: unknown): value is ReadonlyMap<string, unknown> {
   return Object.prototype.toString.call(value) === "[object Map]";
-}
-
-function isRecord(value: unknown): value is object {
-  return typeof value === "object" && value !== null && !Array.isArray(value);
 }

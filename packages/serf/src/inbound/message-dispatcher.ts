@@ -7,10 +7,10 @@
  */
 import type { NewsVerdict } from "@x/swim";
 import { WireError } from "@x/swim/wire";
+import { unshareBytes } from "@x/swim/support/internal";
 import { intentKey, NOT_FORWARDED } from "../broadcast-queues.ts";
 import type { ResponseSender } from "../queries/response-sender.ts";
 import type { Membership } from "../members/membership.ts";
-import { unshareBytes } from "../core/unshare-bytes.ts";
 import type { QueryResponder } from "../queries/query-responder.ts";
 import type { Queries } from "../queries/query-sender.ts";
 import type { SerfContext } from "../serf-context.ts";

@@ -4,6 +4,7 @@
  *
  * Source: Serf specification §12, §20 item 31.
  */
+import { isStringArray } from "@x/swim/support/internal";
 import { Base64Error, decodeBase64, encodeBase64 } from "../keys/base64.ts";
 import {
   errnoText,
@@ -105,10 +106,6 @@ function parseStringArray(text: string): readonly string[] {
     );
   }
   return value;
-}
-
-function isStringArray(value: JsonValue): value is readonly string[] {
-  return Array.isArray(value) && value.every((item) => typeof item === "string");
 }
 
 function parseKey(text: string, index: number): Uint8Array {

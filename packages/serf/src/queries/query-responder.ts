@@ -15,11 +15,11 @@ import {
   JITTER_THRESHOLD_MEMBERS,
   setBounded,
   TokenBucket,
+  unshareBytes,
 } from "@x/swim/support/internal";
 import { type ResponseSender, requesterOf, type Requester } from "./response-sender.ts";
 import { NOT_FORWARDED } from "../broadcast-queues.ts";
 import { DedupWindow, type DedupVerdict } from "../core/dedup-window.ts";
-import { unshareBytes } from "../core/unshare-bytes.ts";
 import { NAME_BYTES_LIMIT } from "../members/name-validation.ts";
 import { ExpiringMap } from "./expiring-map.ts";
 import { RESPONSE_RELAY_COUNT, isDirect } from "./direct-query.ts";

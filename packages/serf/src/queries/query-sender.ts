@@ -11,6 +11,7 @@
  * Source: Serf specification §10.1, §10.5; its weaknesses 16 to 18.
  */
 import { retransmitLimit } from "@x/gossip-broadcast";
+import { unshareBytes } from "@x/swim/support/internal";
 import { SerfError } from "../errors.ts";
 import {
   argumentKinds,
@@ -19,7 +20,6 @@ import {
   normaliseTags,
   type Payload,
 } from "../core/arguments.ts";
-import { unshareBytes } from "../core/unshare-bytes.ts";
 import { DIRECT_FLAGS, DirectQueries, isDirect, targetsFewMembers } from "./direct-query.ts";
 import { ExpectedResponders } from "./expected-responders.ts";
 import { HiddenAckLimiter } from "./hidden-ack-limiter.ts";

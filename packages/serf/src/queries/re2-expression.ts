@@ -6,7 +6,7 @@
  *
  * Source: Serf specification §3.6, §20 item 22.
  */
-import { encodeName } from "@x/swim/support/internal";
+import { encodeName, messageOf } from "@x/swim/support/internal";
 import { RE2JS } from "re2js";
 import { estimateRe2Cost } from "./re2-cost.ts";
 
@@ -126,6 +126,6 @@ function runEngine<Result>(run: () => Result): Result {
     return run();
   } catch (error) {
     // Any engine error is caused by the pattern, so report it as a `Re2Error`.
-    throw new Re2Error(error instanceof Error ? error.message : String(error), { cause: error });
+    throw new Re2Error(messageOf(error), { cause: error });
   }
 }

@@ -13,7 +13,7 @@
  * individually. An instance's position, by which the member's tags refer to it, is its index in the
  * two arrays concatenated.
  */
-import { decodeName, encodeName } from "@x/swim/support/internal";
+import { decodeName, encodeName, isRecord } from "@x/swim/support/internal";
 import { checkInstances, instanceFields, isWarningWeight } from "../instance/instance-fields.ts";
 import type { InstanceFields } from "../instance/instance.ts";
 
@@ -48,11 +48,11 @@ const FORMATS: Readonly<Record<keyof InstanceFields, FieldFormat>> = {
   serviceTags: { key: "tags", isValue: (value) => Array.isArray(value) && value.every(isString) },
   meta: {
     key: "meta",
-    isValue: (value) => isObject(value) && Object.values(value).every(isString),
+    isValue: (value) => isRecord(value) && Object.values(value).every(isString),
   },
   taggedAddresses: {
     key: "tagged_addresses",
-    isValue: (value) => isObject(value) && Object.values(value).every(isTaggedAddress),
+    isValue: (value) => isRecord(value) && Object.values(value).every(isTaggedAddress),
   },
   weight: { key: "weight", isValue: Number.isInteger },
   warningWeight: { key: "warning_weight", isValue: isWarningWeight },
@@ -90,7 +90,7 @@ export function encodeDocument(document: ServiceDocument): Uint8Array {
 export function decodeDocument(bytes: Uint8Array): ServiceDocument {
   checkDocumentSize(bytes.length);
   const json = parseJson(decodeName(bytes));
-  const { instances, more_instances: more = [] } = isObject(json) ? json : {};
+  const { instances, more_instances: more = [] } = isRecord(json) ? json : {};
   if (
     !Array.isArray(instances) ||
     !Array.isArray(more) ||
@@ -150,7 +150,7 @@ function toEntry(fields: InstanceFields): object {
 }
 
 function fromEntry(entry: unknown): InstanceFields {
-  if (!isObject(entry) || !isString(entry["name"])) throw new RangeError("an instance has no name");
+  if (!isRecord(entry) || !isString(entry["name"])) throw new RangeError("an instance has no name");
   const values = FIELDS.map((field) => {
     const { key, isValue } = FORMATS[field];
     if (entry[key] === undefined || isValue(entry[key])) return [field, entry[key]] as const;
@@ -181,14 +181,10 @@ function parseJson(text: string): unknown {
  * consumers pass the object on unchanged, and would expose those keys to their clients.
  */
 function isTaggedAddress(value: unknown): boolean {
-  if (!isObject(value) || Object.keys(value).length !== 2) return false;
+  if (!isRecord(value) || Object.keys(value).length !== 2) return false;
   return isString(value["address"]) && Number.isInteger(value["port"]);
 }
 
 function isString(value: unknown): value is string {
   return typeof value === "string";
-}
-
-function isObject(value: unknown): value is Readonly<Record<string, unknown>> {
-  return typeof value === "object" && value !== null && !Array.isArray(value);
 }

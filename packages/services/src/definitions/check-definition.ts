@@ -4,10 +4,16 @@
  * To add a check type, extend `CheckKind`. The compiler then reports every place that must handle
  * the new type.
  */
-import { isMalformedIpv4, joinHostPort, splitAddress } from "@x/swim/support/internal";
+import {
+  isMalformedIpv4,
+  isRecord,
+  isStringArray,
+  joinHostPort,
+  splitAddress,
+} from "@x/swim/support/internal";
 import { quoteIfNeeded } from "../instance/instance-names.ts";
 import { type CheckState, isCheckState, readPort } from "../instance/service-tags.ts";
-import { FieldReader, isObject, isStringArray, isUnset, type KnownKeys } from "./field-reader.ts";
+import { FieldReader, isUnset, type KnownKeys } from "./field-reader.ts";
 import { type EntryForm, FORM_DEFAULTS } from "./entry-form-defaults.ts";
 
 /** `URL` exists in every JavaScript runtime, but is not in the ECMAScript type definitions. */
@@ -183,7 +189,7 @@ export function readCheck(
   defaults: CheckDefaults,
   errors: string[],
 ): DeclaredCheck | undefined {
-  if (!isObject(entry)) {
+  if (!isRecord(entry)) {
     errors.push(`a check must be an object with one of the keys ${KIND_KEYS.join(", ")}`);
     return undefined;
   }
@@ -306,7 +312,7 @@ function readHeaders(fields: FieldReader): HttpProbe["headers"] {
   const header = fields.value("header") ?? {};
   const reject = (why: string): [] =>
     fields.addError(`'header' ${why}, for example {"Host": ["shop.example.com"]}`) ?? [];
-  if (!isObject(header)) return reject("must be an object");
+  if (!isRecord(header)) return reject("must be an object");
   const lists = Object.entries(header).flatMap(([name, given]) => {
     const values = typeof given === "string" ? [given] : given;
     if (!HTTP_TOKEN.test(name)) return reject("must have valid HTTP header names");

@@ -5,7 +5,8 @@
  *
  * Source: https://developer.hashicorp.com/consul/docs/reference/service/health-check
  */
-import { rawValue, isObject } from "./field-reader.ts";
+import { isRecord } from "@x/swim/support/internal";
+import { rawValue } from "./field-reader.ts";
 
 /**
  * The format of a service or check definition: this project's native format (`own`) or Consul's.
@@ -67,5 +68,5 @@ export function formOf(entry: unknown): EntryForm {
 
 /** Unwraps `{ [key]: value }`, or returns `undefined` if the entry has any other shape. */
 export function valueUnder(key: "service" | "check", entry: unknown): unknown {
-  return isObject(entry) && Object.keys(entry).join() === key ? entry[key] : undefined;
+  return isRecord(entry) && Object.keys(entry).join() === key ? entry[key] : undefined;
 }

@@ -1,5 +1,11 @@
 /** Validates the fields of a service or check definition, collecting all errors in one pass. */
-import { didYouMean, DurationError, parseDuration } from "@x/swim/support/internal";
+import {
+  didYouMean,
+  DurationError,
+  isRecord,
+  isStringArray,
+  parseDuration,
+} from "@x/swim/support/internal";
 import { isWellFormed } from "../instance/strings.ts";
 
 /** The keys that are recognised in one type of object. */
@@ -136,7 +142,7 @@ export class FieldReader {
   inner(key: string, keys: KnownKeys): FieldReader | undefined {
     const value = this.value(key);
     if (value === undefined) return undefined;
-    if (!isObject(value))
+    if (!isRecord(value))
       return this.addInvalidValue(key, `an object with the keys ${keys.own.join(", ")}`);
     const inner = new FieldReader(`'${key}'`, value, keys, this.#errors);
     this.keep(key, inner.normalised);
@@ -148,7 +154,7 @@ export class FieldReader {
    * add the nested fields to `normalised`. The caller must do that with `keep`.
    */
   readerFor(what: string, value: unknown, keys: KnownKeys): FieldReader | undefined {
-    if (isObject(value)) return new FieldReader(what, value, keys, this.#errors);
+    if (isRecord(value)) return new FieldReader(what, value, keys, this.#errors);
     return this.addError(`${what} must be an object with the keys ${keys.own.join(", ")}`);
   }
 
@@ -190,18 +196,9 @@ export class FieldReader {
   }
 }
 
-/** Whether the value is an object other than an array or `null`. */
-export function isObject(value: unknown): value is Readonly<Record<string, unknown>> {
-  return typeof value === "object" && value !== null && !Array.isArray(value);
-}
-
-export function isStringArray(value: unknown): value is readonly string[] {
-  return Array.isArray(value) && Array.from(value).every((item) => typeof item === "string");
-}
-
 /** Looks up a key, ignoring case and underscores, without validating its value. */
 export function rawValue(object: unknown, key: string): unknown {
-  if (!isObject(object)) return undefined;
+  if (!isRecord(object)) return undefined;
   const spelling = Object.keys(object)
     .slice(0, KEY_LIMIT)
     .find((given) => !isAbsent(object[given]) && normaliseKey(given) === normaliseKey(key));
@@ -225,7 +222,7 @@ export function isUnset(value: unknown, depth = 0): boolean {
 export function typeName(value: unknown): string {
   if (value === null || value === undefined) return String(value);
   if (Array.isArray(value)) return "an array";
-  return isObject(value) ? "an object" : `a ${typeof value}`;
+  return isRecord(value) ? "an object" : `a ${typeof value}`;
 }
 
 /**
@@ -234,7 +231,7 @@ export function typeName(value: unknown): string {
  */
 function describeValue(value: unknown): string {
   if (typeof value === "string") return JSON.stringify(value);
-  return Array.isArray(value) || isObject(value) ? typeName(value) : String(value ?? "nothing");
+  return Array.isArray(value) || isRecord(value) ? typeName(value) : String(value ?? "nothing");
 }
 
 function isAbsent(value: unknown): boolean {

@@ -2,7 +2,7 @@
  * Parses service definitions from the `services` setting, the `-service` flag and `register` calls.
  * All validation errors are reported together.
  */
-import { withoutBrackets } from "@x/swim/support/internal";
+import { isRecord, withoutBrackets } from "@x/swim/support/internal";
 import {
   INSTANCE_LIMIT,
   type InstanceFieldsInput,
@@ -14,14 +14,7 @@ import type { InstanceFields } from "../instance/instance.ts";
 import { readPort } from "../instance/service-tags.ts";
 import type { InstanceEntry } from "./service-entry.ts";
 import { CHECK_LIMIT, type CheckDefinition, readCheck } from "./check-definition.ts";
-import {
-  FieldReader,
-  rawValue,
-  isObject,
-  isUnset,
-  type KnownKeys,
-  typeName,
-} from "./field-reader.ts";
+import { FieldReader, rawValue, isUnset, type KnownKeys, typeName } from "./field-reader.ts";
 import { type EntryForm, formOf, valueUnder } from "./entry-form-defaults.ts";
 import { type LoneCheck, loneCheck, readLoneCheck } from "./lone-check-definition.ts";
 
@@ -205,7 +198,7 @@ function readEntry(
   errorMessages: string[],
 ): InstanceDefinition | undefined {
   const object = typeof entry === "string" ? parseShorthand(entry) : unwrapped(entry);
-  if (!isObject(object)) {
+  if (!isRecord(object)) {
     const isShorthand = typeof entry === "string";
     errorMessages.push(
       isShorthand ? "expected NAME:PORT or NAME:PORT:/PATH" : "a service must be an object",
@@ -228,7 +221,7 @@ function readEntry(
   // such as `{"http": ""}`. The native format rejects such a check, because the likely cause is an
   // unset variable in a generated configuration.
   const isEmptyCheck = (check: unknown): boolean =>
-    isUnset(check) && (form === "consul" || !isObject(check) || Object.keys(check).length === 0);
+    isUnset(check) && (form === "consul" || !isRecord(check) || Object.keys(check).length === 0);
   const given = [values.value("check"), values.value("checks")]
     .flat()
     .filter((each) => !isEmptyCheck(each));
@@ -327,7 +320,7 @@ function readFields(values: FieldReader): InstanceFields | undefined {
 
 function readMeta(values: FieldReader): InstanceFields["meta"] | undefined {
   const meta = values.value("meta") ?? {};
-  if (!isObject(meta))
+  if (!isRecord(meta))
     return values.addError(
       `'meta' must be an object such as {"version": "2"}, got ${typeName(meta)}`,
     );
@@ -348,7 +341,7 @@ function readMeta(values: FieldReader): InstanceFields["meta"] | undefined {
 
 function readTaggedAddresses(values: FieldReader): InstanceFields["taggedAddresses"] {
   const given = values.value("tagged_addresses") ?? {};
-  if (!isObject(given))
+  if (!isRecord(given))
     return values.addInvalidValue("tagged_addresses", "an object that maps names to addresses");
   const pairs = Object.entries(given).map(([name, value]) => {
     const inner = values.readerFor("a tagged address", value, { own: ["address", "port"] });

@@ -2,6 +2,7 @@
  * Retains the local member's recent service documents, because a consumer may request a document
  * that has just been superseded.
  */
+import { setBounded } from "@x/swim/support/internal";
 import {
   requestedHash,
   documentAnswer,
@@ -23,9 +24,7 @@ export class RecentDocuments {
   add(document: HashedDocument): void {
     if (document.hash === "") return;
     this.#documents.delete(document.hash);
-    this.#documents.set(document.hash, document);
-    const [oldest = ""] = this.#documents.keys();
-    if (this.#documents.size > RETAINED_COUNT) this.#documents.delete(oldest);
+    setBounded(this.#documents, document.hash, document, RETAINED_COUNT);
   }
 
   /** Whether the member recently announced the document with this hash. */

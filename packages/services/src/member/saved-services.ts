@@ -6,8 +6,9 @@
  * unknown keys. To allow a downgrade, entries that use newer features are stored in
  * `more_registered`, each with the index at which it belongs in `registered`.
  */
+import { isRecord, isStringArray } from "@x/swim/support/internal";
 import { lacksHost } from "../definitions/check-definition.ts";
-import { rawValue, isObject, isStringArray } from "../definitions/field-reader.ts";
+import { rawValue } from "../definitions/field-reader.ts";
 import { type EntryForm, FORM_DEFAULTS, valueUnder } from "../definitions/entry-form-defaults.ts";
 import { isCheckState } from "../instance/service-tags.ts";
 import type { TtlReport } from "./check-status.ts";
@@ -77,12 +78,12 @@ const DRAIN: FieldValidators<Drain> = {
   sinceMs: isOptionalTime,
 };
 const CHECK: FieldValidators<SavedCheck> = {
-  entry: isObject,
+  entry: isRecord,
   form: (value) => typeof value === "string" && Object.hasOwn(FORM_DEFAULTS, value),
 };
 const POSITIONED_ENTRY: FieldValidators<PositionedEntry> = {
   position: Number.isInteger,
-  entry: isObject,
+  entry: isRecord,
 };
 const REPORT: FieldValidators<SavedReport> = {
   state: isCheckState,
@@ -154,7 +155,7 @@ function parsed(text: string): Readonly<Record<string, unknown>> {
   if (/^[\s\0]*$/.test(text)) throw new RangeError("it is empty");
   try {
     const value: unknown = JSON.parse(text);
-    return isObject(value) ? value : {};
+    return isRecord(value) ? value : {};
   } catch {
     // Drop the parser's error, even as a `cause`, because it quotes input that may contain secrets.
     throw new RangeError("it is not valid JSON");
@@ -172,7 +173,7 @@ function items<Item>(
   };
   const fields = Object.entries<(value: unknown) => boolean>(validators);
   return (Array.isArray(list) ? list : throwInvalid()).map((item: unknown) => {
-    if (!isObject(item) || !fields.every(([key, test]) => test(item[key]))) return throwInvalid();
+    if (!isRecord(item) || !fields.every(([key, test]) => test(item[key]))) return throwInvalid();
     return Object.fromEntries(fields.map(([key]) => [key, item[key]])) as Item;
   });
 }

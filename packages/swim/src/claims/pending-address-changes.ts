@@ -10,6 +10,7 @@
  * Deviation: memberlist rejects the new address until it has reaped the dead record, and then waits
  * for the next push/pull.
  */
+import { setBounded } from "../support/bounded-map.ts";
 import type { CoreContext } from "../core-context.ts";
 import type { Endpoint } from "../support/endpoint.ts";
 import type { ClaimNotifier } from "./claim-notifier.ts";
@@ -35,9 +36,7 @@ export class PendingAddressChanges {
   /** Stores the new address from an alive claim that conflicts with a live member's address. */
   note(name: string, endpoint: Endpoint): void {
     this.#endpoints.delete(name);
-    this.#endpoints.set(name, endpoint);
-    const [oldest = ""] = this.#endpoints.keys();
-    if (this.#endpoints.size > PENDING_ADDRESS_LIMIT) this.#endpoints.delete(oldest);
+    setBounded(this.#endpoints, name, endpoint, PENDING_ADDRESS_LIMIT);
   }
 
   /**

@@ -12,6 +12,7 @@
  *
  * Source: behaviour specification §5.2, §19.3, §19.20.
  */
+import { setBounded } from "../support/bounded-map.ts";
 import type { CoreContext } from "../core-context.ts";
 import type { Membership } from "../claims/membership.ts";
 import type { ExchangePartner, PushPull } from "./push-pull.ts";
@@ -116,12 +117,9 @@ export class Reaper {
   #addLost(partner: ExchangePartner, diedMs: number, nowMs: number): void {
     const { lostMemberLimit, lostMemberRetryMs } = this.#context.options;
     if (lostMemberLimit === 0 || lostMemberRetryMs === 0) return;
-    if (this.#lost.size >= lostMemberLimit) {
-      const [oldest] = this.#lost.keys();
-      if (oldest !== undefined) this.#lost.delete(oldest);
-    }
     const nextAttemptMs = nowMs + lostMemberRetryMs;
-    this.#lost.set(partner.name, { partner, diedMs, failureCount: 0, nextAttemptMs });
+    const lost = { partner, diedMs, failureCount: 0, nextAttemptMs };
+    setBounded(this.#lost, partner.name, lost, lostMemberLimit);
   }
 
   #expireLost(nowMs: number): void {

@@ -6,6 +6,7 @@
  *
  * Deviation: memberlist keeps no tombstones, and accepts any alive message about a reaped member.
  */
+import { setBounded } from "../support/bounded-map.ts";
 
 /**
  * The maximum number of tombstones. The oldest is evicted first. Each uses about 100 bytes plus the
@@ -41,10 +42,7 @@ export class Tombstones {
 
   /** Adds a tombstone. Tombstones must be added in order of expiry. */
   remember(name: string, tombstone: Tombstone): void {
-    this.#byName.set(name, tombstone);
-    if (this.#byName.size <= TOMBSTONE_LIMIT) return;
-    const [oldest = ""] = this.#byName.keys();
-    this.#byName.delete(oldest);
+    setBounded(this.#byName, name, tombstone, TOMBSTONE_LIMIT);
   }
 
   /** Removes the tombstone of a member that has rejoined. */

@@ -1,4 +1,5 @@
 /** Connects a `RunningSwim` to the seed poller that implements `retryJoin`. */
+import { setBounded } from "../support/bounded-map.ts";
 import type { Endpoint } from "../support/endpoint.ts";
 import { addressKey } from "../exchange/address-key.ts";
 import type { InitialJoinAttempts, SearchingMember } from "./joining/seed-poller.ts";
@@ -24,9 +25,7 @@ export function startSwimRetryJoin(
       if (event.kind !== "member-left" && event.kind !== "member-joined") continue;
       const { endpoint, state } = event.member;
       left.delete(addressKey(endpoint));
-      if (state === "left") left.set(addressKey(endpoint), endpoint);
-      const [oldest = ""] = left.keys();
-      if (left.size > LEFT_ADDRESS_LIMIT) left.delete(oldest);
+      if (state === "left") setBounded(left, addressKey(endpoint), endpoint, LEFT_ADDRESS_LIMIT);
     }
     poller.stop();
   };

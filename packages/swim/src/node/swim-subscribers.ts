@@ -1,4 +1,5 @@
 /** Fans a member's events out to the `onEvent` callback and the consumers of `events()`. */
+import { unshareBytes } from "../support/unshare-bytes.ts";
 import { shownValue } from "../support/argument-validation.ts";
 import type { SwimEvent } from "../swim-event.ts";
 import { DEFAULT_BYTES_LIMIT, EventBuffer } from "./driver/event-buffer.ts";
@@ -50,8 +51,6 @@ function sizeOf(event: SwimEvent): number {
 /** Copies a payload out of a larger packet, whose other bytes the byte limit would not count. */
 function withoutPacket(event: SwimEvent): SwimEvent {
   if (event.kind !== "user-message") return event;
-  const { payload } = event;
-  if (payload.buffer.byteLength <= payload.length + SPARE_BYTES) return event;
-  // The `slice` method of a `Buffer` does not copy.
-  return { ...event, payload: Uint8Array.prototype.slice.call(payload) };
+  const payload = unshareBytes(event.payload, SPARE_BYTES);
+  return payload === event.payload ? event : { ...event, payload };
 }

@@ -2,6 +2,7 @@
  * Runtime type checks for the public API, since JavaScript callers get no compile-time checks. An
  * invalid argument throws a `TypeError` that includes its name and value.
  */
+import { isRecord, isStringArray } from "./type-guards.ts";
 import { decodeName, encodeName } from "./utf8.ts";
 import { printWarning, warnOfMisspelling } from "./unknown-option.ts";
 
@@ -144,14 +145,6 @@ export function payloadText(received: Uint8Array | { readonly payload: Uint8Arra
 /** Detects a `Uint8Array`, even from another realm (as in some test runners). @internal */
 export function isBytes(value: unknown): value is Uint8Array {
   return value instanceof Uint8Array || tagOf(value) === "Uint8Array";
-}
-
-function isRecord(value: unknown): value is object {
-  return typeof value === "object" && value !== null && !Array.isArray(value);
-}
-
-function isStringArray(value: unknown): boolean {
-  return Array.isArray(value) && value.every((item) => typeof item === "string");
 }
 
 /** Strings in error messages are truncated to this length. */

@@ -72,3 +72,5 @@ export { TokenBucket } from "./token-bucket.ts";
 export { warnOfExposure, warnOfMisplacing, warnOfMisspelling } from "./unknown-option.ts";
 export { harmless, oneLine, shortened } from "./untrusted-text.ts";
 export { decodeName, encodeName, nameByteLength } from "./utf8.ts";
+export { isRecord, isStringArray } from "./type-guards.ts";
+export { unshareBytes } from "./unshare-bytes.ts";

@@ -5,7 +5,11 @@ export class Mutex {
   /** Runs `task` when all earlier tasks have ended. Only this caller receives its error. */
   run<Result>(task: () => Promise<Result>): Promise<Result> {
     const result = this.#last.then(task);
-    this.#last = result.catch(() => undefined);
+    // The queue must retain neither the result nor the error.
+    this.#last = result.then(
+      () => undefined,
+      () => undefined,
+    );
     return result;
   }
 }

@@ -5,7 +5,7 @@
  */
 import type { Socket } from "node:net";
 import { WireError } from "@x/swim/wire";
-import type { Format } from "@x/swim/support/internal";
+import { type Format, messageOf } from "@x/swim/support/internal";
 import { IPC_VERSION, commandCodecs, recordCodecs } from "../commands/command.ts";
 import type { CommandName, RequestBody, ResponseBody } from "../commands/command.ts";
 import { decodeValue, encodeValue } from "../codec/rpc-values.ts";
@@ -266,7 +266,7 @@ export class RpcSession {
 }
 
 function toProtocolError(thrown: unknown): RpcError {
-  const why = thrown instanceof Error ? thrown.message : String(thrown);
+  const why = messageOf(thrown);
   return new RpcError("protocol", `the agent sent an invalid RPC message: ${why}`, {
     cause: thrown,
   });

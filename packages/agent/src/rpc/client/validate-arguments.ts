@@ -6,7 +6,7 @@
  * The validators in `@x/swim` are not reused, so that the client does not load the gossip protocol.
  */
 import { types } from "node:util";
-import { encodeName, warnOfMisspelling } from "@x/swim/support/internal";
+import { encodeName, isRecord, isStringArray, warnOfMisspelling } from "@x/swim/support/internal";
 
 /** The payload types that an RPC client can send. Text is sent as UTF-8. */
 export type RpcPayload = string | Uint8Array;
@@ -31,7 +31,7 @@ export function secretOf(name: string, value: unknown): string {
 /** Accepts an array of strings, or wraps a single string in an array. */
 export function stringsOf(name: string, value: unknown): readonly string[] {
   if (typeof value === "string") return [value];
-  if (Array.isArray(value) && value.every((item) => typeof item === "string")) return value;
+  if (isStringArray(value)) return value;
   throw argumentError(name, value, "a string or an array of strings");
 }
 
@@ -43,8 +43,7 @@ export function payloadOf(name: string, value: unknown): Uint8Array | null {
 }
 
 export function tagsOf(name: string, value: unknown): Readonly<Record<string, string>> {
-  const isObject = typeof value === "object" && value !== null && !Array.isArray(value);
-  if (!isObject) throw argumentError(name, value, "an object or a Map");
+  if (!isRecord(value)) throw argumentError(name, value, "an object or a Map");
   const entries: readonly (readonly [unknown, unknown])[] = types.isMap(value)
     ? [...value]
     : Object.entries(value);
@@ -111,7 +110,7 @@ export function checkNames(call: string, options: unknown, known: readonly strin
 }
 
 function argumentError(name: string, value: unknown, expected: string): TypeError {
-  const isPlain = typeof value !== "object" || value === null || Array.isArray(value);
+  const isPlain = !isRecord(value);
   const isText = typeof value === "string" || Array.isArray(value);
   const shown = isText ? JSON.stringify(value) : isPlain ? String(value) : "an object";
   return new TypeError(`${name} must be ${expected}, got ${shown.slice(0, 80)}`);

@@ -20,6 +20,7 @@ import {
 } from "@x/services/internal";
 import type { Drain, MemberChange, MemberState } from "@x/services";
 import { systemClock } from "@x/swim/node/support/internal";
+import { messageOf } from "@x/swim/support/internal";
 import { AgentError } from "../../agent-error.ts";
 import type { CompleteAgentConfig } from "../../config/agent-config.ts";
 import { type Environment, rpcEnvironment } from "../../handler/rpc-environment.ts";
@@ -120,7 +121,7 @@ export class AgentServices {
       services.#hasSkipped = notes.some(({ level }) => level === "ERR");
       return services;
     } catch (error) {
-      throw new AgentError("setup-failed", (error as Error).message, { cause: error });
+      throw new AgentError("setup-failed", messageOf(error), { cause: error });
     }
   }
 

@@ -26,6 +26,7 @@ import {
 } from "@x/services/internal";
 import type { MemberState } from "@x/services";
 import { isDeepStrictEqual } from "node:util";
+import { messageOf } from "@x/swim/support/internal";
 import { rpcEnvironment } from "../../handler/rpc-environment.ts";
 import type { LogLevel } from "../../log/log-level.ts";
 import { connectRpc } from "../../rpc/client/connect-rpc.ts";
@@ -133,7 +134,7 @@ export class SidecarChecks {
         await this.#serve(stop).catch((error: unknown) => {
           if (stop.aborted) return;
           if (!isConnectionError(error) && !this.#hasStarted) throw error;
-          this.#report(`Waiting for the agent: ${(error as Error).message}`);
+          this.#report(`Waiting for the agent: ${messageOf(error)}`);
         });
         await this.#pause(stop);
       }
@@ -212,7 +213,7 @@ export class SidecarChecks {
       this.#checkTagSpace(applyOrThrow(this.#driver.state, change).state);
       await this.#driver.declare(change, { signal });
     } catch (error) {
-      this.#options.log("ERR", `Failed to reload: ${(error as Error).message}`);
+      this.#options.log("ERR", `Failed to reload: ${messageOf(error)}`);
     }
   }
 
@@ -238,7 +239,7 @@ export class SidecarChecks {
       return deleted.length > 0;
     } catch (error) {
       if (isConnectionError(error) || signal.aborted) throw error;
-      this.#report(`Failed to set the tags: ${(error as Error).message}`);
+      this.#report(`Failed to set the tags: ${messageOf(error)}`);
       // A service's tag gets longer when its state changes to `critical`, which can push the tags
       // over the size limit and fail the update. The old tag would then still show the service as
       // passing, so delete the outdated tags.
@@ -269,7 +270,7 @@ export class SidecarChecks {
   async #serveQueries(client: RpcClient, self: LocalMember): Promise<void> {
     const report = (error: unknown): void => {
       if (!isConnectionError(error))
-        this.#report(`Failed to respond to a query: ${(error as Error).message}`);
+        this.#report(`Failed to respond to a query: ${messageOf(error)}`);
     };
     try {
       for await (const event of client.events(
@@ -300,7 +301,7 @@ export class SidecarChecks {
           "WARN",
           "Stopped without marking the services critical: the agent is not running",
         );
-      const text = `Failed to mark the services critical: ${(error as Error).message}`;
+      const text = `Failed to mark the services critical: ${messageOf(error)}`;
       throw new Error(text, { cause: error });
     } finally {
       await client?.close();

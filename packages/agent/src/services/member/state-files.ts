@@ -17,6 +17,7 @@ import {
   type SavedServices,
 } from "@x/services/internal";
 import { readSaved } from "@x/services";
+import { messageOf } from "@x/swim/support/internal";
 import type { CompleteAgentConfig } from "../../config/agent-config.ts";
 import {
   type DrainFile,
@@ -96,7 +97,7 @@ export async function readStateFiles(config: ServicesConfig, fileTags: Tags): Pr
       if (![RangeError, JsonError, TagsFileError].some((kind) => error instanceof kind)) {
         throw new Error(`Failed to read ${path}: ${errnoText(error)}`, { cause: error });
       }
-      damaged.push({ path, fault: (error as Error).message });
+      damaged.push({ path, fault: messageOf(error) });
       return undefined;
     }
   };

@@ -1,12 +1,13 @@
 /** Serialises a long JSON array in time slices, so that DNS queries and pings are not delayed. */
 import { jsonText } from "@x/agent/formats";
+import { Mutex } from "@x/swim/support/internal";
 import { TimeSlicer } from "../time-slicer.ts";
 
 /** How many items are built and serialised between two checks of the time slice. */
 const CHUNK_LENGTH = 50;
 
 const timeSlicer = new TimeSlicer();
-let previous: Promise<unknown> = Promise.resolve();
+const mutex = new Mutex();
 
 /**
  * Returns the same body as `jsonResponse`. Arrays are serialised one at a time, because hundreds of
@@ -15,13 +16,10 @@ let previous: Promise<unknown> = Promise.resolve();
  * @param select - called when it is this array's turn. Returns a function that builds each item.
  */
 export function serialiseArray(select: () => readonly (() => object)[]): Promise<Buffer> {
-  const body = previous.then(async () => {
+  return mutex.run(async () => {
     await timeSlicer.takeAlone();
     return serialiseItems(select());
   });
-  // The caller receives the body or the error, so the queue retains neither.
-  previous = Promise.allSettled([body]).then(() => undefined);
-  return body;
 }
 
 async function serialiseItems(items: readonly (() => object)[]): Promise<Buffer> {

@@ -5,6 +5,7 @@
  * which a file watcher does not detect.
  */
 import { certificateDates, certificateFault } from "@x/agent/formats/internal";
+import { messageOf } from "@x/swim/support/internal";
 import { readRenewal, type TlsIdentity } from "../http-secrets.ts";
 
 export interface CertificateReloaderOptions {
@@ -62,7 +63,7 @@ export class CertificateReloader {
       if (renewed !== undefined && served === this.#identity) this.replace(renewed);
       this.#fileError = { text: "", count: 0 };
     } catch (error) {
-      this.#noteFileError((error as Error).message);
+      this.#noteFileError(messageOf(error));
     }
     if (Date.now() > this.#endMs) this.#warnOfDates();
     this.#timer?.refresh();

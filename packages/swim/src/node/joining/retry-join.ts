@@ -102,7 +102,7 @@ export function checkRetryJoin({ retryJoin = [] }: RetryJoinOptions): void {
     try {
       host = parseJoinAddress(entry, 0).host;
     } catch (cause) {
-      throw new TypeError(`retryJoin has an ${(cause as Error).message}: ${advice}`, { cause });
+      throw new TypeError(`retryJoin has an ${messageOf(cause)}: ${advice}`, { cause });
     }
     if (NOT_IN_HOST.test(host) || (host.includes(":") && !isIPv6(host))) {
       throw new TypeError(`retryJoin has an invalid address ${JSON.stringify(entry)}: ${advice}`);

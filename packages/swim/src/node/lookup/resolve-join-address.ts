@@ -4,6 +4,7 @@
  * Source: behaviour specification §9, "Address syntax".
  */
 import { isIP } from "node:net";
+import { Mutex } from "../../support/mutex.ts";
 import { endpointText, isMalformedIpv4 } from "../../support/address.ts";
 import { parseJoinAddress, type JoinAddress } from "../../calls/parse-join-address.ts";
 import { SwimError } from "../../errors.ts";
@@ -94,7 +95,8 @@ async function resolveHost(
       return (options.systemLookup ?? lookupHost)(host);
     };
     const isLikelySlow = ["ETIMEOUT", "ECANCELLED"].includes(errorCode(errors[0]));
-    const addresses = await unlessAborted(isLikelySlow ? inTurn(lookUp) : lookUp(), options.signal);
+    const lookup = isLikelySlow ? slowLookups.run(lookUp) : lookUp();
+    const addresses = await unlessAborted(lookup, options.signal);
     if (addresses.length > 0) return addresses;
   } catch (error) {
     options.signal?.throwIfAborted();
@@ -110,17 +112,11 @@ async function resolveHost(
   );
 }
 
-let lastSlowLookup: Promise<unknown> = Promise.resolve();
-
 /**
  * Runs system lookups one at a time. Node runs only two at once, so during a DNS outage a few seeds
  * would otherwise block every other lookup in the process, even that of `localhost`.
  */
-function inTurn<Result>(lookUp: () => Promise<Result>): Promise<Result> {
-  const result = lastSlowLookup.then(lookUp, lookUp);
-  lastSlowLookup = result;
-  return result;
-}
+const slowLookups = new Mutex();
 
 async function queryNameServer(
   server: Endpoint | undefined,

@@ -3,7 +3,7 @@
  *
  * Source: RPC specification §5.
  */
-import { type Format, zeroValue } from "@x/swim/support/internal";
+import { type Format, messageOf, zeroValue } from "@x/swim/support/internal";
 import type { KeyOutcome, RunningQuery } from "@x/serf/node";
 import { redactHandlerCommands } from "../../../formats/redact-commands.ts";
 import {
@@ -194,7 +194,7 @@ export function toFailure(command: CommandName, error: unknown): RequestOutcome 
  * success on the wire.
  */
 export function toErrorText(error: unknown): string {
-  const text = error instanceof Error ? error.message : String(error);
+  const text = messageOf(error);
   return text === "" ? "unknown error" : text;
 }
 

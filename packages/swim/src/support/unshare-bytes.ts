@@ -7,6 +7,8 @@
 const SPARE_BYTES = 16;
 
 /** Copies the bytes if they are a view into a larger buffer, so that the buffer can be freed. */
-export function unshareBytes(bytes: Uint8Array): Uint8Array {
-  return bytes.buffer.byteLength <= bytes.length + SPARE_BYTES ? bytes : bytes.slice();
+export function unshareBytes(bytes: Uint8Array, spareBytes: number = SPARE_BYTES): Uint8Array {
+  if (bytes.buffer.byteLength <= bytes.length + spareBytes) return bytes;
+  // The `slice` method of a `Buffer` does not copy.
+  return Uint8Array.prototype.slice.call(bytes);
 }
