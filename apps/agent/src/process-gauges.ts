@@ -41,7 +41,7 @@ export function startSampling(metrics: Metrics, warn: (text: string) => void): (
 }
 
 /** The memory usage of the process, or an error message if sampling failed. */
-export interface ProcessSample {
+interface ProcessSample {
   readonly memory?: NodeJS.MemoryUsage;
   readonly failure?: string;
 }

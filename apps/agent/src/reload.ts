@@ -17,7 +17,7 @@ import type { ProgramOutput } from "./program-output.ts";
 import type { SystemdNotifier } from "./systemd-notify.ts";
 
 /** The components that a reload updates or reports to. */
-export interface ReloadedParts extends NodeParts {
+interface ReloadedParts extends NodeParts {
   readonly output: ProgramOutput;
   readonly systemd: SystemdNotifier;
   /** Aborted when the agent starts to shut down. */

@@ -13,7 +13,7 @@ import { messageOf, Mutex } from "@x/swim/support/internal";
 type StartingAgent = Pick<Agent, "config" | "readiness" | "subscribeReadiness">;
 
 /** The service states that the agent reports to systemd. */
-export type SystemdState = "ready" | "reloading" | "stopping";
+type SystemdState = "ready" | "reloading" | "stopping";
 
 const MESSAGES: Readonly<Record<SystemdState, string>> = {
   ready: "READY=1",

@@ -7,7 +7,7 @@ import { agentFlags, hideSecrets } from "@x/agent/formats/internal";
 import type { processWorld, runAgentProgram } from "@x/agent-app";
 
 /** The exports of `@x/agent-app` that the command needs. */
-export interface AgentApp {
+interface AgentApp {
   readonly processWorld: typeof processWorld;
   readonly runAgentProgram: typeof runAgentProgram;
 }

@@ -7,7 +7,7 @@ import type { Terminal } from "@x/cli";
 import { onTerminalClose } from "./terminal-close.ts";
 
 /** A `Terminal` that can also exit the process. */
-export interface ProcessTerminal extends Terminal {
+interface ProcessTerminal extends Terminal {
   /** Flushes all output and exits the process. */
   end(exitCode: number): void;
 }

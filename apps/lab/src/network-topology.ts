@@ -7,7 +7,7 @@
  */
 import type { Coordinate } from "@x/vivaldi";
 
-export interface PlannedMember {
+interface PlannedMember {
   readonly name: string;
   readonly tags: Readonly<Record<string, string>>;
   /** A converged Vivaldi coordinate, as if the cluster had been running for a while. */

@@ -7,7 +7,7 @@ import { covers, quoteIfNeeded } from "@x/services/internal";
 const POLL_MS = 200;
 
 /** The health of an instance, as reported by the agent that hosts it. */
-export interface InstanceState {
+interface InstanceState {
   readonly id: string;
   readonly state: OwnInstance["state"] | "no longer registered";
   readonly isDrained: boolean;

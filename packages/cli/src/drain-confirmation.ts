@@ -70,7 +70,7 @@ export interface ConfirmerGroup {
 }
 
 /** The agent and clock dependencies of `awaitConfirmations`, injected for testing. */
-export interface ConfirmationPorts {
+interface ConfirmationPorts {
   /** Sends a query. Breaking out of the iteration cancels the query. */
   readonly ask: (query: RpcQuery) => AsyncIterable<RpcAnswer>;
   readonly statusOf: (name: string) => string;

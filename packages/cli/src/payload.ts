@@ -25,7 +25,7 @@ export const payloadFlag: FlagSpec = valueFlag(
 const PAYLOAD_LIMIT_BYTES = 64 * 1024;
 
 /** The name and payload, or an error message if the arguments are invalid. */
-export type NamedPayload =
+type NamedPayload =
   | { readonly name: string; readonly payload?: Uint8Array; readonly fault?: undefined }
   | { readonly fault: string };
 

@@ -11,14 +11,14 @@ import { writeLog } from "./terminal.ts";
 import { RotatingToken } from "./rotating-token.ts";
 
 /** The RPC address and token of a sidecar's agent. */
-export interface AgentAccess {
+interface AgentAccess {
   readonly address: string;
   readonly authKey: string;
   readonly token: RotatingToken;
 }
 
 /** How a command uses the runtime. */
-export interface SidecarOptions {
+interface SidecarOptions {
   /** Whether the command survives SIGHUP and output that cannot be written. Default `true`. */
   readonly isDaemon?: boolean;
   /** Whether a daemon keeps running when its terminal closes. Default `false`. */

@@ -27,7 +27,7 @@ import { FifoBroadcastQueue } from "./fifo-broadcast-queue.ts";
 import type { QueueName, SerfReport } from "./serf-report.ts";
 
 /** The settings and callbacks of `BroadcastQueues`. */
-export interface BroadcastQueuesOptions {
+interface BroadcastQueuesOptions {
   readonly retransmitMultiplier: number;
   /** Returns the number of live members, including the local member. */
   readonly memberCount: () => number;
@@ -54,7 +54,7 @@ export interface BroadcastQueuesOptions {
  * The member that a join or leave intent is about. In a queue, a newer intent with the same subject
  * replaces the older intent.
  */
-export interface IntentSubject {
+interface IntentSubject {
   readonly node: string;
   /**
    * Whether the intent also prunes the member, which removes it from member lists immediately. A

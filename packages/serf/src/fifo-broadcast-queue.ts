@@ -19,7 +19,7 @@ import { TransmitLimitedQueue, type TransmitLimitedQueueOptions } from "@x/gossi
  * full set is cleared. This is nearly harmless: the next duplicate of each message is mistaken for
  * its first, which is not counted, so the message is transmitted once more.
  */
-export const DUPLICATE_KEY_LIMIT = 1_024;
+const DUPLICATE_KEY_LIMIT = 1_024;
 
 /**
  * The queue counts as backlogged once the number of messages awaiting retransmission has stayed at

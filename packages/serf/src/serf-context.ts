@@ -191,7 +191,7 @@ export interface Clocks {
 export type SerfDirective = Directive<SerfEvent, SerfReport | SwimReport>;
 
 /** Buffers events and reports until the driver collects them with `Serf.takeDirectives`. */
-export class Outbox {
+class Outbox {
   #directives: SerfDirective[] = [];
 
   emit(event: SerfEvent): void {

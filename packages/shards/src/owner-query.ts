@@ -49,7 +49,7 @@ export interface AskOwnerOptions {
 }
 
 /** The parts of `Shards` and its member that an `OwnerQuery` depends on. */
-export interface QueriedShards {
+interface QueriedShards {
   readonly name: string;
   readonly serf: AskingSerf & Pick<RunningSerf, "events">;
   readonly clock: Clock;

@@ -11,7 +11,7 @@ import type { VivaldiOptionsInput } from "./vivaldi-options.ts";
 import { defaultVivaldiOptions, withDefaults } from "./vivaldi-options.ts";
 
 /** The maximum accepted RTT, inclusive (coordinates specification §4). */
-export const RTT_MAX_SECONDS = 10;
+const RTT_MAX_SECONDS = 10;
 
 /**
  * Checks whether a value, such as JSON received from a peer, is a coordinate that a client would

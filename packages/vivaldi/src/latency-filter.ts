@@ -10,7 +10,7 @@
 /** Which of the two middle samples is the median of an even number of samples. */
 export type EvenMedian = "upper" | "lower";
 
-export interface LatencyFilterOptions {
+interface LatencyFilterOptions {
   /** The number of samples kept per member, at least 1. A size of 1 disables filtering. */
   readonly size: number;
   /** How to pick the median of an even number of samples. HashiCorp Serf uses `upper`. */

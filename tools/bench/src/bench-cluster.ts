@@ -6,12 +6,12 @@ import { AgentGroup, type AgentProcess } from "../../e2e/src/agent-process.ts";
 import type { Program } from "../../e2e/src/programs.ts";
 
 /** An agent process and an RPC client that is connected to it. */
-export interface BenchMember {
+interface BenchMember {
   readonly agent: AgentProcess;
   readonly client: RpcClient;
 }
 
-export interface ClusterOptions {
+interface ClusterOptions {
   readonly program: Program;
   /** If set, odd-numbered members run this program instead of `program`. */
   readonly mixedWith?: Program;

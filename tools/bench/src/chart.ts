@@ -14,7 +14,7 @@ export interface ChartFrame {
   readonly share: (value: number) => number;
 }
 
-export interface Places {
+interface Places {
   readonly x: (value: number) => number;
   /** Returns the y coordinate of a row's centre, in pixels. */
   readonly y: (row: number) => number;

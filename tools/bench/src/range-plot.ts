@@ -8,7 +8,7 @@ import { formatNumber } from "./update-docs.ts";
 import { summarize } from "./statistics.ts";
 
 /** One row of the plot: our samples and HashiCorp Serf's (`reference`), in milliseconds. */
-export interface PlotRow {
+interface PlotRow {
   readonly title: string;
   readonly ours: readonly number[];
   readonly reference: readonly number[];

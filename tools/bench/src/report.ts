@@ -37,7 +37,7 @@ const PLOTTED: readonly FigureName[] = [
 ];
 
 /** How our median compares with HashiCorp Serf's median. */
-export interface Verdict {
+interface Verdict {
   readonly kind: "better" | "same" | "worse";
   readonly text: string;
 }

@@ -20,7 +20,7 @@ export type Subject = "ours" | "tuned" | "one-file" | "reference" | "consul" | "
  * A group of measurements that run together. Each suite has a JSON file in
  * `docs/internals/benchmarks`.
  */
-export type Suite = "cluster" | "detection" | "fault-injection";
+type Suite = "cluster" | "detection" | "fault-injection";
 
 export type AllResults = Readonly<Record<Suite, Results>>;
 

@@ -1,5 +1,5 @@
 /** The median and range of a set of samples. */
-export interface Summary {
+interface Summary {
   readonly median: number;
   readonly min: number;
   readonly max: number;

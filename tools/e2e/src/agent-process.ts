@@ -35,7 +35,7 @@ export function runCommand(
   });
 }
 
-export interface AgentOptions {
+interface AgentOptions {
   readonly node: string;
   readonly flags?: readonly string[];
   readonly env?: Record<string, string>;
@@ -52,7 +52,7 @@ export interface AgentOptions {
 }
 
 /** Member statuses, keyed by member name. */
-export type Statuses = Readonly<Record<string, string>>;
+type Statuses = Readonly<Record<string, string>>;
 
 /** A running `serf agent`. */
 export class AgentProcess extends RunningProgram {

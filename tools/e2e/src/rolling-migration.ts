@@ -42,7 +42,7 @@ export const ADDRESSINGS: Readonly<Record<string, Addressing>> = {
 };
 
 /** The events that the replaced member handled, and the log of its HashiCorp Serf neighbour. */
-export interface ReplacementOutcome {
+interface ReplacementOutcome {
   readonly handled: readonly string[];
   readonly neighbourLog: string;
 }

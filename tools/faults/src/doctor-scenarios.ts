@@ -8,7 +8,7 @@ import {
   WAIT_TIMEOUT_MS,
 } from "./doctor-testbed.ts";
 
-export interface DoctorScenario {
+interface DoctorScenario {
   /** Starts the cluster and injects the fault, usually on the machine named `sick`. */
   readonly cause: (lab: DoctorTestbed) => Promise<void>;
   /** Performs any manual step that is needed before the suggested fix can run. */

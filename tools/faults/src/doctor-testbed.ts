@@ -27,7 +27,7 @@ export interface TestbedSetup {
  * The role of a machine in the testbed. Agents join the cluster through `seed`, and faults are
  * usually injected on `sick`. `other` is an ordinary member, and `idle` runs no agent.
  */
-export type MachineName = "seed" | "other" | "sick" | "idle";
+type MachineName = "seed" | "other" | "sick" | "idle";
 
 /** The output of `serf doctor -format=json`. */
 export interface DoctorReport {

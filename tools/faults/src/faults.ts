@@ -7,7 +7,7 @@ import { type FaultCluster, pause, timeUntil } from "./cluster.ts";
 import type { FaultMember } from "./member.ts";
 
 /** The outcome of injecting a fault, and the members to evaluate afterwards. */
-export interface FaultRun {
+interface FaultRun {
   /**
    * Members that stayed healthy and reachable. It is a false positive if one of them declares
    * another one failed.

@@ -9,7 +9,7 @@ import type { ScenarioRun, ScenarioResult } from "../src/run-doctor-scenario.ts"
  * The findings that `serf doctor` reports on each host, formatted as "KIND MEMBER". `seed` is the
  * host through which the agents join, and `sick` is the host on which faults are usually injected.
  */
-export type Found = Readonly<Partial<Record<ScenarioRun["by"], readonly string[]>>>;
+type Found = Readonly<Partial<Record<ScenarioRun["by"], readonly string[]>>>;
 
 const STRANGER = "an agent at sick's address";
 

@@ -13,7 +13,7 @@ import { isOnlyRead, isOnlyWritten, isOpenUnion } from "./extensible-types.ts";
 import { namespaceOf, STATIC, UNEXPORTED } from "./release-record.ts";
 
 /** A line of generated code, with the message to report if it fails to compile. */
-export interface ProgramLine {
+interface ProgramLine {
   readonly code: string;
   readonly fault: string;
 }

@@ -13,7 +13,7 @@ export interface Declaration {
 }
 
 /** An import or re-export from another module. */
-export interface Link {
+interface Link {
   readonly from: string;
   readonly name: string;
   /** Whether the import or re-export is type-only. */

@@ -5,7 +5,7 @@ import { estimatedRttSeconds } from "@x/vivaldi";
 import { describeEvent, type Cluster, type CoreEvent, type CoreReport } from "./cluster.ts";
 
 /** The cluster's metrics at one point in virtual time. */
-export interface Sample {
+interface Sample {
   readonly atMs: number;
   readonly upCount: number;
   readonly agreeingCount: number;
@@ -36,7 +36,7 @@ export interface Spread {
  * A line in the HTML report's log of the watched member, which is the member named by the
  * scenario's `watch` setting.
  */
-export interface WatchLogLine {
+interface WatchLogLine {
   readonly atMs: number;
   readonly by: string;
   readonly text: string;
@@ -45,7 +45,7 @@ export interface WatchLogLine {
 const MAX_LOG_LINES = 2_000;
 const RTT_PAIRS = 400;
 
-export interface MeasurementOptions {
+interface MeasurementOptions {
   readonly watch: string;
   /**
    * Returns the actual mean RTT between two members, given their indexes. The estimates from

@@ -8,7 +8,7 @@
 const BELIEFS = ["unknown", "alive", "suspect", "dead", "left"] as const;
 
 /** The state of one member as seen by another. */
-export type Belief = (typeof BELIEFS)[number];
+type Belief = (typeof BELIEFS)[number];
 
 /** A matrix of every member's view of every other member. */
 export class MembershipViews {

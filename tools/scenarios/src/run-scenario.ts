@@ -25,7 +25,7 @@ export interface Outcome {
   readonly lastEvents: string;
 }
 
-export interface RunOptions {
+interface RunOptions {
   /**
    * Returns the PlanetLab matrix of measured RTTs, in milliseconds. It is needed only if the
    * scenario's latency kind is `planetlab`.

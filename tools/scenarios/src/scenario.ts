@@ -254,7 +254,7 @@ function crossFieldProblems(scenario: Scenario): readonly string[] {
 }
 
 /** Returns the members that a fault lists by name. The selector `all` is not expanded. */
-export function membersOf(fault: ScenarioFault): readonly string[] {
+function membersOf(fault: ScenarioFault): readonly string[] {
   if ("member" in fault) return [fault.member];
   if (fault.kind === "partition") return fault.groups.flat();
   const { from, to } = fault.kind === "impair" ? fault.rule : fault;

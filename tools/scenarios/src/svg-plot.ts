@@ -2,7 +2,7 @@
  * Draws plots as SVG text: lines, steps and points on two axes.
  */
 
-export interface Series {
+interface Series {
   readonly label: string;
   /** The `[x, y]` points of the series, in drawing order. */
   readonly points: readonly (readonly [number, number])[];

@@ -51,7 +51,7 @@ export interface Undo {
  * The combined effect of all rules on one link. `LinkRules.between` overwrites the same object on
  * every call, so do not keep a reference to it.
  */
-export interface LinkState {
+interface LinkState {
   datagramLossRatio: number;
   streamLossRatio: number;
   extraLatencyMs: number;

@@ -24,7 +24,7 @@ import { TimedEvent, type VirtualClock } from "./virtual-clock.ts";
 export type StepCause = "datagram" | "datagram-failure" | "stream" | "timeout" | "call";
 
 /** The services that the simulation provides to a member. */
-export interface MemberEnvironment<Event, Report> {
+interface MemberEnvironment<Event, Report> {
   readonly clock: VirtualClock;
   /** Carries out one directive. */
   perform(member: NetworkPort, directive: Directive<Event, Report>): void;

@@ -15,7 +15,7 @@ import type { TimedEvent } from "./virtual-clock.ts";
  * - `closing`: the core has closed the stream and gets no more events. Pending data is flushed.
  * - `gone`: the kernel has released the connection, and replies to any packet with a reset.
  */
-export type StreamState = "dialling" | "open" | "closing" | "gone";
+type StreamState = "dialling" | "open" | "closing" | "gone";
 
 export class StreamSide implements StreamHandle {
   readonly port: NetworkPort;

@@ -8,7 +8,7 @@ import ts from "typescript-5";
 import { packageFolders, root } from "../../run/workspace.mjs";
 
 /** One name that an entry point exports. */
-export interface ExportedName {
+interface ExportedName {
   readonly name: string;
   /** The declared symbol, after following re-exports. */
   readonly symbol: ts.Symbol;

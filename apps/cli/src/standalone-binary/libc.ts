@@ -24,7 +24,7 @@ const SIGNATURES = {
 };
 
 /** The C library functions that the standalone binary calls. */
-export interface Libc {
+interface Libc {
   /**
    * Copies bytes to an address in this process.
    *

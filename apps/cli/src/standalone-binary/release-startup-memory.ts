@@ -12,7 +12,7 @@ import { readFileSync, readlinkSync } from "node:fs";
 import { libc } from "./libc.ts";
 
 /** A range of virtual memory addresses. */
-export interface AddressRange {
+interface AddressRange {
   readonly start: bigint;
   readonly byteCount: bigint;
 }

@@ -35,7 +35,7 @@ export function readColours(element: Element): MapColours {
   };
 }
 
-export interface Sprite {
+interface Sprite {
   readonly image: HTMLCanvasElement;
   /** Half the width of the square `image`, in CSS pixels. */
   readonly half: number;

@@ -6,7 +6,7 @@
  */
 import type { MemberMap } from "./member-map.ts";
 
-export interface MapEvents {
+interface MapEvents {
   /** Called when the user selects a member, or with `undefined` to clear the selection. */
   readonly opened: (name: string | undefined) => void;
   /** Called when the user hovers over a member or moves to it with the arrow keys. */

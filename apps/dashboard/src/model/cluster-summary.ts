@@ -53,7 +53,7 @@ export interface Summary {
  * A tag that hints at a common cause of the problem in the headline. All affected members have the
  * tag, and most healthy members do not.
  */
-export interface SharedTag {
+interface SharedTag {
   /** The tag, such as `dc=paris`. */
   readonly text: string;
   /** The number of healthy members that also have the tag. */

@@ -10,7 +10,7 @@ import { countText } from "./format-time.ts";
 
 export type StepState = "waiting" | "running" | "done" | "stopped";
 
-export interface RotationStep {
+interface RotationStep {
   readonly change: KeyChange;
   readonly state: StepState;
 }

@@ -10,7 +10,7 @@ export interface LogLine {
 }
 
 /** How many lines are kept. The oldest are dropped first. */
-export const LOG_LIMIT = 1_000;
+const LOG_LIMIT = 1_000;
 
 export class LogBuffer {
   readonly #lines: LogLine[] = [];

@@ -19,7 +19,7 @@ export type DisplayState = ReturnType<typeof shownState>;
  * - `last-resort`: no instance is usable, so traffic falls back to unusable instances.
  * - `degraded`: some instances are critical, held by flap damping, or on a failed member.
  */
-export type ServiceHealth = "down" | "last-resort" | "degraded" | "healthy";
+type ServiceHealth = "down" | "last-resort" | "degraded" | "healthy";
 
 export interface ServiceView {
   readonly name: string;
@@ -123,7 +123,7 @@ export function hasDetails({ state }: InstanceJson): boolean {
 }
 
 /** The non-passing instances that a service card displays. */
-export interface ServiceProblems {
+interface ServiceProblems {
   readonly named: readonly InstanceView[];
   /** Counts of the instances omitted from `named`, most severe state first. */
   readonly unnamed: readonly { readonly state: DisplayState; readonly count: number }[];

@@ -27,7 +27,7 @@ const KEY_STEPS: Readonly<Record<KeyActivity["step"], string>> = {
  * The text of a timeline entry in two parts: a subject, such as a member's name, and what happened
  * to the subject.
  */
-export interface EntryText {
+interface EntryText {
   readonly subject: string;
   readonly verb: string;
 }

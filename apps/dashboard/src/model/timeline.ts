@@ -14,7 +14,7 @@ import type {
 } from "../source/cluster-source.ts";
 
 /** A timeline entry for a member event. */
-export interface MemberEntry {
+interface MemberEntry {
   readonly id: number;
   readonly kind: MemberActivityKind;
   readonly atMs: number;

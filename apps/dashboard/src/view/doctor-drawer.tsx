@@ -11,7 +11,7 @@ import { Drawer } from "./drawer.tsx";
 
 const NOTHING: Diagnosis = { findings: [], unchecked: [] };
 
-export interface DoctorDrawerProps {
+interface DoctorDrawerProps {
   readonly source: ClusterSource;
   readonly close: () => void;
 }

@@ -8,7 +8,7 @@ import { useLayoutEffect, useRef } from "preact/hooks";
 /** CSS selector for the one row of the member table that is in the tab order. */
 export const LIST_ENTRY = '[data-row][tabindex="0"]';
 
-export interface DrawerProps {
+interface DrawerProps {
   readonly title: ComponentChildren;
   readonly close: () => void;
   /** Widens the drawer to fit long lines. Default false. */

@@ -8,7 +8,7 @@ import { ActionResult } from "./action-result.tsx";
 import { useAction } from "./action-state.ts";
 import { Drawer } from "./drawer.tsx";
 
-export interface EventDrawerProps {
+interface EventDrawerProps {
   readonly model: ClusterModel;
   readonly source: ClusterSource;
   readonly close: () => void;

@@ -15,7 +15,7 @@ import { countText, durationText, numberText, shortClockText } from "../model/fo
 import { MemberLink, MemberName } from "./member-name.tsx";
 import { TimeAgo } from "./time-ago.tsx";
 
-export interface HeadlineProps {
+interface HeadlineProps {
   readonly model: ClusterModel;
   readonly nowMs: number;
   readonly open: (name: string) => void;

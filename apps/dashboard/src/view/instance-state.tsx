@@ -18,7 +18,7 @@ export const stateIcons: Readonly<Record<DisplayState, Condition>> = {
   left: "left",
 };
 
-export interface InstanceStateProps {
+interface InstanceStateProps {
   readonly instance: InstanceView;
   /**
    * Text to show before the state, such as the service name. If this is set, a passing instance
@@ -39,7 +39,7 @@ export function InstanceState({ instance, label }: InstanceStateProps): Componen
   );
 }
 
-export interface InstanceFactsProps {
+interface InstanceFactsProps {
   readonly instance: InstanceView;
   readonly nowMs: number;
 }

@@ -28,7 +28,7 @@ const STATE_WORDS: Readonly<Record<StepState, string>> = {
   stopped: "stopped",
 };
 
-export interface KeyDrawerProps {
+interface KeyDrawerProps {
   readonly model: ClusterModel;
   readonly source: ClusterSource;
   readonly close: () => void;

@@ -3,7 +3,7 @@ import type { RefObject } from "preact";
 import { LIST_ENTRY } from "./drawer.tsx";
 import type { PanelKind, Side } from "./side-panels.ts";
 
-export interface KeyTargets {
+interface KeyTargets {
   readonly setSide: (side: Side | undefined) => void;
   readonly setSearch: (text: string) => void;
   readonly searchBox: RefObject<HTMLInputElement | null>;

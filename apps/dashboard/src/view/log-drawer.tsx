@@ -11,7 +11,7 @@ const LEVEL_WORDS: Readonly<Record<LogLevel, string>> = {
   ERR: "Errors",
 };
 
-export interface LogDrawerProps {
+interface LogDrawerProps {
   readonly model: ClusterModel;
   readonly close: () => void;
 }

@@ -9,7 +9,7 @@ import { countText, rttText } from "../model/format-time.ts";
 import type { ClusterSource } from "../source/cluster-source.ts";
 import { conditionWords } from "./condition-icon.tsx";
 
-export interface MapPanelProps {
+interface MapPanelProps {
   readonly model: ClusterModel;
   readonly source: ClusterSource;
   readonly chosen: string | undefined;

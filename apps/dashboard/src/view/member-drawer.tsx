@@ -17,7 +17,7 @@ import { Entry } from "./timeline-panel.tsx";
 const NEAR_COUNT = 5;
 const HISTORY_LENGTH = 20;
 
-export interface MemberDrawerProps {
+interface MemberDrawerProps {
   readonly name: string;
   readonly model: ClusterModel;
   readonly source: ClusterSource;

@@ -17,7 +17,7 @@ export function MemberName({ name }: { readonly name: string }): ComponentChild 
   return <bdi title={name}>{useContext(ShortNames).get(name) ?? name}</bdi>;
 }
 
-export interface MemberLinkProps {
+interface MemberLinkProps {
   readonly name: string;
   readonly open: (name: string) => void;
 }

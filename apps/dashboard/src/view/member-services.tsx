@@ -12,7 +12,7 @@ import { useAction } from "./action-state.ts";
 import { useInstanceDetails } from "./instance-details.ts";
 import { InstanceFacts, InstanceState } from "./instance-state.tsx";
 
-export interface MemberServicesProps {
+interface MemberServicesProps {
   readonly member: MemberView;
   readonly model: ClusterModel;
   readonly source: ClusterSource;

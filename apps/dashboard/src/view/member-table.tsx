@@ -36,7 +36,7 @@ const COLUMNS: readonly { readonly key: SortKey | undefined; readonly title: str
   { key: undefined, title: "Services and tags" },
 ];
 
-export interface MemberTableProps {
+interface MemberTableProps {
   readonly members: readonly MemberView[];
   readonly services: ServiceList;
   readonly nowMs: number;

@@ -9,7 +9,7 @@ import { countText, numberText } from "../model/format-time.ts";
 import { conditionWords, ConditionIcon } from "./condition-icon.tsx";
 import { MemberTable } from "./member-table.tsx";
 
-export interface MembersPanelProps {
+interface MembersPanelProps {
   readonly model: ClusterModel;
   readonly nowMs: number;
   readonly chosen: string | undefined;

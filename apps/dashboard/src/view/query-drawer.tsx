@@ -12,7 +12,7 @@ import { MemberName } from "./member-name.tsx";
 const NAMES_SHOWN = 8;
 const GROUPS_SHOWN = 40;
 
-export interface QueryDrawerProps {
+interface QueryDrawerProps {
   readonly model: ClusterModel;
   readonly source: ClusterSource;
   readonly close: () => void;

@@ -28,7 +28,7 @@ const ACTIVE_LIMIT = 2;
  */
 const PIECES_LIMIT = 24;
 
-export interface ServicesPanelProps {
+interface ServicesPanelProps {
   readonly model: ClusterModel;
   readonly source: ClusterSource;
   readonly nowMs: number;

@@ -11,7 +11,7 @@ import { TimeAgo } from "./time-ago.tsx";
 
 const PAGE_LENGTH = 50;
 
-export interface TimelinePanelProps {
+interface TimelinePanelProps {
   readonly model: ClusterModel;
   readonly nowMs: number;
   readonly open: (name: string) => void;

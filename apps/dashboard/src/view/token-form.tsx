@@ -2,7 +2,7 @@
 import type { ComponentChild } from "preact";
 import { useState } from "preact/hooks";
 
-export interface TokenFormProps {
+interface TokenFormProps {
   readonly wasRefused: boolean;
   readonly unlock: (key: string) => void;
 }

@@ -31,7 +31,7 @@ export function usablePanels(model: ClusterModel, source: ClusterSource): readon
   return (Object.keys(LABELS) as PanelKind[]).filter((kind) => isUsable[kind]);
 }
 
-export interface TopBarProps {
+interface TopBarProps {
   readonly model: ClusterModel;
   readonly panels: readonly PanelKind[];
   readonly show: (kind: PanelKind) => void;

@@ -12,7 +12,7 @@ import { RecordFeed } from "../../../../packages/gateway/src/records/record-feed
 import { member as clusterMember } from "../../../../packages/gateway/test/support/members.ts";
 import { dashboardFiles } from "../../build.mjs";
 
-export interface FakeMember {
+interface FakeMember {
   readonly name: string;
   readonly tags: Readonly<Record<string, string>>;
   status: string;

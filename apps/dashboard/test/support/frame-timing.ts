@@ -1,7 +1,7 @@
 /** Measures a page's frame rate and main-thread CPU time. */
 import type { Page } from "playwright-core";
 
-export interface FrameReport {
+interface FrameReport {
   readonly framesPerSecond: number;
   /** Main-thread CPU time per frame. */
   readonly workMsPerFrame: number;

@@ -86,7 +86,7 @@ function usageText(markdown: string): string {
 }
 
 /** The parsed command line: the settings given as flags, and the configuration paths to load. */
-export interface AgentFlags {
+interface AgentFlags {
   readonly config: PartialAgentConfig;
   readonly configPaths: readonly string[];
   /** An error message for each invalid tag or duration, in HashiCorp Serf's wording. */

@@ -20,7 +20,7 @@ export const EVENT_LINE_LIMIT = 500;
 export const EVENT_WINDOW_MS = 10_000;
 
 /** Formats an event for the log, such as `member-join`, `user-event: deploy` or `query: load`. */
-export function eventText(event: EventOrLoss): string {
+function eventText(event: EventOrLoss): string {
   if (event.kind === "user") return `user-event: ${nameForLog(event.name)}`;
   return event.kind === "query" ? `query: ${nameForLog(event.name)}` : event.kind;
 }

@@ -13,7 +13,7 @@ export class AddressError extends Error {
 }
 
 /** The two parts of an address. */
-export interface HostPort {
+interface HostPort {
   /**
    * A host name or IP address, without brackets. It may be empty, and may contain an IPv6 zone
    * after `%`.

@@ -26,10 +26,10 @@ import { runScript, SCRIPT_OUTPUT_LIMIT } from "./script-runner.ts";
 /** The maximum number of queued events per script. Excess events are dropped and counted. */
 export const HANDLER_QUEUE_LIMIT = 1024;
 /** The maximum total size of the queued events per script. */
-export const HANDLER_QUEUE_BYTES_LIMIT: number = 8 * 1_048_576;
+const HANDLER_QUEUE_BYTES_LIMIT: number = 8 * 1_048_576;
 
 /** What the runner needs from the agent. */
-export interface HandlerRunnerOptions {
+interface HandlerRunnerOptions {
   readonly self: () => Member;
   readonly log: (level: LogLevel, text: string) => void;
   /** Returns additional environment variables for every script. */

@@ -12,7 +12,7 @@ function withoutNul(text: string): string {
 }
 
 /** Converts a tag name to a variable name, for example `my-tag.x` to `SERF_TAG_MY_TAG_X`. */
-export function tagVariable(name: string): string {
+function tagVariable(name: string): string {
   return `SERF_TAG_${name.toUpperCase().replaceAll(/[^A-Z0-9_]/g, "_")}`;
 }
 

@@ -3,7 +3,7 @@ import { oneLine, shortened } from "../log/log-line.ts";
 import { runShell } from "../shell/shell.ts";
 
 /** Limits beyond which the command and its descendants are killed. */
-export interface CommandLimits {
+interface CommandLimits {
   readonly timeoutMs: number;
   /** The maximum size of standard output. */
   readonly limitBytes: number;

@@ -31,7 +31,7 @@ type RetryConfig = Pick<CompleteAgentConfig, (typeof POLLER_SETTINGS)[number]>;
 type Outcomes = readonly AddressOutcome[];
 
 /** The parts of the agent that `JoinRetries` uses. */
-export interface JoinRetriesOptions {
+interface JoinRetriesOptions {
   /**
    * Makes one attempt to join the addresses. Its log lines and error messages match HashiCorp
    * Serf's.

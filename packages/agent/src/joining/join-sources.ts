@@ -34,7 +34,7 @@ export const SOURCE_LIMIT_BYTES = 1_048_576;
 const MAX_ADDRESS_LENGTH = 255 + 253 + 5 + 2;
 
 /** Options for resolving `retry_join` entries. */
-export interface JoinSourceOptions {
+interface JoinSourceOptions {
   /** Resolves SRV records. Defaults to the system's resolver. */
   readonly resolveSrv?: (
     name: string,

@@ -17,7 +17,7 @@ import type { AgentKnowledge, Readiness } from "../readiness.ts";
 import { durationText } from "@x/swim/support/internal";
 
 /** The settings that provide addresses to join. */
-export type JoinSetting = "start_join" | "retry_join" | "discover";
+type JoinSetting = "start_join" | "retry_join" | "discover";
 
 /**
  * The maximum number of join outcomes that are kept for each of `start_join`, `retry_join` and
@@ -39,7 +39,7 @@ const OUTCOME_DESCRIPTIONS: Readonly<Record<AddressOutcome["kind"], string>> = {
 };
 
 /** The parts of the agent that the tracker uses. */
-export interface ReadinessTrackerOptions {
+interface ReadinessTrackerOptions {
   readonly serf: Pick<
     LocalSerf,
     "localMember" | "members" | "missingMembers" | "ready" | "isReady" | "noteSeeds"

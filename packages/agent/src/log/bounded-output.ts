@@ -13,7 +13,7 @@
 export const OUTPUT_BYTES_LIMIT: number = 4 * 1024 * 1024;
 
 /** The part of `process.stdout` and `process.stderr` that is used here. */
-export interface OutputStream {
+interface OutputStream {
   write(text: string, written: () => void): unknown;
   on(event: "error", listener: () => void): unknown;
 }

@@ -55,7 +55,7 @@ export function formatLogJson(record: LogRecord): string {
 }
 
 /** `nameForLog` truncates a name to this many characters. */
-export const LOGGED_NAME_LIMIT = 256;
+const LOGGED_NAME_LIMIT = 256;
 
 /** Sanitises and truncates an untrusted event, query or member name for logging. */
 export function nameForLog(name: string): string {

@@ -17,7 +17,7 @@ export interface LogEntry {
 }
 
 /** How many lines are kept. */
-export const LOG_RING_LIMIT = 512;
+const LOG_RING_LIMIT = 512;
 
 /** A ring buffer of recent log lines, which also passes each new line to its subscribers. */
 export class LogRing {

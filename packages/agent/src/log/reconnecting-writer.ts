@@ -13,7 +13,7 @@ export const PENDING_BYTES_LIMIT: number = 1024 * 1024;
 const REOPEN_DELAY_MS = 1_000;
 
 /** Options for a {@link ReconnectingWriter}. */
-export interface ReconnectingWriterOptions {
+interface ReconnectingWriterOptions {
   /**
    * Opens a new stream to the receiver, such as the syslog daemon. The stream must emit `close`
    * when the receiver goes away.

@@ -27,7 +27,7 @@ export const PEER_TRIGGERED_WINDOW_MS = 10_000;
  * leave, failure and reap. The limit is high because such a change can affect every member of the
  * cluster at once.
  */
-export const MEMBER_LINE_LIMIT = 2_000;
+const MEMBER_LINE_LIMIT = 2_000;
 /**
  * The number of lines allowed per window for tag updates. It is lower than `MEMBER_LINE_LIMIT`
  * because a single member can send updates at any rate.
@@ -38,7 +38,7 @@ export const UPDATE_LINE_LIMIT = 100;
  * A report's log line is truncated to this many characters. The line may quote a name that a peer
  * has sent, and such a name can fill a whole packet.
  */
-export const REPORT_TEXT_LIMIT = 1_024;
+const REPORT_TEXT_LIMIT = 1_024;
 
 const LEVELS: Readonly<Record<ReportLevel, LogLevel>> = {
   debug: "DEBUG",

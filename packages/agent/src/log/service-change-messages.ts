@@ -19,7 +19,7 @@ import { nameForLog } from "./log-line.ts";
 const SERVICES_LIMIT = 4;
 
 /** A snapshot of a member's drains and states. Log lines come from comparing two snapshots. */
-export interface LoggedFacts {
+interface LoggedFacts {
   readonly drains: ReadonlyMap<string, LoggedDrain>;
   /**
    * The states to log, keyed by the start of their log message. For example, `Service web on a is`

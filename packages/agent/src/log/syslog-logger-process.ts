@@ -10,7 +10,7 @@ import { execFile, spawn } from "node:child_process";
 import type { Writable } from "node:stream";
 
 /** The installed implementation of `logger`. */
-export type LoggerKind = "util-linux" | "plain";
+type LoggerKind = "util-linux" | "plain";
 
 /**
  * Detects which implementation of `logger` is installed.

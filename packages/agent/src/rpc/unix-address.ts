@@ -28,7 +28,7 @@ export interface UnixAddress {
  * The default permissions of a socket file. Only the owner has access, because anyone who can
  * connect controls the cluster.
  */
-export const DEFAULT_SOCKET_MODE = 0o600;
+const DEFAULT_SOCKET_MODE = 0o600;
 
 const PREFIX = "unix:";
 

@@ -24,7 +24,7 @@ export const CONTROL_FD = 4;
 const [INPUT_FD, OUTPUT_FD, ERROR_FD] = [5, 6, 7];
 
 /** Which of a command's standard streams need a pipe of their own. */
-export interface StreamLayout {
+interface StreamLayout {
   readonly hasInput: boolean;
   readonly mergesOutput: boolean;
 }

@@ -38,7 +38,7 @@ export interface Problem {
 }
 
 /** A problem with its severity. */
-export interface Finding extends Problem {
+interface Finding extends Problem {
   readonly severity: Severity;
   /** The error that the check threw, if any. */
   readonly cause?: unknown;

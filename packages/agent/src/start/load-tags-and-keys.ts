@@ -17,7 +17,7 @@ import { readTagsFile, type TagsFile } from "../state/tags-file.ts";
 import type { KeyKeeping } from "../telemetry/version-query.ts";
 
 /** The encryption keys that an agent starts with. */
-export interface AgentKeys {
+interface AgentKeys {
   /** Built from the keyring file or `encrypt_key`. Key commands modify this keyring in place. */
   readonly keyring: Keyring | undefined;
   readonly keyKeeping: () => KeyKeeping | undefined;

@@ -38,9 +38,7 @@ export async function loadSavedCatalogue(
 }
 
 /** The agent components that the catalogue depends on. */
-export interface PersistentCatalogueParts extends Required<
-  Pick<LocalCataloguePorts, "ownDocument">
-> {
+interface PersistentCatalogueParts extends Required<Pick<LocalCataloguePorts, "ownDocument">> {
   readonly serf: LocalSerf;
   readonly config: CompleteAgentConfig;
   readonly readiness: ReadinessTracker;

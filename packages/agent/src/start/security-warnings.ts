@@ -8,7 +8,7 @@ import type { AgentLog } from "../log/agent-log.ts";
 import { addressBytes, NetworkList } from "@x/swim/support/internal";
 
 /** The RPC server's address and the protections that are enabled. */
-export interface Exposure {
+interface Exposure {
   /** The IP address the RPC port is bound to. */
   readonly rpcHost: string;
   readonly rpcAddress: string;

@@ -10,7 +10,7 @@ import type { ResolvedAddress } from "../config/agent-network.ts";
 import type { AgentConfig } from "../config/agent-config.ts";
 
 /** An error message and, if known, the setting that caused the error. */
-export interface StartupFailure {
+interface StartupFailure {
   readonly text: string;
   readonly field?: keyof AgentConfig;
 }

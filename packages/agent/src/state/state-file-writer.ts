@@ -9,7 +9,7 @@ const NEW_FILE_MODE = 0o600;
 const RETRY_MS = 2_000;
 
 /** Options for a `StateFileWriter`. */
-export interface StateFileWriterOptions {
+interface StateFileWriterOptions {
   readonly path: string;
   /** Returns the desired contents, or `undefined` if the file should be removed. */
   readonly content: () => string | undefined;

@@ -11,7 +11,7 @@ import type { MetricKind } from "./metrics.ts";
  * The measurements of the protocol cores that each map to exactly one metric. The excluded
  * measurements need extra logic, which is in `core-metrics.ts`.
  */
-export type NamedQuantity = Exclude<
+type NamedQuantity = Exclude<
   SerfQuantity,
   "gossip-begun" | "gossip-ended" | "user-event" | "query"
 >;
@@ -21,7 +21,7 @@ const sample = (...parts: string[]): Metric => ({ kind: "sample", parts });
 const gauge = (...parts: string[]): Metric => ({ kind: "gauge", parts });
 
 /** A metric's kind, and its name without the `serf-agent` prefix. */
-export interface Metric {
+interface Metric {
   readonly kind: MetricKind;
   readonly parts: readonly string[];
 }

@@ -13,7 +13,7 @@ export interface WireRecord {
 }
 
 /** Whether a value is a response header, which has exactly the keys `Error` and `Seq`. */
-export function isHeader(value: WireValue): boolean {
+function isHeader(value: WireValue): boolean {
   return Object.keys(value).toSorted().join() === "Error,Seq";
 }
 

@@ -32,7 +32,7 @@ const file = new URL("../vectors/rpc.json", import.meta.url);
 export const conversations: readonly Conversation[] = JSON.parse(readFileSync(file, "utf8"));
 
 /** Decodes the test vectors' `{bin}` and `{int}` notation. 64-bit integers become bigints. */
-export function fromNotation(value: unknown): unknown {
+function fromNotation(value: unknown): unknown {
   if (typeof value === "number") {
     return Number.isInteger(value) && value > 0xffff_ffff ? BigInt(value) : value;
   }

@@ -17,7 +17,7 @@ const DOCUMENT_TIMEOUT_MS = 500;
 /** How often templates poll the service list. */
 export const POLL_INTERVAL_MS = 250;
 
-export interface FreshnessOptions {
+interface FreshnessOptions {
   /** The maximum age of the list. Default: a few milliseconds. */
   readonly maxAgeMs?: number;
   /** How long to wait for service documents while the list state is `unknown`. Default 500. */

@@ -12,9 +12,9 @@ import type { ClusterMember, ClusterQuery } from "./cluster-agent.ts";
  * The maximum size of a filter's regular expression. Compiling costs CPU time even if the
  * expression turns out to be invalid, and this limit bounds that cost.
  */
-export const EXPRESSION_BYTE_LIMIT = 4096;
+const EXPRESSION_BYTE_LIMIT = 4096;
 
-export interface MemberFilter {
+interface MemberFilter {
   /** An empty string matches any name. */
   readonly name?: string;
   /** An empty string matches any status. */

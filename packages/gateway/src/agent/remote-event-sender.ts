@@ -8,7 +8,7 @@ import type { RpcClient } from "@x/agent/rpc-client";
 import { type ClusterAgent, queueFullError } from "./cluster-agent.ts";
 
 /** New events are rejected once the oldest pending event has waited this long. */
-export const EVENT_WAIT_MS = 500;
+const EVENT_WAIT_MS = 500;
 
 export class RemoteEventSender {
   readonly #dial: () => Promise<RpcClient>;

@@ -27,7 +27,7 @@ export interface IndexedResponse {
 }
 
 /** The blocking parameters of a request. */
-export interface Wait {
+interface Wait {
   /** The last index that the client saw. With 0, the request does not block. */
   readonly index: number;
   readonly waitMs: number;

@@ -14,7 +14,7 @@ export interface LocalChecks {
   readonly ofMember: readonly OwnCheck[];
 }
 
-export interface CatalogueViewParts {
+interface CatalogueViewParts {
   readonly catalogue: ClusterCatalogue;
   readonly selection: Selection;
   /** The local agent's health checks, or `undefined` if the response does not include them. */

@@ -18,7 +18,7 @@ import type { ExternalResolver } from "./external-resolver.ts";
 import { shuffled } from "./record-selection.ts";
 
 /** The resolvers for host names inside and outside our zone. */
-export interface HostSources {
+interface HostSources {
   /** Resolves a host name inside our zone. Returns `undefined` if the name is outside the zone. */
   readonly inside: (labels: Labels) => readonly DnsRecord[] | undefined;
   readonly outside: ExternalResolver;
@@ -26,7 +26,7 @@ export interface HostSources {
   readonly ownAddress: Uint8Array | undefined;
 }
 
-export interface HostQuery {
+interface HostQuery {
   /** The queried record type: A or AAAA. */
   readonly type: number;
   /** Whether the query came from a loopback address. */

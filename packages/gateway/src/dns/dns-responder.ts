@@ -35,7 +35,7 @@ export interface DeferredResponse {
   readonly late: Promise<Buffer>;
 }
 
-export interface ResponderOptions extends ZoneOptions {
+interface ResponderOptions extends ZoneOptions {
   /** Resolves host names outside our zone. By default they resolve to no addresses. */
   readonly lookUp?: HostLookup;
 }

@@ -38,7 +38,7 @@ interface CachedRecords {
   readonly byTag: Map<string | undefined, readonly DnsRecord[]>;
 }
 
-export interface ServiceRecordsOptions {
+interface ServiceRecordsOptions {
   readonly domain: Labels;
   /**
    * The name of a member tag, such as `zone`. Instances are preferred if their member has the same

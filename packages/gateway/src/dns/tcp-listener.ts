@@ -9,7 +9,7 @@ import { MESSAGE_BYTE_LIMIT } from "./dns-response-writer.ts";
 /** The size of each message's length prefix. */
 const LENGTH_BYTES = 2;
 
-export interface TcpOptions {
+interface TcpOptions {
   readonly host: string;
   readonly port: number;
   /** Returns the response, or `undefined` to close the connection. Must not reject. */

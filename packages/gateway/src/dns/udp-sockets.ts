@@ -20,9 +20,9 @@ const SCAN_MS = 5_000;
  */
 const SEARCH_LIMIT = 100;
 /** The maximum number of local addresses that get a dedicated socket. */
-export const ADDRESS_LIMIT = 256;
+const ADDRESS_LIMIT = 256;
 
-export interface UdpOptions {
+interface UdpOptions {
   /** The IP address to listen on. `0.0.0.0` and `::` are wildcards for all local addresses. */
   readonly address: string;
   readonly port: number;

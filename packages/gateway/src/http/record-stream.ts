@@ -4,7 +4,7 @@ import type { Writable } from "node:stream";
 import type { FeedRecord } from "../records/record-feed.ts";
 import type { HeldSource } from "./stream-limiter.ts";
 
-export type StreamFormat = "events" | "lines";
+type StreamFormat = "events" | "lines";
 
 /** The body of a streaming response. */
 export interface RecordStream extends HeldSource {

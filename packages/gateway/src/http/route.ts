@@ -7,7 +7,7 @@ import type { HeldSource } from "./stream-limiter.ts";
 import type { RequiredPermission, Permissions } from "./token-auth.ts";
 
 /** The validated input of a handler. */
-export interface Call<Query, Body> {
+interface Call<Query, Body> {
   /** The agent, redacted according to the client's permissions. */
   readonly agent: ClusterAgent;
   /** The certificate's expiry time in Unix milliseconds; `undefined` without HTTPS. */

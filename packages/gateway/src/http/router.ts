@@ -35,7 +35,7 @@ export function decodePath(text: string): string {
 }
 
 /** The route fields that are needed for matching. */
-export interface RoutePattern {
+interface RoutePattern {
   /** The HTTP method, in lower case. */
   readonly method: string;
   /** The path, with parameters in braces: `/v1/members/{name}`. */

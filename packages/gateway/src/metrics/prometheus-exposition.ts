@@ -212,7 +212,7 @@ function byName<Value extends { readonly name: string }>(
  * @example
  * metricName("serf-agent.serf.msgs.received"); // => "serf_msgs_received"
  */
-export function metricName(name: string): string {
+function metricName(name: string): string {
   const bare = name.replace(/^serf-agent\./, "").replaceAll(/[^a-zA-Z0-9_]/g, "_");
   return /^\d/.test(bare) ? `_${bare}` : bare;
 }

@@ -17,16 +17,16 @@ export const NODE_EXPORTER_PORT = 9100;
  * One scrape target (a member or an instance), with the labels that Prometheus can use for
  * relabelling.
  */
-export interface TargetGroup {
+interface TargetGroup {
   readonly targets: readonly [string];
   readonly labels: Readonly<Record<string, string>>;
 }
 
 /** Builds a target's labels, which is most of the work. Later catalogue changes have no effect. */
-export type LazyTarget = () => TargetGroup;
+type LazyTarget = () => TargetGroup;
 
 /** The criteria for selecting targets. */
-export interface TargetChoice {
+interface TargetChoice {
   /** The service to list, or `undefined` to list all live members. */
   readonly service: string | undefined;
   /**

@@ -23,7 +23,7 @@ import { addSyslog, gatewayError, openMetrics, SettingError } from "./start-part
 import type { NodeTokens } from "./tokens.ts";
 
 /** The application that embeds a node. */
-export interface NodeHost {
+interface NodeHost {
   /** The node's log, which the embedding application must close itself. */
   readonly log: AgentLog;
   /** Receives startup progress messages. */

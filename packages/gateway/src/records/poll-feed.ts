@@ -1,7 +1,7 @@
 /** Reads a `RecordFeed` for a client that polls instead of holding a stream. */
 import type { RecordFeed } from "./record-feed.ts";
 
-export interface PolledRecords {
+interface PolledRecords {
   /** The ID to pass to the next poll. */
   readonly lastId: number;
   readonly records: readonly unknown[];

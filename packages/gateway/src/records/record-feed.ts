@@ -13,12 +13,12 @@ export const FEED_RECORD_LIMIT = 1024;
  * The maximum total length of a feed's records, in characters of JSON. The oldest records are
  * dropped first.
  */
-export const FEED_TEXT_LIMIT: number = 8 * 1024 * 1024;
+const FEED_TEXT_LIMIT: number = 8 * 1024 * 1024;
 /**
  * The maximum length of one batch of records, in characters of JSON. A single longer record forms a
  * batch of its own.
  */
-export const BATCH_TEXT_LIMIT: number = 64 * 1024;
+const BATCH_TEXT_LIMIT: number = 64 * 1024;
 
 /** The content of a record, without its id. */
 export interface RecordBody {
@@ -57,14 +57,14 @@ export interface RecordSource {
 export type RecordFilter = (record: Pick<FeedRecord, "event" | "name">) => boolean;
 
 /** Why records are missing. */
-export type GapReason = "slow-reader" | "too-old" | "agent-connection-lost" | "gateway-restarted";
+type GapReason = "slow-reader" | "too-old" | "agent-connection-lost" | "gateway-restarted";
 
 /**
  * Creates a record that tells a reader that it has missed records.
  *
  * @param lost - how many records are missing, or `null` if the number is unknown.
  */
-export function gapRecord(id: number, lost: number | null, reason: GapReason): FeedRecord {
+function gapRecord(id: number, lost: number | null, reason: GapReason): FeedRecord {
   return toRecord(id, { event: "gap", name: "", fields: { lost, reason } });
 }
 

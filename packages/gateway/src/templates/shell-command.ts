@@ -3,7 +3,7 @@ import type { Socket } from "node:net";
 import { runShell, startShell } from "@x/agent/internal";
 import { messageOf } from "@x/swim/support/internal";
 
-export const COMMAND_TIMEOUT_MS = 30_000;
+const COMMAND_TIMEOUT_MS = 30_000;
 /** How long a command has between SIGTERM and SIGKILL, in milliseconds. */
 const GRACE_MS = 2_000;
 /** How many characters of the output are kept. */
@@ -16,7 +16,7 @@ const OUTPUT_LIMIT_BYTES = 3 * OUTPUT_LIMIT;
 /** Output that arrives more than this long after the command exits goes to `onLaterOutput`. */
 const LAST_OUTPUT_MS = 100;
 
-export interface CommandOptions {
+interface CommandOptions {
   /** Aborting this signal kills the command and its child processes. */
   readonly signal?: AbortSignal | undefined;
   /** Receives the output of background processes that outlive the command. */

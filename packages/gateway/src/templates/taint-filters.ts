@@ -32,7 +32,7 @@ const DECODING_FILTERS = new Map([
   ["date", 1],
 ]);
 
-export interface FilterSetting {
+interface FilterSetting {
   /**
    * The template source. It is used to recognise a string literal that is passed to a decoding
    * filter such as `url_decode`. The template's author wrote that literal, so the result is

@@ -37,7 +37,7 @@ const UNSAFE_CHARACTER =
   /(?![\u200c\u200d])[\s\p{Cc}\p{Cf}\p{Cs}\p{Co}\p{Z}"'`{}()[\]<>;,#$&|\\*?!]/u;
 
 /** Checks whether a string needs quoting. */
-export function hasUnsafeCharacter(text: string): boolean {
+function hasUnsafeCharacter(text: string): boolean {
   return UNSAFE_CHARACTER.test(text);
 }
 

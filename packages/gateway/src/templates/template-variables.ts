@@ -28,7 +28,7 @@ type Text = string | TaintedString;
 type Table<Value> = Readonly<Record<string, Value>> & Iterable<readonly [Text, Value]>;
 
 /** A member in a template. It has the fields of `/v1/members`, plus `ip` and `services`. */
-export interface TemplateMember extends Omit<MemberJson, "name" | "tags"> {
+interface TemplateMember extends Omit<MemberJson, "name" | "tags"> {
   readonly name: Text;
   readonly tags: Table<Text>;
   readonly ip: string;
@@ -36,7 +36,7 @@ export interface TemplateMember extends Omit<MemberJson, "name" | "tags"> {
 }
 
 /** An instance of a service in a template. */
-export interface TemplateInstance {
+interface TemplateInstance {
   /**
    * The member's name if the instance comes from the `services` variable, or the service's name if
    * it comes from `member.services`.
@@ -111,7 +111,7 @@ export class MemberServices implements Iterable<TemplateInstance> {
   }
 }
 
-export interface ScopeOptions {
+interface ScopeOptions {
   /**
    * The service names that the template uses, such as `Web` in `services.Web`. Each name is matched
    * case-insensitively. A name that matches no service yields an empty array.

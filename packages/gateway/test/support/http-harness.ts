@@ -22,7 +22,7 @@ export interface RawClient {
 }
 
 /** A fake agent behind a real HTTP server. */
-export interface ServedAgent {
+interface ServedAgent {
   readonly agent: ScriptedAgent;
   readonly server: ReloadableHttpServer;
   readonly port: number;

@@ -21,7 +21,7 @@ interface Document {
 }
 
 /** A response with its body as a string. */
-export interface TextResponse {
+interface TextResponse {
   readonly status: number;
   readonly text: string;
   readonly headers: Headers;

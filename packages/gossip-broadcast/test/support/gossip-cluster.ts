@@ -1,7 +1,7 @@
 import { SeededRandom } from "@x/simulator";
 import { TransmitLimitedQueue } from "../../src/index.ts";
 
-export interface GossipClusterOptions {
+interface GossipClusterOptions {
   readonly seed: number;
   readonly memberCount: number;
   readonly retransmitMultiplier: number;

@@ -10,7 +10,7 @@ import type { SenderSession } from "./sender-session.ts";
  * How long a catch-up waits for a supplied event whose session has a gap or an unknown start offset.
  * One repair request normally resolves either, and this allows for ten.
  */
-export const CATCH_UP_WAIT_MS = 2_000;
+const CATCH_UP_WAIT_MS = 2_000;
 
 export class CatchUp {
   /** When the catch-up stops waiting. */

@@ -10,7 +10,7 @@
 import { SortedNumberQueue } from "../core/sorted-number-queue.ts";
 
 /** A range of missing sequence numbers, from `first` (inclusive) to `end` (exclusive). */
-export interface Gap {
+interface Gap {
   readonly first: number;
   readonly end: number;
 }

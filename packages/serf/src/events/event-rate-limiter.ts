@@ -60,7 +60,7 @@ export interface OutgoingEvent extends Pick<UserEventMessage, "name" | "payload"
 }
 
 /** Transmits the events that pass the rate limit. */
-export interface EventSink {
+interface EventSink {
   /** Whether the gossip queue or TCP sender has capacity for this event. */
   accepts(event: OutgoingEvent): boolean;
   send(event: OutgoingEvent, nowMs: number): void;

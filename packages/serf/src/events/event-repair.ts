@@ -97,7 +97,7 @@ const COMPARISONS_PER_SECOND = 40;
 const PARTNER_LIMIT = 64;
 
 /** The dependencies of `EventRepair`. */
-export interface RepairParts {
+interface RepairParts {
   readonly runs: SessionTable;
   readonly delivery: FifoDelivery;
   readonly localSession: LocalSession;

@@ -9,13 +9,13 @@
 import { TokenBucket } from "@x/swim/support/internal";
 import type { SerfContext } from "../serf-context.ts";
 
-export const RESPONSE_TIMEOUT_MS = 1_000;
+const RESPONSE_TIMEOUT_MS = 1_000;
 /**
  * The rate limit for TCP retries. It is low because all members retry at once when a sender dies.
  */
 export const CONNECTIONS_PER_SECOND = 1;
 
-export interface PendingRepairRequest {
+interface PendingRepairRequest {
   readonly partner: string;
   readonly stamp: number;
   /** Called if the request times out. */

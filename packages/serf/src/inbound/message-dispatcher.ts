@@ -20,7 +20,7 @@ import { attempt, decodeInboundMessage, type InboundMessage } from "../wire/mess
 import { decodeRepairMessage } from "../wire/repair-codec.ts";
 
 /** The handler of each kind of message. */
-export interface MessageHandlers {
+interface MessageHandlers {
   readonly membership: Membership;
   readonly userEvents: UserEvents;
   readonly responder: QueryResponder;

@@ -59,7 +59,7 @@ type StateEvent = UserEventMessage & Pick<RecentUserEvent, "ageMs">;
 type Slot = { readonly lamportTime: LamportTime; readonly events: RecentUserEvent[] };
 
 /** The circumstances in which a state was received. */
-export interface MergeContext {
+interface MergeContext {
   /** How to treat the state's events, or `undefined` if the push/pull is not a join. */
   readonly oldEvents: OldEventPolicy | undefined;
   /** The peer's event clock, or `undefined` if its value is implausible. */

@@ -6,7 +6,7 @@ import type { LamportTime } from "../serf-event.ts";
 import { encodeSerfMessage } from "../wire/message-codec.ts";
 
 /** The input for encoding a response to a list-keys query. */
-export interface KeyListResponse {
+interface KeyListResponse {
   readonly lamportTime: LamportTime;
   readonly id: number;
   /** The name of the responding member. */

@@ -21,14 +21,7 @@ import { decodeTags } from "../wire/tag-codec.ts";
  * - `time-only`: the intent's Lamport time was stored, but the status is unchanged.
  * - `ignored`: neither the status nor the Lamport time changed.
  */
-export type Transition =
-  | "joined"
-  | "failed"
-  | "left"
-  | "leaving"
-  | "recovered"
-  | "time-only"
-  | "ignored";
+type Transition = "joined" | "failed" | "left" | "leaving" | "recovered" | "time-only" | "ignored";
 
 /** The registry's state for one member. */
 export class RegistryEntry {

@@ -33,10 +33,10 @@ const CHANGE_OF: Readonly<Record<MemberEventKind, MemberChange>> = {
 };
 
 /** Called when a member is erased, so that other components can drop their data about it. */
-export type EraseHook = (name: string, endpoint: Endpoint) => void;
+type EraseHook = (name: string, endpoint: Endpoint) => void;
 
 /** Called for a leave intent about a name that is not in the member table. */
-export type UnknownLeaveHook = (intent: LeaveIntentMessage) => void;
+type UnknownLeaveHook = (intent: LeaveIntentMessage) => void;
 
 export class Membership {
   readonly #context: SerfContext;

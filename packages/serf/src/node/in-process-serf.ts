@@ -58,7 +58,7 @@ import { replacedTags, updatedTags, warnOfEndedDrain } from "./tag-changes.ts";
 const { flag, number, signal, text } = argumentKinds;
 
 /** The components that `startSerf` creates and passes to `InProcessSerf`. */
-export interface InProcessSerfParts {
+interface InProcessSerfParts {
   readonly core: Serf;
   readonly driver: NodeDriver<SerfEvent, SerfReport | SwimReport>;
   readonly events: EventSubscribers;

@@ -14,7 +14,7 @@ import type { RunningSerf } from "./running-serf.ts";
  *
  * @param deleted - the names of the tags that the application explicitly deleted.
  */
-export type TagInterceptor = (wanted: Tags, deleted: readonly string[]) => Tags;
+type TagInterceptor = (wanted: Tags, deleted: readonly string[]) => Tags;
 
 const interceptors = new WeakMap<RunningSerf, TagInterceptor>();
 

@@ -16,7 +16,7 @@
 import { throwLater } from "@x/swim/node/internal";
 
 /** The part of the snapshot file's interface that `WriteAheadGate` uses to wait for writes. */
-export interface WriteAheadLog {
+interface WriteAheadLog {
   /**
    * Whether the snapshot has no write pending, so that an event can be delivered without waiting.
    */
@@ -28,7 +28,7 @@ export interface WriteAheadLog {
 }
 
 /** Options of a `WriteAheadGate`. */
-export interface WriteAheadGateOptions<Event> {
+interface WriteAheadGateOptions<Event> {
   readonly record: WriteAheadLog;
   readonly deliver: (event: Event) => void;
   /**

@@ -18,7 +18,7 @@ export const WAITING_BYTES_LIMIT: number = 32 * 1_048_576;
 const POLL_INTERVAL_MS = 20;
 
 /** A response that is subject to the rate limit. */
-export interface LargeResponse {
+interface LargeResponse {
   readonly encoded: Uint8Array;
   readonly deadlineMs: number;
   readonly send: (nowMs: number) => void;

@@ -23,7 +23,7 @@ import {
 import { decodeFilter, type QueryFilter } from "../wire/filter-codec.ts";
 
 /** Limits of a `QueryFilterMatcher`. */
-export interface QueryFilterLimits {
+interface QueryFilterLimits {
   /** The maximum size of a regular expression, in UTF-8 bytes. */
   readonly expressionBytes: number;
   /** How many compiled expressions are kept for later queries. */
@@ -37,7 +37,7 @@ export interface QueryFilterLimits {
 }
 
 /** The default limits on the size, caching and CPU cost of filter expressions. */
-export const defaultQueryFilterLimits: QueryFilterLimits = {
+const defaultQueryFilterLimits: QueryFilterLimits = {
   expressionBytes: DEFAULT_EXPRESSION_BYTES_LIMIT,
   cachedExpressions: 32,
   work: 250_000,

@@ -37,9 +37,9 @@ import { decodeTags } from "../wire/tag-codec.ts";
 import { QueryFlag, type QueryMessage } from "../wire/message.ts";
 
 /** The maximum number of times that a response is resent directly to the requester. */
-export const RETRANSMIT_LIMIT = 3;
+const RETRANSMIT_LIMIT = 3;
 /** The maximum number of times that a response is resent through relays. */
-export const RELAYED_RETRANSMIT_LIMIT = 6;
+const RELAYED_RETRANSMIT_LIMIT = 6;
 
 /** The maximum total size of the responses cached for retransmission. */
 const RESPONSE_CACHE_BYTES = 8 * 1_048_576;
@@ -91,7 +91,7 @@ export interface DeliveredQuery {
 }
 
 /** Handles a query whose filters match the local member. */
-export type QueryReceiver = (query: DeliveredQuery, nowMs: number) => void;
+type QueryReceiver = (query: DeliveredQuery, nowMs: number) => void;
 
 /** Deduplicates and filters incoming queries, sends acks and calls the query handler. */
 export class QueryResponder {

@@ -83,7 +83,7 @@ export interface QueryHandle {
 }
 
 /** Delivers a query to the local member, as if it had come from a peer. */
-export type LocalDelivery = (message: QueryMessage, encoded: Uint8Array, nowMs: number) => void;
+type LocalDelivery = (message: QueryMessage, encoded: Uint8Array, nowMs: number) => void;
 
 /**
  * The allowance for responders that this member does not know yet. A query accepts acks and

@@ -27,7 +27,7 @@ import { pickRandomRelays, relayMessage, type RelayTarget } from "./relays.ts";
 import { fitsDatagram, sendToMember, type SendOptions } from "./send-to-member.ts";
 
 /** Delivers the local member's response to its own query. */
-export type SelfDelivery = (message: QueryResponseMessage, nowMs: number) => void;
+type SelfDelivery = (message: QueryResponseMessage, nowMs: number) => void;
 
 /** The name and reply address that a query gives for its sender. */
 export type Requester = RelayTarget;

@@ -20,7 +20,7 @@ export type QueryFilter =
 /**
  * The filters that the sender of a query specifies. An omitted or empty field applies no filter.
  */
-export interface QueryFilterOptions {
+interface QueryFilterOptions {
   readonly nodes?: readonly string[] | undefined;
   /** Maps each tag name to an RE2 expression that the tag's value must match. */
   readonly tags?: Tags | undefined;

@@ -113,7 +113,7 @@ function lose({ names, simulation }: Cluster): undefined {
 }
 
 /** The parameters of one scenario run. */
-export interface StreamCase {
+interface StreamCase {
   readonly seed: number;
   readonly memberCount: number;
   readonly senderCount: number;

@@ -29,7 +29,7 @@ export interface ClusterSetup {
   readonly replayHint?: (seed: number) => string;
 }
 
-export interface ObservedEvent {
+interface ObservedEvent {
   readonly name: string;
   readonly event: SerfEvent;
   readonly atMs: number;

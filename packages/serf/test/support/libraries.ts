@@ -24,7 +24,7 @@ interface SharedCalls {
 }
 
 /** A member of either library. */
-export interface AnyMember extends AsyncDisposable {
+interface AnyMember extends AsyncDisposable {
   readonly api: SharedCalls;
   readonly address: string;
   /** Returns a member's state (SWIM) or status (Serf). */
@@ -35,7 +35,7 @@ export interface AnyMember extends AsyncDisposable {
   receive(payload: Uint8Array): Promise<unknown>;
 }
 
-export interface Library {
+interface Library {
   readonly title: string;
   /** The code of the error for a call that a member can no longer complete. */
   readonly goneCode: string;

@@ -15,18 +15,18 @@ import {
 import type { SerfOptions } from "../../src/serf-options.ts";
 import { aesGcm } from "./aes-gcm.ts";
 
-export interface SentMessage {
+interface SentMessage {
   readonly recipient: Recipient;
   readonly payload: Uint8Array;
   readonly isReliable: boolean;
 }
 
-export interface PendingJoin {
+interface PendingJoin {
   readonly targets: readonly JoinTarget[];
   readonly settled: (outcome: JoinOutcome) => void;
 }
 
-export interface HandedState {
+interface HandedState {
   readonly recipient: Recipient;
   readonly state: Uint8Array;
   readonly settled: (outcome: { readonly replyBytes: number }) => void;

@@ -27,7 +27,7 @@ export type ServiceDocument = readonly (InstanceFields | undefined)[];
  * The maximum size of an encoded document, in bytes. It allows for 64 KiB of field values, plus the
  * JSON keys and escapes.
  */
-export const DOCUMENT_BYTES_LIMIT = 262_144;
+const DOCUMENT_BYTES_LIMIT = 262_144;
 /**
  * The maximum number of entries in a document. Each entry needs a one-byte state letter in the
  * member's tags, and the tags are limited to 512 bytes.

@@ -30,7 +30,7 @@ const DOCUMENT_VALUE = /^([\w-]{1,64}):([^:]*)/;
 const REMOVED_LETTER = "g";
 
 /** The state of each instance, in service document order. Removed instances are `undefined`. */
-export type PositionStates = readonly (AnnouncedState | undefined)[];
+type PositionStates = readonly (AnnouncedState | undefined)[];
 
 /** The decoded `serf.services` tag. */
 export interface DocumentTag {

@@ -53,7 +53,7 @@ export interface GrpcProbe extends TlsSettings {
 }
 
 /** The type of a health check, with the settings specific to that type. */
-export type CheckKind =
+type CheckKind =
   | HttpProbe
   | GrpcProbe
   /** An empty `host` means the instance's address. */
@@ -88,7 +88,7 @@ export interface CheckSettings {
 export type CheckDefinition = CheckSettings & CheckKind;
 
 /** The defaults that a check inherits from the enclosing service definition. */
-export interface CheckDefaults {
+interface CheckDefaults {
   readonly id: string;
   readonly name: string;
   readonly form: EntryForm;

@@ -15,7 +15,7 @@ import { rawValue } from "./field-reader.ts";
 export type EntryForm = "own" | "consul";
 
 /** The defaults and bounds of a check. */
-export interface FormDefaults {
+interface FormDefaults {
   readonly timeoutMs: number;
   readonly scriptTimeoutMs: number;
   /** The number of consecutive results needed to change the check's state. */

@@ -11,7 +11,7 @@ const SEVERITY = { passing: 0, warning: 1, critical: 2 } as const;
  * The number of consecutive results needed to improve (`rise`) or degrade (`fall`) a check's state.
  * Both are at least 1.
  */
-export interface CheckThresholds {
+interface CheckThresholds {
   readonly rise: number;
   readonly fall: number;
 }

@@ -75,8 +75,7 @@ export interface CheckStart {
 }
 
 /** The instance that a check belongs to. An empty ID means the member itself. */
-export type CheckOwner = Pick<InstanceFields, "id"> &
-  Partial<Pick<InstanceFields, "ownAddress" | "port">>;
+type CheckOwner = Pick<InstanceFields, "id"> & Partial<Pick<InstanceFields, "ownAddress" | "port">>;
 
 /** The checks that an instance or the member declares. */
 interface DeclaredChecks {

@@ -74,7 +74,7 @@ export function requireTagRoom({ tags, settings }: MemberState): void {
 }
 
 /** The checks of one instance, or of the member itself. */
-export interface OwnedChecks {
+interface OwnedChecks {
   /** The instance ID, or `undefined` for member-level checks. */
   readonly id: string | undefined;
   readonly checks: readonly CheckDefinition[];

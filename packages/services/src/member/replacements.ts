@@ -8,7 +8,7 @@ import { isSameEndpoint } from "./checked-instance.ts";
 import { fieldsOf, type MemberState } from "./member-state.ts";
 
 /** A new instance of a service that loses a usable instance in the same change. */
-export interface UncheckedReplacement {
+interface UncheckedReplacement {
   readonly id: string;
   /** The checks of the instance and of its member that have no result yet. Never empty. */
   readonly checks: readonly CheckStatus[];

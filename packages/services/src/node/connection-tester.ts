@@ -40,7 +40,7 @@ export function tryTcp(host: string, port: number, signal: AbortSignal): Promise
 }
 
 /** Options for `ConnectionTester`. */
-export interface ConnectionTesterOptions {
+interface ConnectionTesterOptions {
   readonly clock: Clock;
   /**
    * Returns the cluster size. A larger cluster needs more jitter, because all its members may test

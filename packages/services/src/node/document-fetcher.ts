@@ -56,7 +56,7 @@ export interface DocumentSource {
 }
 
 /** Options for `DocumentFetcher`. */
-export interface DocumentFetcherOptions extends DocumentSource {
+interface DocumentFetcherOptions extends DocumentSource {
   readonly clock: Clock;
   /**
    * Returns the cluster size. A larger cluster needs more jitter, because all its members may

@@ -30,7 +30,7 @@ const OFFSET_BYTES = 5;
 const MIN_PAGE_BYTES = 256;
 
 /** A query addressed to the members in `filterNodes`. */
-export interface MemberQuery {
+interface MemberQuery {
   readonly name: string;
   readonly payload: Uint8Array;
   readonly filterNodes: readonly string[];
@@ -44,12 +44,12 @@ export interface MemberQuery {
 }
 
 /** An acknowledgement of a query, or a response to it. */
-export type MemberAnswer =
+type MemberAnswer =
   | { readonly kind: "ack"; readonly from: string }
   | { readonly kind: "response"; readonly from: string; readonly payload: Uint8Array };
 
 /** A stream of acks and responses that ends at the query's deadline or on `close`. */
-export interface MemberAnswers extends AsyncIterable<MemberAnswer> {
+interface MemberAnswers extends AsyncIterable<MemberAnswer> {
   close(): unknown;
 }
 

@@ -16,7 +16,7 @@ import type { ServiceTraffic } from "./instance-selection.ts";
 export const TESTED_INSTANCE_LIMIT = 64;
 
 /** The conditions that exclude an instance from connection tests. */
-export interface TestExclusions<Member extends TaggedMember> {
+interface TestExclusions<Member extends TaggedMember> {
   /**
    * Whether a live member has taken over the address, so that a test would reach the wrong host.
    */

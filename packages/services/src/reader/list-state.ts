@@ -29,7 +29,7 @@ export const RESTART_GRACE_MS = 12_000;
 export type ListState = "complete" | "remembered" | "unknown";
 
 /** Why a list is not complete. */
-export type ListReason = "no-members" | "no-exchange" | "only-itself" | "no-documents";
+type ListReason = "no-members" | "no-exchange" | "only-itself" | "no-documents";
 
 /** The status that the local agent reports. */
 export interface AgentFacts {

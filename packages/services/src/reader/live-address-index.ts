@@ -5,7 +5,7 @@
 import { type Instance, memberHost, memberPort, type TaggedMember } from "../instance/instance.ts";
 
 /** A live member and its instances. */
-export interface LiveMember {
+interface LiveMember {
   readonly member: TaggedMember;
   readonly instances: readonly Instance[];
 }

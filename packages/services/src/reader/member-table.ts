@@ -17,7 +17,7 @@ import {
 import type { PendingChange, ServiceTable } from "./service-table.ts";
 
 /** How long an isolated agent presumes that a failed or missing member is still alive. */
-export const PRESUMED_ALIVE_MS = 3_600_000;
+const PRESUMED_ALIVE_MS = 3_600_000;
 /** The maximum number of instances in a catalogue. Each instance uses about half a kilobyte. */
 export const CATALOGUE_INSTANCE_LIMIT = 300_000;
 /** The default `reconnect_timeout`. */
@@ -51,14 +51,14 @@ export interface MemberFacts<Member extends TaggedMember> {
 }
 
 /** A member's state and its derived instances. */
-export interface MemberEntry<Member extends TaggedMember> extends MemberFacts<Member> {
+interface MemberEntry<Member extends TaggedMember> extends MemberFacts<Member> {
   readonly instances: readonly Instance<Member>[];
   /** The memoisation key: the inputs from which `instances` was built. */
   readonly madeOf: readonly unknown[];
 }
 
 /** The fields of `CatalogueOptions` that the member table needs. */
-export interface EntrySettings {
+interface EntrySettings {
   readonly fetchesDocuments: boolean;
   /** The maximum number of instances built per call. `catchUp` builds the remainder. */
   readonly sliceSize: number;

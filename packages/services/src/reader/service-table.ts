@@ -13,7 +13,7 @@ export interface PendingChange {
 }
 
 /** One member's instances, before and after a change. */
-export interface Replacement<Member extends TaggedMember> {
+interface Replacement<Member extends TaggedMember> {
   readonly name: string;
   /** The member's latest record, or `undefined` if the member was removed. */
   readonly member: Member | undefined;

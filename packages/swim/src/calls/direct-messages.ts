@@ -30,7 +30,7 @@ export type PingOutcome = { readonly rttMs: number } | { readonly timedOut: true
 export type SendSettled = (outcome: { readonly failure?: StreamFailure }) => void;
 
 /** Receives the outcome of `sendState`. `replyBytes` is the approximate size of the response. */
-export type StateSettled = (outcome: {
+type StateSettled = (outcome: {
   readonly failure?: ExchangeFailure;
   readonly replyBytes: number;
 }) => void;

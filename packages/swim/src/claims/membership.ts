@@ -37,7 +37,7 @@ import {
 import type { MemberState } from "../member.ts";
 
 /** Where a claim came from. */
-export interface ClaimOrigin {
+interface ClaimOrigin {
   /**
    * The claim's original bytes, including the type byte. It is `undefined` if there are no bytes to
    * forward, for example if this member made the claim or learned it from a push/pull.
@@ -59,7 +59,7 @@ interface AnnounceOptions {
 }
 
 /** Callbacks from `Membership` into the rest of the protocol. */
-export interface MembershipHooks {
+interface MembershipHooks {
   readonly sendAccusation: SendAccusation;
   /** Called after the local member refutes an accusation. */
   refuted(nowMs: number): void;

@@ -60,7 +60,7 @@ export function judgeAlive(known: KnownState, claim: AliveClaimFacts): AliveVerd
   return !isReplacement && claim.incarnation <= known.incarnation ? "stale" : "accept";
 }
 
-export interface SuspectClaimFacts {
+interface SuspectClaimFacts {
   readonly incarnation: number;
   readonly isSelf: boolean;
   /** The member is a suspect, and its suspicion has not timed out yet. */
@@ -80,7 +80,7 @@ export function judgeSuspect(
   return claim.isSelf ? "refute" : "accept";
 }
 
-export interface DeadClaimFacts {
+interface DeadClaimFacts {
   readonly incarnation: number;
   readonly isSelf: boolean;
   /** Whether the local member has announced its leave. */

@@ -16,7 +16,7 @@ import type { Endpoint } from "../support/endpoint.ts";
 import type { ClaimNotifier } from "./claim-notifier.ts";
 
 /** The maximum number of pending addresses. The oldest entry is evicted first. */
-export const PENDING_ADDRESS_LIMIT = 1_024;
+const PENDING_ADDRESS_LIMIT = 1_024;
 /** How many times the dead message is sent to a pending address, to allow for packet loss. */
 const NOTIFICATION_COUNT = 4;
 /** Resends of the dead message are spaced at the probe interval divided by this value. */

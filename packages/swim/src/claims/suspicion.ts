@@ -9,7 +9,7 @@
  */
 
 /** The range of the suspicion timeout. */
-export interface SuspicionBounds {
+interface SuspicionBounds {
   readonly minMs: number;
   readonly maxMs: number;
   /**
@@ -20,7 +20,7 @@ export interface SuspicionBounds {
 }
 
 /** The options that determine the suspicion timeout. */
-export interface SuspicionSettings {
+interface SuspicionSettings {
   readonly suspicionMultiplier: number;
   readonly suspicionMaxTimeoutMultiplier: number;
   readonly probeIntervalMs: number;

@@ -19,7 +19,7 @@ export const MERGE_BYTES_LIMIT: number = 256 * 1_048_576;
 const RECORD_OVERHEAD_BYTES = 512;
 
 /** Validated remote state that is ready to merge. */
-export interface IncomingState {
+interface IncomingState {
   readonly message: PushPullMessage;
   readonly endpoint: Endpoint;
   readonly isSkipped: (node: PushPullNode) => boolean;

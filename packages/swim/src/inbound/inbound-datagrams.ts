@@ -39,7 +39,7 @@ const DRAIN_SLICE_BYTES = 65_536;
 const REFUSED: NewsVerdict = { kind: "refused" };
 
 /** The components that messages are dispatched to. */
-export interface DatagramHandlers {
+interface DatagramHandlers {
   readonly membership: Membership;
   readonly pingResponder: PingResponder;
   readonly acks: AckTable;

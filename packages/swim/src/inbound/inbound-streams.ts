@@ -24,7 +24,7 @@ import {
 type RejectionCode = Extract<SwimReport, { kind: "stream-rejected" }>["code"];
 
 /** The dependencies of `InboundStream`. */
-export interface InboundParts {
+interface InboundParts {
   readonly streams: StreamTable;
   readonly pushPull: PushPull;
   readonly handleUserMessage: (payload: Uint8Array, nowMs: number) => void;

@@ -15,8 +15,8 @@ import { addressBytes, canonicalAddress } from "../support/ip.ts";
  *
  * Source: behaviour specification §12.
  */
-export const PROTOCOL_MIN = 1;
-export const PROTOCOL_MAX = 5;
+const PROTOCOL_MIN = 1;
+const PROTOCOL_MAX = 5;
 
 /**
  * Encodes the address that this member advertises at startup. An IPv4 address takes 4 bytes, or 16

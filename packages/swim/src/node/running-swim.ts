@@ -54,7 +54,7 @@ export interface Timed extends Cancellable {
 }
 
 /** @inline */
-export interface JoinOptions extends Cancellable {
+interface JoinOptions extends Cancellable {
   /**
    * Receives the result of the join attempt for each address, before the call resolves or rejects.
    */
@@ -69,7 +69,7 @@ export interface JoinOptions extends Cancellable {
 export type Target = string | Recipient;
 
 /** The dependencies of a `RunningSwim`. */
-export interface RunningSwimParts {
+interface RunningSwimParts {
   readonly core: Swim;
   readonly driver: NodeDriver<SwimEvent, SwimReport>;
   readonly events: EventBuffer<SwimEvent>;

@@ -15,7 +15,7 @@ import {
   type StreamRole,
 } from "../wire/index.ts";
 
-export interface ReaderOutcome {
+interface ReaderOutcome {
   completed(message: StreamMessage, nowMs: number): void;
   rejected(error: WireError, nowMs: number): void;
   /** Called after each batch that leaves the message incomplete. It may cancel the reader. */

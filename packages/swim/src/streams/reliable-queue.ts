@@ -29,7 +29,7 @@ const CONNECTION_LIMIT = 128;
 type Settled = (failure?: StreamFailure) => void;
 
 /** A message for one receiver. */
-export interface ReliableMessage {
+interface ReliableMessage {
   readonly payload: Uint8Array;
   /** Return false to cancel the send. Checked before connecting and again before writing. */
   readonly isWanted?: (() => boolean) | undefined;

@@ -31,7 +31,7 @@ export interface ExchangeFailure {
 /** The failure reported when the sender cancels a request. */
 export const CANCELLED = { code: "aborted", message: "the request was cancelled" } as const;
 
-export interface ExchangeRequest {
+interface ExchangeRequest {
   readonly target: Endpoint;
   /** Builds the request. Called only once connected, so that the latest state is sent. */
   readonly message: () => StreamMessage;

@@ -29,11 +29,7 @@ export interface AcceptedSession extends StreamSession {
 }
 
 /** Creates the event handler for a new inbound connection. */
-export type AcceptSession = (
-  streamId: StreamId,
-  remote: Endpoint,
-  nowMs: number,
-) => AcceptedSession;
+type AcceptSession = (streamId: StreamId, remote: Endpoint, nowMs: number) => AcceptedSession;
 
 interface AcceptedStream {
   readonly remote: Endpoint;

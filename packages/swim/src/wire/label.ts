@@ -13,7 +13,7 @@ import { MessageType } from "./message.ts";
 const NO_LABEL = new Uint8Array(0);
 
 /** The maximum label length. Source: wire specification §3. */
-export const MAX_LABEL_BYTES = 255;
+const MAX_LABEL_BYTES = 255;
 
 /** The size of the header for `label`. */
 export function labelHeaderBytes(label: Uint8Array): number {

@@ -85,7 +85,7 @@ function compressWithin(bytes: Uint8Array, limits: PacketSettings["limits"]): Ui
 }
 
 /** Encodes the type byte and body, without compression, encryption or a label. */
-export function encodeStreamBody(message: StreamMessage, settings: PacketSettings): Uint8Array {
+function encodeStreamBody(message: StreamMessage, settings: PacketSettings): Uint8Array {
   const { userMessageBytes, errorTextBytes } = settings.limits;
   switch (message.kind) {
     case "ping":

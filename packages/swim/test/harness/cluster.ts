@@ -24,7 +24,7 @@ export interface ClusterMember {
   sentDatagramCount: number;
 }
 
-export interface ClusterSettings {
+interface ClusterSettings {
   readonly seed?: number;
   readonly latencyMs?: number;
   readonly environment?: Partial<SwimEnvironment>;

@@ -30,7 +30,7 @@ import { seededRandom } from "./cluster.ts";
 import type { PacketSettings } from "../../src/wire/packet.ts";
 import { packetSettings } from "./packet-settings.ts";
 
-export interface SentPacket {
+interface SentPacket {
   readonly target: Endpoint;
   readonly bytes: Uint8Array;
   readonly messages: readonly DatagramMessage[];

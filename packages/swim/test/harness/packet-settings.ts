@@ -5,7 +5,7 @@ import { encodeName } from "../../src/support/utf8.ts";
 import { defaultWireLimits, type WireLimits } from "../../src/wire/wire-limits.ts";
 import type { PacketSettings } from "../../src/wire/packet.ts";
 
-export interface PacketSettingsInput {
+interface PacketSettingsInput {
   readonly label?: string;
   /** Encryption keys. The first key is the primary key. */
   readonly keys?: readonly Uint8Array[];

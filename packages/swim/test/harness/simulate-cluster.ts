@@ -35,7 +35,7 @@ import { GroundTruth } from "./ground-truth.ts";
 const KEY = Uint8Array.from({ length: 32 }, (_, index) => index);
 const JOIN_RETRY_MS = 2_000;
 
-export interface ClusterSetup {
+interface ClusterSetup {
   readonly seed: number;
   readonly memberCount: number;
   readonly network?: NetworkOptions;

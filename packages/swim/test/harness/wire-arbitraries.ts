@@ -17,14 +17,14 @@ import type {
 import { isMemberAddress } from "../../src/support/ip.ts";
 import { decodeName } from "../../src/support/utf8.ts";
 
-export const uint16: fc.Arbitrary<number> = fc.oneof(fc.nat(0xffff), fc.nat(300));
-export const uint32: fc.Arbitrary<number> = fc.oneof(fc.nat(0xffff_ffff), fc.nat(70_000));
+const uint16: fc.Arbitrary<number> = fc.oneof(fc.nat(0xffff), fc.nat(300));
+const uint32: fc.Arbitrary<number> = fc.oneof(fc.nat(0xffff_ffff), fc.nat(70_000));
 /** Member names, including names decoded from bytes that are not valid UTF-8. */
-export const name: fc.Arbitrary<string> = fc.oneof(
+const name: fc.Arbitrary<string> = fc.oneof(
   fc.string({ minLength: 1, maxLength: 40 }),
   fc.uint8Array({ minLength: 1, maxLength: 40 }).map((bytes) => decodeName(bytes)),
 );
-export const address: fc.Arbitrary<Uint8Array> = fc
+const address: fc.Arbitrary<Uint8Array> = fc
   .oneof(
     fc.uint8Array({ minLength: 4, maxLength: 4 }),
     fc.uint8Array({ minLength: 16, maxLength: 16 }),
@@ -51,7 +51,7 @@ const source = fc.record(
   { requiredKeys: [] },
 );
 
-export const ping: fc.Arbitrary<PingMessage> = fc
+const ping: fc.Arbitrary<PingMessage> = fc
   .tuple(
     fc.record({ kind: fc.constant("ping" as const), sequenceNumber: uint32, node: name }),
     source,
@@ -90,7 +90,7 @@ const suspect: fc.Arbitrary<SuspectMessage> = fc.record({
 });
 const dead: fc.Arbitrary<DeadMessage> = fc.record({ kind: fc.constant("dead" as const), ...claim });
 
-export const alive: fc.Arbitrary<AliveMessage> = fc.record({
+const alive: fc.Arbitrary<AliveMessage> = fc.record({
   kind: fc.constant("alive" as const),
   incarnation: uint32.filter((incarnation) => incarnation > 0),
   node: name,
@@ -126,7 +126,7 @@ const pushPullNode: fc.Arbitrary<PushPullNode> = fc.record({
   versions,
 });
 
-export const pushPull: fc.Arbitrary<PushPullMessage> = fc.record({
+const pushPull: fc.Arbitrary<PushPullMessage> = fc.record({
   kind: fc.constant("push-pull" as const),
   isJoin: fc.boolean(),
   nodes: fc.array(pushPullNode, { maxLength: 8 }),

@@ -10,7 +10,7 @@ interface Sample {
 }
 
 /** A mutable coordinate. */
-export interface Point {
+interface Point {
   vector: number[];
   error: number;
   adjustment: number;

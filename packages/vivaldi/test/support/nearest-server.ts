@@ -3,14 +3,14 @@ import { SeededRandom } from "@x/simulator";
 import { CoordinateClient } from "@x/vivaldi";
 import { type LatencyMatrix, planetLabMatrix, planetLabSlices } from "./latency-matrices.ts";
 
-export interface PingPlan {
+interface PingPlan {
   /** How many random servers a client pings to get a coordinate. */
   readonly firstCount: number;
   /** How many of the other servers it then pings, choosing those with the lowest estimates. */
   readonly candidateCount: number;
 }
 
-export interface Choices {
+interface Choices {
   /** The share of clients whose server is over 20 ms further away than the nearest. */
   readonly tooFarShare: number;
   /** The mean extra latency of the chosen server. */

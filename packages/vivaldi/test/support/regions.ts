@@ -3,7 +3,7 @@ import { SeededRandom } from "@x/simulator";
 import type { VivaldiOptions } from "@x/vivaldi";
 import { CoordinateClient } from "@x/vivaldi";
 
-export interface Shape {
+interface Shape {
   readonly title: string;
   readonly regionCount: number;
   /** The number of servers in each region. Every server measures every other server. */
@@ -33,7 +33,7 @@ export const shapes: readonly Shape[] = [
   },
 ];
 
-export interface Result {
+interface Result {
   /** The median relative error of the estimated RTTs. */
   readonly error: number;
   /**
@@ -43,7 +43,7 @@ export interface Result {
   readonly lostMs: number;
 }
 
-export interface Trial {
+interface Trial {
   readonly options: VivaldiOptions;
   /** The number of RTT samples that each host takes. */
   readonly samples: number;

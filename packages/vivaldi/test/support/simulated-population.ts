@@ -118,7 +118,7 @@ export class Population {
 }
 
 /** Returns a quantile of sorted values, without interpolation. */
-export function quantile(sorted: ArrayLike<number>, share: number): number {
+function quantile(sorted: ArrayLike<number>, share: number): number {
   return sorted[Math.min(sorted.length - 1, Math.floor(sorted.length * share))] as number;
 }
 

@@ -17,7 +17,7 @@ export interface WireCoordinate {
   readonly Height: WireNumber;
 }
 
-export interface WireConfig {
+interface WireConfig {
   readonly Dimensionality: number;
   readonly VivaldiErrorMax: number;
   readonly VivaldiCE: number;

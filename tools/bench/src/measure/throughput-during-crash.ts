@@ -43,7 +43,7 @@ export const throughputDuringCrash: Measurement = {
   },
 };
 
-export interface EventStream {
+interface EventStream {
   readonly perSecond: number;
   readonly count: number;
   /** The payload size of each event, in bytes. Default 100. */
@@ -58,7 +58,7 @@ export interface EventStream {
   readonly quietMs: number;
 }
 
-export interface StreamOutcome {
+interface StreamOutcome {
   /** The event numbers that each member except the victim received, in delivery order. */
   readonly received: readonly (readonly number[])[];
   readonly reachedAllCount: number;

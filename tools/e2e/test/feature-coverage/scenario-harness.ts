@@ -17,7 +17,7 @@ import type { Program } from "../../src/programs.ts";
 export type Form = "file" | "flags";
 
 /** Agent settings. Nested settings use dotted names, such as `mdns.interface`. */
-export type Settings = Readonly<Record<string, unknown>>;
+type Settings = Readonly<Record<string, unknown>>;
 
 /** Owns the processes and temporary files of one scenario run. */
 export class ScenarioHarness {

@@ -45,7 +45,7 @@ const PORT_NAMES = [
   "closed",
 ] as const;
 
-export type PortName = (typeof PORT_NAMES)[number];
+type PortName = (typeof PORT_NAMES)[number];
 
 export class Deployment {
   readonly processes: MeasuredProcess[] = [];

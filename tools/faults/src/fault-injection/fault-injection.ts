@@ -43,7 +43,7 @@ const SETTLE_MS = 3_000;
 const JITTER_MS = 3_000;
 
 /** The parameters of a benchmark run. */
-export interface Plan {
+interface Plan {
   readonly hosts: readonly TestHost[];
   /**
    * The products to measure: any of `ours`, `reference` (HashiCorp Serf), `consul` and `tuned` (our

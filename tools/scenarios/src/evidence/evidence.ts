@@ -2,7 +2,7 @@
 import { Cluster, type ClusterSetup, type CoreEvent } from "../cluster.ts";
 
 /** A cluster in which all members know each other. */
-export interface Formed {
+interface Formed {
   readonly cluster: Cluster;
   /** The virtual time at which the cluster first converged, in milliseconds. */
   readonly formedMs: number;

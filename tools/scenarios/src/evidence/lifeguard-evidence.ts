@@ -52,7 +52,7 @@ export function lifeguardEvidence(): string {
 }
 
 /** The parameters of a simulation in which some members' packets are delayed. */
-export interface SlowMemberScenario {
+interface SlowMemberScenario {
   readonly seed: number;
   readonly swim: SwimKnobs;
   readonly members?: number;

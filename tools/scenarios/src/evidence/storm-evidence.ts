@@ -59,7 +59,7 @@ export async function stormEvidence(): Promise<string> {
   return stormTable(ours, await measureStorms({ ...setup, gossip: "plain" }));
 }
 
-export function stormTable(ours: Storms, standard: Storms): string {
+function stormTable(ours: Storms, standard: Storms): string {
   const head = [
     `${formatNumber(STORM_MEMBERS)} members`,
     "default",

@@ -1,7 +1,7 @@
 /** A bounded model checker: breadth-first search over the states of a three-member cluster. */
 import { ThreeMemberModel, type Budget, type Choice } from "./three-member-model.ts";
 
-export interface ExhaustiveResult {
+interface ExhaustiveResult {
   /** How many different states were visited. */
   readonly stateCount: number;
   /** The number of transitions taken, including transitions to already visited states. */

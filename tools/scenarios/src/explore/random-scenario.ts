@@ -91,7 +91,7 @@ export function runSeed(seed: number): Outcome | Failure {
  * Creates all SWIM and Serf invariant checkers. Checkers are stateful, so each run needs new
  * instances.
  */
-export function everyChecker(): readonly Checker<Core>[] {
+function everyChecker(): readonly Checker<Core>[] {
   return [
     ofSwim(monotonicIncarnations()),
     ofSwim(incarnationOwnership()),

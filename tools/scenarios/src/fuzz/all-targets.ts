@@ -31,7 +31,7 @@ import { rpcResponseTarget, rpcRequestTarget } from "./rpc-targets.ts";
 import { DEFINITIONS, definitionTarget, DOCUMENTS, documentTarget } from "./service-targets.ts";
 import { enlargeMsgpack } from "./value-enlarger.ts";
 
-export interface TargetPlan {
+interface TargetPlan {
   readonly make: () => FuzzTarget;
   /** The target's share of all cases. Complex or widely exposed parsers get a larger share. */
   readonly percent: number;

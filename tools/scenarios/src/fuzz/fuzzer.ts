@@ -27,7 +27,7 @@ const MEASUREMENTS = 4;
 const FINDING_LIMIT = 10;
 
 /** A case that threw, was too slow or used too much memory. */
-export interface Finding {
+interface Finding {
   readonly what: string;
   /**
    * The number of inputs that preceded this input in its batch. All inputs of a batch go to the
@@ -39,7 +39,7 @@ export interface Finding {
 }
 
 /** The configuration for fuzzing one target. */
-export interface FuzzPlan {
+interface FuzzPlan {
   readonly name: string;
   /** Creates a fresh instance of the target. */
   readonly make: () => FuzzTarget;

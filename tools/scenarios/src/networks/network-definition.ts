@@ -57,7 +57,7 @@ export interface Load {
  * The name of a deliberate trade-off that can make our defaults worse than standard gossip. The
  * trade-offs are documented in `docs/migration.md`.
  */
-export type TradeOff =
+type TradeOff =
   | "refusals"
   | "flap damping"
   | "quick leave"

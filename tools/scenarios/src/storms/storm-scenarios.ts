@@ -10,7 +10,7 @@ import { type Readers, readNewDocument } from "./service-consumers.ts";
 import type { Load, InstrumentedCluster } from "./instrumented-cluster.ts";
 
 /** A scenario's load counters, together with its scenario-specific results. */
-export type Outcome<Results> = Load & Results;
+type Outcome<Results> = Load & Results;
 
 /**
  * How long to keep running after a scenario, so that its broadcasts reach their retransmit limit

@@ -9,7 +9,7 @@ import type {
 
 export type ToyEvent = { readonly kind: "told"; readonly text: string };
 export type ToyReport = { readonly kind: "noted"; readonly text: string };
-export type ToyDirective = Directive<ToyEvent, ToyReport>;
+type ToyDirective = Directive<ToyEvent, ToyReport>;
 
 /** A test double that emits the directives a test gives it, and logs its inputs with timestamps. */
 export class ScriptedCore implements SimulatedCore<ToyEvent, ToyReport> {

@@ -26,7 +26,7 @@ interface Records {
 }
 
 /** A response of `/v1/dashboard/changes`. */
-export interface Changes {
+interface Changes {
   readonly time: string;
   readonly catalogue: CataloguePage;
   readonly events: Records;

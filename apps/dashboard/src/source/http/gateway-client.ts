@@ -19,7 +19,7 @@ export class GatewayError extends Error {
   }
 }
 
-export interface RequestOptions {
+interface RequestOptions {
   readonly body?: unknown;
   readonly signal?: AbortSignal;
   /** Called if the change was applied, but could not be saved. */

@@ -20,7 +20,7 @@ export interface ConnectionTestTarget {
 }
 
 /** The result of a TCP connection test. */
-export interface ConnectionTestResult {
+interface ConnectionTestResult {
   readonly tcp: TcpOutcome;
   /** The local address of the connection, if it was established. */
   readonly sourceAddress: string | undefined;

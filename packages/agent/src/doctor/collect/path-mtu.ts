@@ -7,7 +7,7 @@ import type { MemberProgram } from "./member-versions.ts";
 import type { Prober } from "./prober.ts";
 
 /** The input to path MTU discovery. */
-export interface SizeTest {
+interface SizeTest {
   readonly probe: Prober;
   /** The agent's `packet_size`. */
   readonly ownBytes: number;
@@ -73,7 +73,7 @@ const MEASURED_LIMIT = 8;
 const MAX_CONCURRENT_REQUESTS = 8;
 
 /** The result of path MTU discovery. */
-export interface PassingSizes {
+interface PassingSizes {
   /** A working packet size for each member whose path drops large packets in either direction. */
   readonly passing: ReadonlyMap<string, number>;
   /**

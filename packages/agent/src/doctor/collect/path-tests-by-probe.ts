@@ -13,7 +13,7 @@ import type { PathTestInput } from "./doctor-target.ts";
 import type { Probe, Prober } from "./prober.ts";
 
 /** The parts of the agent that the tests use. */
-export interface ProbeParts {
+interface ProbeParts {
   readonly probe: Prober;
   readonly ask: Ask;
   /** The agent's `packet_size`. */

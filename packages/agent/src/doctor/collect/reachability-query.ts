@@ -3,7 +3,7 @@ import type { RpcAnswer } from "../../rpc/client/client-records.ts";
 import { queryTimeoutMs } from "./member-versions.ts";
 
 /** A query that the doctor sends to the cluster through the agent. */
-export interface DoctorQuery {
+interface DoctorQuery {
   readonly name: string;
   readonly payload?: Uint8Array;
   readonly ack?: boolean;
@@ -21,7 +21,7 @@ export type Acks = ReadonlyMap<string, Ack>;
 /**
  * A member's ack of the ping query. If the query was sent several times, this is the fastest ack.
  */
-export interface Ack {
+interface Ack {
   readonly delayMs: number;
   /** Whether the ack arrived quickly enough to rule out a retransmission. */
   readonly isOnTime: boolean;

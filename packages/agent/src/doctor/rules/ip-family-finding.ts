@@ -16,7 +16,7 @@ import { type AgentCommand, agentCommand, remedy, restartWith } from "./remedies
 type Family = "IPv4" | "IPv6";
 
 /** The finding, and the broken paths that it explains. */
-export interface IpFamilyMismatch {
+interface IpFamilyMismatch {
   readonly finding: Finding;
   readonly paths: readonly Path[];
 }

@@ -3,7 +3,7 @@ import { type Examination, isLiving, type Path } from "../facts/examination.ts";
 import { at } from "../facts/quoting.ts";
 
 /** The symptoms in reporting order, with likely root causes first. */
-export const SYMPTOMS = [
+const SYMPTOMS = [
   "other-key",
   "other-label",
   /** An agent responds at the member's address, but the member is not listed as alive. */

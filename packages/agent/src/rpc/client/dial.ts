@@ -17,7 +17,7 @@ import { RpcError } from "./rpc-error.ts";
  */
 const KEEP_ALIVE_MS = 15_000;
 
-export interface DialOptions {
+interface DialOptions {
   /** The timeout for the connection, in milliseconds. */
   readonly timeoutMs: number;
   readonly signal?: AbortSignal | undefined;
@@ -71,9 +71,7 @@ export function dial(address: string, options: DialOptions): Promise<Socket> {
 }
 
 /** The TCP endpoint or Unix socket to connect to. */
-export type DialTarget =
-  | { readonly host: string; readonly port: number }
-  | { readonly path: string };
+type DialTarget = { readonly host: string; readonly port: number } | { readonly path: string };
 
 /** Formats a target for error messages, such as `tcp 127.0.0.1:7373` or `unix /run/serf.sock`. */
 function formatTarget(target: DialTarget): string {

@@ -37,7 +37,7 @@ export interface PendingCall {
  * Receives the records (events, log lines or query responses) of a subscription that the agent has
  * accepted.
  */
-export interface RecordSink {
+interface RecordSink {
   onRecord(body: Uint8Array): void;
   /** Called when the connection ends. `error` is `undefined` if it was closed locally. */
   onLost(error: RpcError | undefined): void;

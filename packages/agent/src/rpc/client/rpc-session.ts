@@ -33,7 +33,7 @@ export const CALL_LIMIT = 4096;
 const CLOSE_TIMEOUT_MS = 100;
 
 /** A response: the agent's error text (empty for success), and the body if there was one. */
-export interface CallOutcome<C extends CommandName> {
+interface CallOutcome<C extends CommandName> {
   readonly error: string;
   readonly body: ResponseBody<C> | undefined;
 }

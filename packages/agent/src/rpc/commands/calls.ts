@@ -58,7 +58,7 @@ interface Page {
 }
 
 /** Extra context that the RPC server passes to the service commands. */
-export interface ServiceCaller {
+interface ServiceCaller {
   /** Whether the caller has restricted access, as a client with the services token does. */
   readonly isLimited: boolean;
   /**

@@ -137,7 +137,7 @@ export const recordCodecs: { readonly [Name in keyof Records]: Format<ValueOf<Re
   ) as never;
 
 export type RequestHeader = ValueOf<Records["requestHeader"]>;
-export type ResponseHeader = ValueOf<Records["responseHeader"]>;
+type ResponseHeader = ValueOf<Records["responseHeader"]>;
 /** A record in a query's stream: an ack, a response or the final `done` marker. */
 export type AnswerRecord = ValueOf<Records["answer"]>;
 

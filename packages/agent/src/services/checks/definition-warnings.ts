@@ -16,7 +16,7 @@ const PROGRAM_PATH =
  * The health checks to inspect for mistakes. `fields` identifies their instance, and is `undefined`
  * for member-level checks.
  */
-export interface WarnedChecks {
+interface WarnedChecks {
   readonly fields: Pick<InstanceFields, "id"> | undefined;
   readonly checks: readonly CheckDefinition[];
 }

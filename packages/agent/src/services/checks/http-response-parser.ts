@@ -9,7 +9,7 @@
 import type { Duplex } from "node:stream";
 
 /** The parts of a response that a health check uses. */
-export interface HttpResponse {
+interface HttpResponse {
   readonly status: number;
   readonly reason: string;
   readonly location: string | undefined;

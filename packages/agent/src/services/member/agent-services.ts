@@ -48,7 +48,7 @@ const TAGS_EDIT_NOTICE = "The tags file was edited, and its changes have been ap
 type StartConfig = ServicesConfig & Pick<CompleteAgentConfig, "rpcAddress" | "disableRpc">;
 
 /** The parts of the agent that `AgentServices` uses. */
-export interface ServicesPorts {
+interface ServicesPorts {
   /** Returns the address that the member will advertise. */
   readonly advertised: () => string;
   readonly log: WriteLine;

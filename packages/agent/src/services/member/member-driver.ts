@@ -53,7 +53,7 @@ const CHANGE_WAIT_MS = 1_000;
 export const PENDING_LIMIT_MS = 10_000;
 
 /** Options for `MemberDriver.declare`. */
-export interface DeclareOptions {
+interface DeclareOptions {
   /** The longest wait for the first check results, except those of replacements. Default: 1 s. */
   readonly waitMs?: number;
   /** Ends every wait early. */
@@ -75,13 +75,13 @@ export type RegisteringChange = Extract<
 >;
 
 /** The lazily loaded module that runs checks. */
-export interface ChecksModule {
+interface ChecksModule {
   readonly RunningCheck: typeof RunningCheck;
   readonly definitionWarnings: typeof definitionWarnings;
 }
 
 /** The callbacks and options of a `MemberDriver`. */
-export interface MemberPorts {
+interface MemberPorts {
   readonly log: WriteLine;
   /**
    * Whether to log drains. Default `false`. An agent enables this, because it starts the drains

@@ -34,7 +34,7 @@ export type ServicesConfig = Pick<
 >;
 
 /** A file whose content could not be parsed. */
-export interface DamagedFile {
+interface DamagedFile {
   readonly path: string;
   readonly fault: string;
 }

@@ -28,7 +28,7 @@ const LIST_LENGTH = 64;
 const RESPONSE_TIMEOUT_MS = 1_000;
 
 /** The instances that this `serf check` process wants to announce. */
-export interface TagClaim {
+interface TagClaim {
   /** The service names of the instances. */
   readonly names: readonly string[];
   /**

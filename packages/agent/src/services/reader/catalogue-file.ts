@@ -83,7 +83,7 @@ export async function readCatalogueFile(
 }
 
 /** What `CatalogueFile` needs from the agent: the content to write, and a logger. */
-export interface CatalogueSource {
+interface CatalogueSource {
   /** Returns all members, in batches small enough to serialise without stalling the event loop. */
   readonly parts: () => Iterable<Memories<RpcMember>>;
   readonly hasFullList: () => boolean;

@@ -45,7 +45,7 @@ const REFRESH_TIMEOUT_MS = 250;
 const COALESCE_MS = 10;
 
 /** How to connect to the agent, and callbacks for connection events. */
-export interface CatalogueReplicatorOptions extends Dialer {
+interface CatalogueReplicatorOptions extends Dialer {
   /** Whether to test TCP connections to the instances of failed members. Default `true`. */
   readonly makesTries?: boolean | undefined;
   /** The only service that will be read. The copy may then lack the members of other services. */

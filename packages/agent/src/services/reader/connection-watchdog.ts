@@ -7,16 +7,16 @@ import type { RpcClient } from "../../rpc/client/rpc-client.ts";
 import { RpcError } from "../../rpc/client/rpc-error.ts";
 
 /** The agent is considered unresponsive after this long without a response. */
-export const SILENT_MS = 2_000;
+const SILENT_MS = 2_000;
 /** The connection is abandoned after this long without a response. */
-export const DISCONNECT_TIMEOUT_MS = 10_000;
+const DISCONNECT_TIMEOUT_MS = 10_000;
 /**
  * The extra time after a timeout in which this process can still read a response that has already
  * arrived on the socket.
  */
 const READ_GRACE_MS = 20;
 
-export interface SilenceListener {
+interface SilenceListener {
   onSilent(error: RpcError): void;
   /**
    * Called after `DISCONNECT_TIMEOUT_MS` without a response. The listener should close the

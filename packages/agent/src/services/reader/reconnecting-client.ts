@@ -5,9 +5,9 @@ import type { RpcClient } from "../../rpc/client/rpc-client.ts";
 import { RpcError } from "../../rpc/client/rpc-error.ts";
 
 /** The delay before the first reconnect attempt. It doubles after each failure. */
-export const INITIAL_BACKOFF_MS = 250;
+const INITIAL_BACKOFF_MS = 250;
 /** The maximum delay between attempts. */
-export const MAX_BACKOFF_MS = 4_000;
+const MAX_BACKOFF_MS = 4_000;
 
 /** How to reach an agent. */
 export interface Dialer {
@@ -17,7 +17,7 @@ export interface Dialer {
 }
 
 /** Callbacks for when the connection is opened or lost. */
-export interface LinkListener {
+interface LinkListener {
   /** Called for each new connection. If the promise rejects, the client reconnects. */
   onOpen(client: RpcClient): Promise<void>;
   /** Called once for every lost or refused connection, with the reason. */

@@ -7,7 +7,7 @@ import type {
   MissingMember,
 } from "../../agent/cluster-agent.ts";
 
-export interface AgentState {
+interface AgentState {
   /**
    * Whether the agent is responding and ready. `link.doubt`, which warns of a possible partition,
    * is set only if the agent is ready.

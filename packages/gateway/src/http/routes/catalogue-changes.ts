@@ -14,7 +14,7 @@ const PAGE_ITEM_LIMIT = 2_000;
 const [MEMBER, SERVICE] = ["m", "s"];
 
 /** One page of changes. Each entry replaces the previous one, and `null` is a tombstone. */
-export interface CatalogueChanges {
+interface CatalogueChanges {
   readonly cursor: string;
   /** Whether the cursor was unknown or expired, so that the client must discard its copy. */
   readonly isFirst: boolean;

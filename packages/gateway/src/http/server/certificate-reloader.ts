@@ -8,7 +8,7 @@ import { certificateDates, certificateFault } from "@x/agent/formats/internal";
 import { messageOf } from "@x/swim/support/internal";
 import { readRenewal, type TlsIdentity } from "../http-secrets.ts";
 
-export interface CertificateReloaderOptions {
+interface CertificateReloaderOptions {
   /** The polling interval. */
   readonly intervalMs: number;
   /** Installs a new certificate in the server. */

@@ -21,7 +21,7 @@ const TYPES: Readonly<Record<string, string>> = {
  * The dashboard's Content Security Policy. The page may run only its own scripts, and connect only
  * to this gateway.
  */
-export const uiPolicy: string = [
+const uiPolicy: string = [
   "default-src 'none'",
   "script-src 'self'",
   "style-src 'self'",

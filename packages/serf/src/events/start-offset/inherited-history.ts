@@ -12,7 +12,7 @@ import type { SerfContext } from "../../serf-context.ts";
 import type { LamportTime } from "../../serf-event.ts";
 
 /** How far before its start a member catches up from another member's snapshot. */
-export const INHERITED_CATCH_UP_MS: number = 50 * 60_000;
+const INHERITED_CATCH_UP_MS: number = 50 * 60_000;
 
 /** Whether this member started from a snapshot that another member wrote. */
 export function hasInheritedSnapshot({ environment, name }: SerfContext): boolean {

@@ -9,13 +9,13 @@ import { EVENT_RETENTION_MS } from "../../core/event-retention.ts";
 import type { LamportTime } from "../../serf-event.ts";
 import type { EventId } from "../../wire/session-codec.ts";
 
-export interface TimestampedEvent {
+interface TimestampedEvent {
   readonly receivedMs: number;
   readonly serial: EventId | undefined;
 }
 
 /** The start offset that this member proposes to a peer. */
-export interface StartOffsetProposal {
+interface StartOffsetProposal {
   readonly begin: number;
   /**
    * Whether `begin` may be too high. This is the case if the events just below it have been

@@ -5,7 +5,7 @@ import { isError, messageOf, shownValue } from "@x/swim/support/internal";
 import type { Clock } from "@x/swim/node";
 
 /** The settings of a health check, with defaults applied. */
-export interface FunctionCheckSettings {
+interface FunctionCheckSettings {
   readonly service: string;
   readonly run: (signal: AbortSignal) => unknown;
   readonly intervalMs: number;

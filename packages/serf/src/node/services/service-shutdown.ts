@@ -4,7 +4,7 @@ import { delay, type GracefulServer } from "./graceful-server.ts";
 import { ProgramServices } from "./program-services.ts";
 
 /** An announced instance and its shutdown options. */
-export interface StoppableInstance {
+interface StoppableInstance {
   readonly id: string;
   /** Aborts when the instance is removed or replaced, or the member closes. */
   readonly gone: AbortSignal;

@@ -14,7 +14,7 @@ import type { RunningSerf } from "../running-serf.ts";
 const ANNOUNCEMENTS_PER_SECOND = 20;
 
 /** The dependencies of a `TagAnnouncer`. @internal */
-export interface AnnouncerPorts {
+interface AnnouncerPorts {
   readonly clock: Clock;
   readonly state: () => MemberState;
   /** Receives errors from background announcements. */

@@ -25,7 +25,7 @@ export interface AskMemberOptions extends Cancellable {
  * Describes one `askMember` call: the query name, the target member, the request value, and the
  * function that validates the response.
  */
-export interface MemberCall<Answer> {
+interface MemberCall<Answer> {
   readonly name: string;
   readonly member: string;
   readonly question: unknown;

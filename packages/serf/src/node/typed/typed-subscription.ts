@@ -20,7 +20,7 @@ export interface ReceiveOptions extends Cancellable, ProblemOptions {
 }
 
 /** The definition created by `defineEvent` or `defineQuery`. */
-export interface TypedDefinition<Event, Value> {
+interface TypedDefinition<Event, Value> {
   readonly kind: Event extends { readonly kind: infer Kind } ? Kind : never;
   readonly name: string;
   readonly parse: Parse<Value> | undefined;

@@ -7,7 +7,7 @@ import type { History, Step } from "./operator-history.ts";
 const SETTLE_SECONDS = 100;
 
 /** What one member's application can expect. An event's version is the index of its step. */
-export interface Expectation {
+interface Expectation {
   /** The same for all members of one cluster. */
   cluster: string;
   /** The events that were sent while it was a member, or that its seeds held for a replay. */

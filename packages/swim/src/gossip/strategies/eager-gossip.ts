@@ -60,7 +60,7 @@ const PACKETS_PER_TARGET = 12;
 const STANDARD_PEER_RATE_FRACTION = 1 / 2;
 
 /** The dependencies of `EagerGossip`. */
-export interface EagerGossipParts {
+interface EagerGossipParts {
   readonly broadcasts: GossipQueue;
   readonly sender: PacketSender;
   readonly eagerPeers: EagerPeers;

@@ -10,7 +10,7 @@ export interface BindAddress {
 }
 
 /** The default gossip port, as in memberlist. Source: behaviour specification §16. */
-export const DEFAULT_PORT = 7_946;
+const DEFAULT_PORT = 7_946;
 
 /**
  * Parses `address`, `address:port`, `[v6]` or `[v6]:port`. Host names are rejected so that startup

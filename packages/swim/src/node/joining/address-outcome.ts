@@ -51,7 +51,7 @@ export interface AddressOutcome {
  * What `addressOutcomes` needs to know about the local member in order to recognise a join that
  * reached only the member itself.
  */
-export interface JoiningMember {
+interface JoiningMember {
   readonly endpoint: Endpoint;
   /**
    * Whether the local member has a live peer after the join. If it has none, the join found no

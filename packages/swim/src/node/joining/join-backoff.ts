@@ -29,7 +29,7 @@ export interface RetryTiming {
   readonly random: () => number;
 }
 
-export interface JoinAttemptsOptions extends RetryTiming {
+interface JoinAttemptsOptions extends RetryTiming {
   /**
    * Makes one attempt. Resolves to the number of addresses that responded, or rejects if none did.
    */

@@ -22,7 +22,7 @@ const WARNING_MS = 3_000;
 /** The maximum number of addresses listed in the warning. */
 const WARNING_ADDRESS_LIMIT = 3;
 
-export interface ReadinessGateOptions {
+interface ReadinessGateOptions {
   /**
    * Whether seeds are configured. Without seeds, the member is ready immediately, unless it is
    * waiting for peers from its snapshot (`missing`).

@@ -16,7 +16,7 @@ export interface ResolvedSeeds {
   readonly unresolved: readonly AddressOutcome[];
 }
 
-export interface SeedResolution {
+interface SeedResolution {
   /** Resolves one seed. A `SwimError` is a failed lookup, and any other error is passed on. */
   readonly resolve: (text: string) => Promise<readonly JoinTarget[]>;
   /** Maps a seed to the SRV name that it was resolved from. */

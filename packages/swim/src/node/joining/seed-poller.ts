@@ -62,7 +62,7 @@ export interface SearchingMember {
 }
 
 /** Options for a join started by the seed poller. */
-export interface SearchJoinOptions {
+interface SearchJoinOptions {
   readonly signal: AbortSignal;
   readonly listed?: SeedListInfo;
   readonly onOutcomes: (outcomes: readonly AddressOutcome[]) => void;
@@ -104,7 +104,7 @@ export interface InitialJoinAttempts {
   readonly onSlow?: (texts: readonly string[]) => void;
 }
 
-export interface SeedPollerOptions extends RetryTiming {
+interface SeedPollerOptions extends RetryTiming {
   readonly member: SearchingMember;
   /**
    * The member's readiness, which resets the backoff. Some seed lists, such as a Kubernetes Service,

@@ -9,7 +9,7 @@ import { lookupController } from "./resolve-seeds.ts";
 /** After this delay, the seeds that have resolved no longer wait for a round's other lookups. */
 const SLOW_LOOKUP_MS = 1_000;
 
-export interface SeedRoundOptions extends Pick<RetryTiming, "wait"> {
+interface SeedRoundOptions extends Pick<RetryTiming, "wait"> {
   /** Returns the current delay between retries. */
   readonly delayMs: () => number;
   /** Whether a seed that resolves now would have to wait for the round's other lookups. */

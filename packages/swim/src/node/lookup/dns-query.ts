@@ -12,7 +12,7 @@
 import type { Endpoint } from "../../core/protocol-core.ts";
 import { endpointText } from "../../support/address.ts";
 
-export interface AddressQuery {
+interface AddressQuery {
   readonly server: Endpoint;
   /** A fully qualified name. The trailing dot is optional. */
   readonly hostName: string;

@@ -10,7 +10,7 @@ import type { Endpoint } from "../../core/protocol-core.ts";
 import { errorCode } from "../../support/error-inspection.ts";
 
 /** The parsed contents of `resolv.conf`. */
-export interface ResolverFile {
+interface ResolverFile {
   /** The name servers as `ip:port`, in query order. */
   readonly servers: readonly string[];
   readonly searchDomains: readonly string[];

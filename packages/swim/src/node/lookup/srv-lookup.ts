@@ -10,7 +10,7 @@ import { readResolverFile, searchedNames } from "./resolv-conf.ts";
 import { errorCode } from "../../support/error-inspection.ts";
 
 /** The target host and port of an SRV record. */
-export interface SrvTarget {
+interface SrvTarget {
   readonly name: string;
   readonly port: number;
 }

@@ -19,7 +19,7 @@
 const MIN_SUSPEND_MS = 1_000;
 
 /** The clocks that a `SuspendMeter` compares, in milliseconds. */
-export interface MachineClocks {
+interface MachineClocks {
   monotonicMs(): number;
   dateMs(): number;
   /** Returns the system uptime, or `NaN` if it is unavailable. */

@@ -38,13 +38,13 @@ export interface TestNetworkOptions {
 }
 
 /** The member methods that a test network depends on. */
-export interface TestMember {
+interface TestMember {
   join(address: string): Promise<unknown>;
   close(): Promise<void>;
 }
 
 /** A tuple with one member for each name in `Names`. */
-export type MembersNamed<Names extends readonly string[], Member> = {
+type MembersNamed<Names extends readonly string[], Member> = {
   -readonly [Index in keyof Names]: Member;
 };
 

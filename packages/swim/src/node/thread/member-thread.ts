@@ -34,7 +34,7 @@ export interface ThreadOptions {
 }
 
 /** The constructor options of {@link MemberThread}. */
-export interface MemberThreadParts extends ThreadOptions {
+interface MemberThreadParts extends ThreadOptions {
   /** The source of the worker script, which must call `serveParentThread`. */
   readonly code: string;
   /** Additional error classes that the worker may throw, keyed by `name`. */

@@ -4,7 +4,7 @@ import { type Logger, logOptionWriter } from "../support/logger.ts";
 import type { MemberThread } from "./member-thread.ts";
 
 /** Callbacks that run in the parent thread when the worker drops events or its member stops. */
-export interface RunListener {
+interface RunListener {
   /** Called in place of events that were dropped while the parent thread was blocked. */
   readonly onOverflow: (droppedCount: number) => void;
   /** Called once when the member stops. `error` is set if the member or its worker failed. */

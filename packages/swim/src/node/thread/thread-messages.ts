@@ -69,7 +69,7 @@ export type ParentMessage =
   | { readonly kind: "answer"; readonly requestId: number; readonly result: Result };
 
 /** A serialised error, including the fields that structured cloning would drop. */
-export interface ErrorData {
+interface ErrorData {
   readonly name: string;
   readonly message: string;
   readonly fields: object;

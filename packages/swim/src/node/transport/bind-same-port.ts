@@ -17,7 +17,7 @@ export interface SamePortOptions<First, Second> {
 }
 
 /** The maximum number of ephemeral ports to try. */
-export const BIND_ATTEMPTS = 10;
+const BIND_ATTEMPTS = 10;
 
 /**
  * Binds the first socket, and then binds the second to the same port. With port 0, a conflict on

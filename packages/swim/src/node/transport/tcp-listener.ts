@@ -11,7 +11,7 @@
 import { once } from "node:events";
 import { createServer, type ListenOptions, type Server, type Socket } from "node:net";
 
-export interface TcpListenerOptions {
+interface TcpListenerOptions {
   readonly bindAddress: string;
   /** Port 0 lets the operating system pick a free port. */
   readonly bindPort: number;
@@ -21,7 +21,7 @@ export interface TcpListenerOptions {
   readonly createServer?: typeof createServer;
 }
 
-export interface TcpListenerHandler {
+interface TcpListenerHandler {
   handleConnection(socket: Socket): void;
   handleAcceptFailure(error: Error, retryMs: number): void;
 }

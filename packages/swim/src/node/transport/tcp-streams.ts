@@ -48,7 +48,7 @@ export const defaultTcpStreamLimits: TcpStreamLimits = {
   lingerMs: 1_000,
 };
 
-export interface TcpStreamHandler {
+interface TcpStreamHandler {
   handleStream(event: StreamEvent, nowMs: number): void;
   handleTransportReport(report: TransportReport): void;
 }

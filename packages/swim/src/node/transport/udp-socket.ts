@@ -12,7 +12,7 @@ import { endpointText, unmappedAddress } from "../../support/address.ts";
 import type { Datagram, DatagramFailure, Endpoint } from "../../core/protocol-core.ts";
 import { createUdpSocket } from "../support/create-udp-socket.ts";
 
-export interface UdpSocketOptions {
+interface UdpSocketOptions {
   /** An IP address, with an optional `%zone` suffix. */
   readonly bindAddress: string;
   /** The port to bind, or 0 to let the operating system pick a free port. */
@@ -29,7 +29,7 @@ export interface UdpSocketOptions {
   readonly sendQueueLimitBytes?: number;
 }
 
-export interface UdpSocketHandler {
+interface UdpSocketHandler {
   handleDatagram(datagram: Datagram, receivedAtMs: number): void;
   handleDatagramFailure(failure: DatagramFailure, nowMs: number): void;
   /** Called for socket errors that are not tied to a particular datagram. */

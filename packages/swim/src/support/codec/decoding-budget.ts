@@ -17,7 +17,7 @@ export const SPARE_VALUES = 64;
  * The largest budget, because compression makes megabytes cheap to send. The state of 10,000 Serf
  * members needs about 600,000 values if its event history and session table are both full.
  */
-export const VALUE_LIMIT = 1_048_576;
+const VALUE_LIMIT = 1_048_576;
 
 /** Returns a reader for one message, which throws `too-many` when the budget is spent. @internal */
 export function budgetedReader(

@@ -9,13 +9,13 @@ import { bindSamePort } from "../../../src/node/transport/bind-same-port.ts";
 const DATAGRAM_LIMIT_BYTES = 512;
 const FLAG_TRUNCATED = 0x0200;
 
-export interface Question {
+interface Question {
   readonly transport: "udp" | "tcp";
   readonly name: string;
   readonly type: number;
 }
 
-export interface DnsRecord {
+interface DnsRecord {
   readonly type: number;
   readonly data: readonly number[];
 }

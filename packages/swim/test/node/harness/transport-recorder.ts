@@ -12,7 +12,7 @@ import type {
   TransportReport,
 } from "../../../src/node/transport/transport.ts";
 
-export class Recorder implements TransportHandler {
+class Recorder implements TransportHandler {
   readonly datagrams: Datagram[] = [];
   readonly datagramFailures: DatagramFailure[] = [];
   readonly streamEvents: StreamEvent[] = [];

@@ -7,7 +7,7 @@ import type { Transport } from "../../../src/node/transport/transport.ts";
 import { record, type Recorded } from "./transport-recorder.ts";
 import { turns } from "./event-loop-turns.ts";
 
-export interface TransportCase {
+interface TransportCase {
   readonly name: string;
   readonly open: () => Promise<Transport>;
   /** Returns an endpoint on the same network that has no listener. */

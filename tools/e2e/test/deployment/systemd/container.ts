@@ -25,7 +25,7 @@ const REBOOT_EXIT_CODE = 133;
 /**
  * Returns the path of a root file system archive, which is built on first use and kept in `.cache`.
  */
-export async function debianImage(): Promise<string> {
+async function debianImage(): Promise<string> {
   const hash = createHash("sha256").update(DEBOOTSTRAP_ARGUMENTS.join(" ")).digest("hex");
   const image = join(root, ".cache", `debian-${hash.slice(0, 8)}.tar`);
   if (existsSync(image)) return image;

@@ -8,7 +8,7 @@ import { encodeValue } from "../../codec/rpc-values.ts";
 import type { Backend } from "./backend.ts";
 import { toWireMember } from "./wire-records.ts";
 
-export type MembersSource = Pick<Backend, "memberRevision" | "members">;
+type MembersSource = Pick<Backend, "memberRevision" | "members">;
 
 /** Caches the encoded body of the `members` response. Callers must not modify the bytes. */
 export class MembersResponseCache {

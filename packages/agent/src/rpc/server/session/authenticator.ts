@@ -8,7 +8,7 @@ import { createHash, timingSafeEqual } from "node:crypto";
 import type { Access } from "../requests/services-token-access.ts";
 
 /** The delay after the first failed attempt. It doubles with each further failure. */
-export const FIRST_DELAY_MS = 50;
+const FIRST_DELAY_MS = 50;
 /** The maximum delay before the response to a failed attempt. */
 export const DELAY_LIMIT_MS = 2_000;
 /** The backoff resets after this long without a failed attempt. */

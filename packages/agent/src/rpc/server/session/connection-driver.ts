@@ -44,7 +44,7 @@ const COMMANDS_PER_WRITE = 32;
  */
 const TIME_SLICE_MS = 50;
 
-export interface ConnectionDriverOptions {
+interface ConnectionDriverOptions {
   readonly socket: Socket;
   readonly client: string;
   readonly auth: Authenticator;

@@ -38,7 +38,7 @@ import type { QueryStream } from "../streams/query-stream.ts";
 
 const INVALID_TOKEN = "Invalid authentication token";
 
-export interface RpcConnectionOptions {
+interface RpcConnectionOptions {
   /** The client's name in the log: `ip:port`, or `unix` for a client of a Unix socket. */
   readonly client: string;
   readonly auth: Authenticator;

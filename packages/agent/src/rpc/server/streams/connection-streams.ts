@@ -16,7 +16,7 @@ import { LogStream } from "./log-stream.ts";
 import { PendingQueries } from "./pending-queries.ts";
 import { QueryStream } from "./query-stream.ts";
 
-export interface ConnectionStreamsOptions {
+interface ConnectionStreamsOptions {
   readonly outbox: ConnectionOutbox;
   readonly limits: ConnectionLimits;
   readonly recentLogLines: () => readonly string[];

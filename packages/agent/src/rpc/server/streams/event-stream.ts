@@ -19,7 +19,7 @@ import { toWireMember, toWirePayload } from "../requests/wire-records.ts";
  * The maximum total size of the events in one stream's queue. Limiting only their number is not
  * enough, because a single query can be 64 KiB.
  */
-export const STREAM_BYTES_LIMIT: number = 4 * 1_048_576;
+const STREAM_BYTES_LIMIT: number = 4 * 1_048_576;
 
 /** An agent event that is shared by the event streams of all RPC clients. */
 export class PublishedEvent {
