@@ -30,8 +30,8 @@ export function publishedPackages() {
  * @returns a map from package name to tarball path.
  */
 export async function packInto(target, { isForRegistry = false } = {}) {
-  // In a fresh checkout, this module's dependency exists only after `prepare`.
-  const { copyWithResolvedLinks } = await import("./packed-links.mjs");
+  // In a fresh checkout, this module's dependencies exist only after `prepare`.
+  const { repack } = await import("./repack.mjs");
   mkdirSync(target, { recursive: true });
   const packed = mkdtempSync(join(tmpdir(), "serf-pack-"));
   // Clean up in an exit handler, because `fail` exits without running `finally` blocks.
@@ -43,12 +43,13 @@ export async function packInto(target, { isForRegistry = false } = {}) {
   const env = { ...process.env, SERF_PACK_FOR: isForRegistry ? "registry" : "vendoring" };
   const status = runTool("pnpm", "pnpm", args, { env, stdio: ["ignore", "ignore", 2] });
   if (status !== 0) fail("Packing failed: see the lines above.");
-  const files = readdirSync(packed).map((name) => {
+  const files = [];
+  for (const name of readdirSync(packed)) {
     const [from, to] = [join(packed, name), join(target, name)];
     const { directory } = manifestIn(from).repository;
-    copyWithResolvedLinks(from, to, directory, process.env.SOURCE_URL || undefined);
-    return to;
-  });
+    await repack(from, to, directory, process.env.SOURCE_URL || undefined);
+    files.push(to);
+  }
   process.off("exit", cleanUp);
   cleanUp();
   const packages = new Map(files.map((file) => [manifestIn(file).name, file]));

@@ -38,11 +38,7 @@ describe("serf members", async () => {
 
   it("does not load the gossip protocol, the agent runtime or third-party packages", () => {
     expect(matching(/^packages\/(serf|vivaldi|gossip-broadcast)|node_modules/)).toEqual([]);
-    expect(
-      matching(
-        /^packages\/swim\/src\/(?!wire\/|formatting\/|address\.ts|core\/(unknown-option|bounded-queue)\.ts)/,
-      ),
-    ).toEqual([]);
+    expect(matching(/^packages\/swim\/src\/(?!support\/)/)).toEqual([]);
     expect(
       matching(
         /^packages\/agent\/src\/(?!config\/|formats\/|rpc\/|log\/(log-(line|level)|\w+-output))/,

@@ -1,5 +1,5 @@
 /** Checks that every package's examples run to completion. */
-import { execFile, execFileSync } from "node:child_process";
+import { execFile } from "node:child_process";
 import { readdirSync, readFileSync, existsSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -47,19 +47,4 @@ describe("examples", () => {
     },
     100_000,
   );
-});
-
-describe("the examples in the README", () => {
-  const readme = readFileSync(join(root, "README.md"), "utf8");
-  const blocks = readme.match(/(?<=```js\n)[^]*?(?=```)/g) ?? [];
-
-  it.each([...blocks.entries()])("example %i prints what its comments say", (_, input) => {
-    const options = { cwd: root, input, encoding: "utf8", timeout: 50_000 } as const;
-
-    const output = execFileSync(process.execPath, ["--input-type=module"], options);
-
-    expect(output.trim().split("\n").sort()).toEqual(
-      input.match(/(?<=console\.log.*; \/\/ ).*/g)?.sort(),
-    );
-  });
 });

@@ -1,90 +1,178 @@
-/** Packs each package, installs it into an empty directory, and runs its README example. */
+/** Tests the bundled code that users install, which the unit tests do not run. */
 import { execFileSync } from "node:child_process";
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { fileURLToPath } from "node:url";
 import { downloadEnv } from "@x/test-support";
-import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { build } from "esbuild";
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
+import { packInto, withOurs } from "../../../run/pack.mjs";
+import { root } from "../../../run/workspace.mjs";
+import { AgentGroup } from "../../src/agent-process.ts";
+import { ourProgram } from "../../src/programs.ts";
+import { RunningProgram } from "../../src/running-program.ts";
 
-const root = fileURLToPath(new URL("../../../../", import.meta.url));
 const directory = mkdtempSync(join(tmpdir(), "packages-alone-"));
-const tarballs = new Map<string, string>();
+let tarballs: Map<string, string>;
 
-interface Manifest {
-  name: string;
-  version: string;
-  devDependencies?: unknown;
-  dependencies?: Record<string, string>;
-}
+beforeAll(async () => {
+  tarballs = await packInto(join(directory, "tarballs"));
+}, 300_000);
+afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
-/** Builds a tarball as publishing would, replacing `workspace:` ranges with versions. */
-function pack(name: string): void {
-  const source = join(root, "packages", name);
-  const staged = join(directory, "staged", name);
-  mkdirSync(staged, { recursive: true });
-  execFileSync("cp", ["-r", "dist", "src", "README.md", "package.json", staged], { cwd: source });
-  const manifest = JSON.parse(readFileSync(join(staged, "package.json"), "utf8")) as Manifest;
-  delete manifest.devDependencies;
-  for (const [dependency, range] of Object.entries(manifest.dependencies ?? {})) {
-    if (range.startsWith("workspace:") && manifest.dependencies !== undefined) {
-      manifest.dependencies[dependency] = `^${manifest.version}`;
-    }
-  }
-  writeFileSync(join(staged, "package.json"), JSON.stringify(manifest));
-  const output = execFileSync("npm", ["pack", "--json", "--pack-destination", directory], {
-    cwd: staged,
-    encoding: "utf8",
-    stdio: ["ignore", "pipe", "ignore"],
-  });
-  const [{ filename }] = JSON.parse(output) as [{ filename: string }];
-  tarballs.set(name, join(directory, filename));
-}
-
-/** Installs the tarballs into an empty directory, and returns the first README example's output. */
-function runReadme(name: string, needs: readonly string[]): string {
-  const place = join(directory, `alone-${name}`);
-  mkdirSync(place);
-  writeFileSync(join(place, "package.json"), '{"private": true, "type": "module"}');
-  const files = [name, ...needs].map((needed) => tarballs.get(needed) ?? "");
+/** Creates a project that has only these packages and their dependencies. */
+function projectWith(...names: readonly string[]): string {
+  const cwd = mkdtempSync(join(directory, "project-"));
+  writeFileSync(join(cwd, "package.json"), '{"private": true, "type": "module"}');
+  const files = new Set<string>(names.flatMap((name) => withOurs(name, tarballs)));
   const words = ["install", "--no-audit", "--no-fund", "--prefer-offline", ...files];
-  execFileSync("npm", words, { cwd: place, env: downloadEnv(), stdio: "ignore" });
-  const readme = readFileSync(join(root, "packages", name, "README.md"), "utf8");
+  execFileSync("npm", words, { cwd, env: downloadEnv(), stdio: "pipe" });
+  return cwd;
+}
+
+/** Installs a package alone, and returns the path of the first example in its packed README. */
+function readmeProgram(name: string): string {
+  const cwd = projectWith(name);
+  const readme = readFileSync(join(cwd, "node_modules", name, "README.md"), "utf8");
   const [, language, code = ""] = /```(ts|js)\n([\s\S]*?)```/.exec(readme) ?? [];
-  writeFileSync(join(place, `program.${language}`), code);
+  writeFileSync(join(cwd, `program.${language}`), code);
   if (language === "ts") {
     // Compile away types and `await using`, as a user's build would.
     const tsc = join(root, "node_modules", "typescript", "bin", "tsc");
     const options = ["--module", "nodenext", "--target", "es2022", "--skipLibCheck", "--strict"];
     const types = ["--types", "node", "--typeRoots", join(root, "node_modules", "@types")];
-    execFileSync(process.execPath, [tsc, ...options, ...types, "program.ts"], { cwd: place });
+    execFileSync(process.execPath, [tsc, ...options, ...types, "program.ts"], { cwd });
   }
-  return execFileSync(process.execPath, ["program.js"], {
-    cwd: place,
+  return join(cwd, "program.js");
+}
+
+function evaluate(cwd: string, code: string): string {
+  const args = ["--enable-source-maps", "--input-type=module"];
+  return execFileSync(process.execPath, args, {
+    cwd,
+    input: code,
     encoding: "utf8",
     timeout: 60_000,
   });
 }
 
-describe("packages installed from tarballs into an empty directory", () => {
-  beforeAll(() => {
-    for (const name of ["vivaldi", "gossip-broadcast", "swim", "services", "serf"]) pack(name);
-  }, 120_000);
-  afterAll(() => rmSync(directory, { recursive: true, force: true }));
+describe("a package that is installed alone", { timeout: 180_000 }, () => {
+  async function startAgent() {
+    const group = new AgentGroup();
+    onTestFinished(() => group.close());
+    return group.start(ourProgram(), { node: "web-1" });
+  }
 
-  it("@x/vivaldi runs its README example without other packages", () => {
-    expect(runReadme("vivaldi", [])).toMatch(/^stockholm \d+ ms/);
-  }, 120_000);
+  it.each([
+    ["@x/vivaldi", /^stockholm \d+ ms/],
+    ["@x/gossip-broadcast", /after anti-entropy: 50 of 50/],
+    ["@x/swim", /^(?=.*eve is dead)(?=.*ben is left).*still here: ann/s],
+    ["@x/services", /\d:\d+/],
+    ["@x/serf", /deploy v1\.2\.3/],
+    ["@x/shards", /^blue\ntrue/],
+  ])("%s runs its README example", (name, expected) => {
+    const options = { encoding: "utf8", timeout: 60_000 } as const;
 
-  it("@x/swim runs its README example with only @x/gossip-broadcast", () => {
-    const output = runReadme("swim", ["gossip-broadcast"]);
-    expect(output).toContain("eve is dead");
-    expect(output).toContain("ben is left");
-    expect(output).toContain("still here: ann");
-  }, 120_000);
+    expect(execFileSync(process.execPath, [readmeProgram(name)], options)).toMatch(expected);
+  });
 
-  it("@x/serf runs its README example as plain JavaScript", () => {
-    const output = runReadme("serf", ["services", "swim", "gossip-broadcast", "vivaldi"]);
-    expect(output).toContain("deploy v1.2.3");
-  }, 120_000);
+  it.each([
+    ["@x/agent", /web-1 at [\d.:]+ is alive/],
+    ["@x/gateway", /^200 /m],
+  ])("%s runs its README example beside an agent", async (name, expected) => {
+    const file = readmeProgram(name);
+    const { rpc } = await startAgent();
+    writeFileSync(file, readFileSync(file, "utf8").replace("127.0.0.1:7373", rpc));
+
+    const program = new RunningProgram(process.execPath, [file], { SERF_RPC_ADDR: rpc }, name);
+    onTestFinished(async () => void (await program.kill()));
+
+    await expect.poll(() => program.output).toMatch(expected);
+  });
+});
+
+describe("the packed libraries", () => {
+  const libraries = readdirSync(join(root, "packages")).map((name) => `@x/${name}`);
+  let project: string;
+  beforeAll(() => void (project = projectWith(...libraries)), 180_000);
+
+  const readme = readFileSync(join(root, "README.md"), "utf8");
+  it.each([...(readme.match(/(?<=```js\n)[^]*?(?=```)/g) ?? []).entries()])(
+    "print what the comments say in example %i of the main README",
+    (_, code) => {
+      const expected = code.match(/(?<=console\.log.*; \/\/ ).*/g)?.sort();
+
+      expect(evaluate(project, code).trim().split("\n").sort()).toEqual(expected);
+    },
+  );
+
+  it("have the exports, class names and class identities of the unbundled build", () => {
+    const code = `
+      import { createRequire } from "node:module";
+      const require = createRequire(process.cwd() + "/");
+      const firstPlaces = new Map();
+      for (const library of ${JSON.stringify(libraries)}) {
+        for (const path of Object.keys(require(library + "/package.json").exports)) {
+          if (path.endsWith(".json")) continue;
+          const entry = library + path.slice(1);
+          for (const [key, value] of Object.entries(await import(entry))) {
+            if (!firstPlaces.has(value)) firstPlaces.set(value, entry + " " + key);
+            console.log(entry, key, typeof value, value?.name, "is", firstPlaces.get(value));
+          }
+        }
+      }`;
+
+    const packed = evaluate(project, code).split("\n");
+
+    expect(packed).toContainEqual(expect.stringMatching(/^@x\/swim Keyring function Keyring is /));
+    expect(packed).toEqual(evaluate(root, code).split("\n"));
+  });
+
+  it("throw the exported error classes across packages, with stack traces in the sources", () => {
+    const code = `
+      import { startSerf } from "@x/serf/node";
+      import { KeyringError } from "@x/swim";
+      const error = await startSerf({ name: "a", bind: "127.0.0.1:0", encryptKey: "AAAA" }).catch((e) => e);
+      console.log(error instanceof KeyringError, error.stack);`;
+
+    expect(evaluate(project, code)).toMatch(/^true .*node_modules\/@x\/swim\/src\/keyring\.ts:\d/s);
+  });
+
+  it.each([
+    ["swim", "startSwim"],
+    ["serf", "startSerf"],
+  ])("run a member of @x/%s in a worker thread", (name, start) => {
+    const code = `
+      import { ${start} } from "@x/${name}/node";
+      import { ${start}Thread } from "@x/${name}/thread";
+      const options = { bind: "127.0.0.1:0", encryptKey: btoa("k".repeat(32)) };
+      const main = await ${start}({ name: "main", ...options });
+      const thread = await ${start}Thread({ name: "thread", ...options });
+      await thread.join("127.0.0.1:" + main.localMember.endpoint.port);
+      console.log(thread.members.map(({ name }) => name).sort().join());
+      await Promise.all([thread.close(), main.close()]);`;
+
+    expect(evaluate(project, code)).toBe("main,thread\n");
+  });
+
+  it.each([
+    "@x/agent/formats",
+    "@x/agent/line-limit",
+    "@x/gossip-broadcast",
+    "@x/serf",
+    "@x/serf/services",
+    "@x/services",
+    "@x/swim",
+    "@x/swim/address",
+    "@x/swim/options",
+    "@x/swim/text",
+    "@x/swim/wire",
+    "@x/vivaldi",
+  ])("let %s be bundled for a browser", async (entry) => {
+    const stdin = { contents: `export * from "${entry}";`, resolveDir: project };
+
+    const result = await build({ stdin, bundle: true, platform: "browser", write: false });
+
+    expect([...result.errors, ...result.warnings]).toEqual([]);
+  });
 });
