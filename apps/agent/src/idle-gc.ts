@@ -19,14 +19,18 @@ export class IdleGc {
   readonly #collect: () => void;
   #lastBytes = Infinity;
   /**
-   * The heap size that growth is measured from: the first sample after startup or after the last
-   * forced collection.
+   * The heap size that growth is measured from: the size before the startup join, or the first
+   * sample after the last forced collection.
    */
   #baselineBytes: number | undefined;
   #needsSecondPass = false;
 
-  /** @param collect - collects all garbage synchronously. */
-  constructor(collect: () => void) {
+  /**
+   * @param collect - collects all garbage synchronously.
+   * @param baselineBytes - the total heap size before the startup join.
+   */
+  constructor(collect: () => void, baselineBytes: number) {
+    this.#baselineBytes = baselineBytes;
     this.#collect = collect;
   }
 

@@ -3,6 +3,7 @@
  *
  * Source: agent specification §12.
  */
+import { getHeapStatistics } from "node:v8";
 import type { Metrics } from "@x/agent";
 import { errnoText } from "@x/swim/node/support/internal";
 import { garbageCollector, IdleGc } from "./idle-gc.ts";
@@ -14,7 +15,7 @@ const DUMP_INTERVAL_MS = 10_000;
 
 /**
  * Samples the process metrics periodically. The heap size is also passed to `IdleGc`, which decides
- * when to force a garbage collection.
+ * when to force a garbage collection. Call this before the startup join.
  *
  * If a metrics sink such as statsd is configured, a sample is taken every second. Otherwise the
  * interval is 10 s, because sampling every second would account for a tenth of an idle agent's
@@ -25,7 +26,7 @@ const DUMP_INTERVAL_MS = 10_000;
  */
 export function startSampling(metrics: Metrics, warn: (text: string) => void): () => void {
   const collect = garbageCollector();
-  const idleGc = collect === undefined ? undefined : new IdleGc(collect);
+  const idleGc = collect && new IdleGc(collect, getHeapStatistics().total_heap_size);
   let lastSampleSucceeded = true;
   const timer = setInterval(
     () => {

@@ -12,7 +12,7 @@ function collectionCounts(...sizesMib: readonly number[]): number[] {
   let count = 0;
   const heap = new IdleGc(() => {
     count += 1;
-  });
+  }, 12 * mebibyte);
   return sizesMib.map((size) => {
     heap.observe(size * mebibyte);
     return count;
@@ -22,6 +22,10 @@ function collectionCounts(...sizesMib: readonly number[]): number[] {
 describe("IdleGc", () => {
   it("runs exactly two collections after the heap has grown and stabilised", () => {
     expect(collectionCounts(12, 60, 60, 61, 22, 22, 22)).toEqual([0, 0, 1, 2, 2, 2, 2]);
+  });
+
+  it("collects the garbage of a join that ends before the first sample", () => {
+    expect(collectionCounts(60, 60, 60, 22, 22)).toEqual([0, 1, 2, 2, 2]);
   });
 
   it("does not collect while the heap size fluctuates", () => {

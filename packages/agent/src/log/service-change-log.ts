@@ -64,11 +64,13 @@ export class ServiceChangeLog {
     const { name, tags } = report.member;
     const seen = this.#seen.get(name);
     if (report.change === "reap") return void this.#seen.delete(name);
-    if (seen?.tags === tags) return;
+    if (seen !== undefined && isSameTags(seen.tags, tags)) return;
     this.#seen.set(name, { tags, stage: seen === undefined ? "first" : "changed" });
     const before = { name, tags: seen?.tags ?? {} };
     this.#logDrainLines(drainLines(tagDrainFacts(before), tagDrainFacts(report.member)));
     if (this.#hasCatalogue) return;
+    // Only the drains of a new member are logged, and most members have none.
+    if (seen === undefined && readDocumentTag(tags)?.states.includes("drained") !== true) return;
     const [old, now] = [tagInstanceFacts(before), tagInstanceFacts(report.member)];
     this.#logDrainLines(drainLines(old, now));
     if (seen === undefined) return;
@@ -114,6 +116,13 @@ export class ServiceChangeLog {
   #logStateLines(lines: readonly string[]): void {
     for (const line of lines) this.#logState("INFO", line);
   }
+}
+
+function isSameTags(left: Tags, right: Tags): boolean {
+  const names = Object.keys(left);
+  return (
+    names.length === Object.keys(right).length && names.every((name) => left[name] === right[name])
+  );
 }
 
 function hasDocument(tags: Tags): boolean {

@@ -44,6 +44,14 @@ describe("the log of an agent that has no service documents", () => {
     ]);
   });
 
+  it("logs a new member's drained instance once, although each report has a copy of the tags", () => {
+    const tags = letters("one:dp", { "serf.drained.0": "v2" });
+
+    expect(linesOf(tags, { ...tags })).toEqual([
+      'Drain started: an instance on web-1 (services: web), reason "v2"',
+    ]);
+  });
+
   it("logs nothing if a new document has the same instances in a different order", () => {
     const first = letters("one:dpc", { "serf.drained.0": "v2" });
 
