@@ -144,7 +144,7 @@ function programsFor(chosen: readonly Measurement[], reference: Program): Progra
   const bareNode = fileURLToPath(new URL("bare-node.cjs", import.meta.url));
   const node = { name: "ours", executable: process.execPath, words: [bareNode] } as const;
   const ours = installedProgram();
-  let programs: Programs = { ours, tuned: ours, reference, node };
+  let programs: Programs = { ours, reference, node };
   if (chosen.some(({ subjects }) => subjects?.includes("one-file"))) {
     try {
       programs = { ...programs, "one-file": standaloneProgram() };

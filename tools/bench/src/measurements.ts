@@ -7,13 +7,13 @@ import { restart } from "./measure/restart.ts";
 import { runningCost } from "./measure/running-cost.ts";
 import { spread, spreadOf100 } from "./measure/dissemination-latency.ts";
 import { memory, start } from "./measure/startup.ts";
-import { throughputDuringCrash } from "./measure/throughput-during-crash.ts";
+import { eventDelivery } from "./measure/event-delivery.ts";
 
 export const measurements: readonly Measurement[] = [
   start,
   memory,
   spread,
-  throughputDuringCrash,
+  eventDelivery,
   join,
   leave,
   restart,

@@ -12,7 +12,7 @@ export interface Figure {
    * The unit shown in the table, or an empty string for a count. Times are stored in milliseconds
    * regardless of this unit.
    */
-  readonly unit: "ms" | "s" | "MiB" | "kB" | "";
+  readonly unit: "ms" | "s" | "MiB" | "kB" | "%" | "";
   readonly isMoreBetter?: true;
   /** The measurement's timeout. Values at or above it are reported as timeouts. */
   readonly limitMs?: number;
@@ -24,16 +24,9 @@ export const PROPAGATION_TIMEOUT_MS = 10_000;
 export const RESTART_LIMIT_MS = 10_000;
 /** Timeout for detecting a failure or a leave. */
 export const GONE_LIMIT_MS = 60_000;
-/** Timeout for a load balancer to discover a new service. */
-export const DISCOVERY_LIMIT_MS = 20_000;
 
 /** The minimum number of runs behind a detection time that is published in the docs. */
 export const DETECTION_RUNS_MIN = 20;
-/**
- * The configuration of the `tuned` benchmark variant, which is our agent with faster failure
- * detection.
- */
-export const TUNED_CONFIG = { probe_interval: "200ms" } as const;
 
 const spread = { section: "dissemination", unit: "ms", limitMs: PROPAGATION_TIMEOUT_MS } as const;
 const detection = { section: "detection", unit: "s", limitMs: GONE_LIMIT_MS } as const;
@@ -48,10 +41,10 @@ const FIGURES = {
   "event-at-50": { ...spread, title: "Event latency at 50 events/s, 16 members" },
   query: { ...spread, title: "Query ack latency, 16 members" },
   tags: { ...spread, title: "Tag update latency, 16 members" },
-  "through-crash": {
+  "delivered-at-300": {
     section: "dissemination",
-    title: "Event throughput while a member crashes (events/s)",
-    unit: "",
+    title: "Events delivered at 300 events/s, 4 members, default settings",
+    unit: "%",
     isMoreBetter: true,
   },
 
@@ -68,15 +61,10 @@ const FIGURES = {
   "service-hangs": { ...services, title: "Hung service removed from DNS" },
   "service-hangs-strict": {
     ...services,
-    title: "Hung service removed from DNS (tuned: `fall` 1, as in Consul)",
+    title: "Hung service removed from DNS (`fall` 1, as in Consul)",
   },
   "machine-killed": { ...services, title: "Dead machine removed from DNS" },
   "machine-killed-traefik": { ...services, title: "Dead machine removed from Traefik" },
-  "seed-killed": {
-    ...services,
-    title: "New service discovered while a seed (or Consul's only server) is down",
-    limitMs: DISCOVERY_LIMIT_MS,
-  },
 
   join: { section: "members", unit: "ms", title: "Convergence after 16 members join" },
   leave: {
@@ -118,15 +106,14 @@ export function sectionRows(section: Figure["section"]): readonly FigureName[] {
 /** The rows of the README's performance table. */
 export const headline: readonly FigureName[] = [
   "event",
-  "through-crash",
+  "delivered-at-300",
   "killed",
+  "frozen",
   "machine-killed",
   "service-killed",
   "service-hangs",
-  "service-hangs-strict",
-  "seed-killed",
   "cpu-at-rest",
   "cpu-at-10",
-  "memory",
+  "memory-at-10",
   "start",
 ];

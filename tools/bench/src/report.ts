@@ -8,7 +8,6 @@ import {
   figures,
   headline,
   sectionRows,
-  TUNED_CONFIG,
 } from "./metric-definitions.ts";
 import { type Blocks, root, formatNumber, table, writeBlocks } from "./update-docs.ts";
 import { rangePlot } from "./range-plot.ts";
@@ -83,7 +82,9 @@ export function valuesOf(all: AllResults): Values {
 export function serviceDetectionTable(values: Values): string {
   return table([
     ["Measurement", "This project", `${REFERENCE} with \`serf check\``, "Consul"],
-    ...sectionRows("services").flatMap((name) => productRows(values, name, withRange)),
+    ...sectionRows("services").map((name) =>
+      row(values, name, ["ours", "reference", "consul"], withRange),
+    ),
   ]);
 }
 
@@ -101,12 +102,8 @@ export function latencyPlot(all: AllResults): string {
  * Compares our median for a metric with HashiCorp Serf's. Returns `undefined` if either was not
  * measured.
  */
-export function verdictOf(
-  values: Values,
-  name: FigureName,
-  subject: Subject = "ours",
-): Verdict | undefined {
-  const { [subject]: ours, reference } = values[name] ?? {};
+export function verdictOf(values: Values, name: FigureName): Verdict | undefined {
+  const { ours, reference } = values[name] ?? {};
   if (ours === undefined || reference === undefined) return undefined;
   const { isMoreBetter = false, limitMs = Infinity } = figures[name];
   const [mine, theirs] = [summarize(ours).median, summarize(reference).median];
@@ -160,24 +157,25 @@ function summary(values: Values): string {
 function headlineTable(all: AllResults): string {
   const { cluster, detection, "fault-injection": faults } = all;
   const values = valuesOf(all);
-  const rows = headline.flatMap((name) => {
+  const rows = headline.map((name) => {
     const { section } = figures[name];
     // HashiCorp Serf has no service discovery. Its results in those rows depend on our own tools.
-    const { reference: _, ...others } = values[name] ?? {};
-    if (section === "services") return productRows({ [name]: others }, name, withRange);
-    return productRows(values, name, section === "detection" ? withRange : median);
+    const reference = section === "services" ? undefined : "reference";
+    const cell = section === "services" || section === "detection" ? withRange : median;
+    return row(values, name, ["ours", "one-file", reference, "consul"], cell);
   });
   const head = [
     "Measurement",
-    "This project",
+    "This project (npm)",
+    "This project (binary)",
     `${REFERENCE} ${cluster.reference}`,
     `Consul ${faults.consul}`,
   ];
   return (
     `${table([head, ...rows])}\n\n` +
     `Results are medians, measured on one machine (${cluster.machine}). Parentheses show the minimum and maximum over at least ` +
-    `${Math.min(runCount(detection), runCount(faults))} runs. Settings are the defaults except in the tuned rows, ` +
-    "and health checks run every second. Consul ran with one server; with three, it would survive the loss of one. " +
+    `${Math.min(runCount(detection), runCount(faults))} runs. All programs use their default settings, ` +
+    "and health checks run every second. The Debian package and the container image contain the binary. " +
     "The [cluster benchmark](docs/internals/benchmarks/cluster.md) and the " +
     "[fault-injection benchmark](docs/internals/benchmarks/fault-injection.md) give the methods, conditions and full results."
   );
@@ -186,44 +184,22 @@ function headlineTable(all: AllResults): string {
 type Cell = (figure: Figure, values: readonly number[]) => string;
 
 function comparison(values: Values, section: Figure["section"]): string {
-  const rows = sectionRows(section).flatMap((name) =>
-    variantsOf(values, name).map(({ title, subject }) =>
-      [title].concat(
-        cells(values, name, [subject, subject === "ours" ? "reference" : undefined], withRange),
-        verdictOf(values, name, subject)?.text ?? "",
-      ),
-    ),
+  const hasBinary = section === "cost";
+  const subjects: readonly Subject[] = hasBinary
+    ? ["ours", "one-file", "reference"]
+    : ["ours", "reference"];
+  const head = hasBinary
+    ? ["npm package", "Standalone binary", REFERENCE, "The npm package is"]
+    : ["This project", REFERENCE, "This project is"];
+  const rows = sectionRows(section).map((name) =>
+    row(values, name, subjects, withRange).concat(verdictOf(values, name)?.text ?? ""),
   );
-  return table([["Measurement", "This project", REFERENCE, "This project is"], ...rows]);
-}
-
-function productRows(values: Values, name: FigureName, cell: Cell): readonly string[][] {
-  return variantsOf(values, name).map(({ title, subject }) => {
-    const peers = subject === "ours" ? (["reference", "consul"] as const) : [undefined, undefined];
-    return [title].concat(cells(values, name, [subject, ...peers], cell));
-  });
-}
-
-/**
- * Lists the table rows for a metric: one for our default settings, plus one for `TUNED_CONFIG` if
- * that was measured too.
- */
-function variantsOf(
-  values: Values,
-  name: FigureName,
-): readonly { title: string; subject: Subject }[] {
-  const { title } = figures[name];
-  const standard = { title, subject: "ours" } as const;
-  if (values[name]?.tuned === undefined) return [standard];
-  const setting = `\`probe_interval\` ${TUNED_CONFIG.probe_interval}`;
-  return [standard, { title: `${title} (tuned: ${setting})`, subject: "tuned" }];
+  return table([["Measurement", ...head], ...rows]);
 }
 
 function startTable(values: Values): string {
   const rows = sectionRows("start").map((name) =>
-    [figures[name].title].concat(
-      cells(values, name, ["ours", "one-file", "node", "reference"], withRange),
-    ),
+    row(values, name, ["ours", "one-file", "node", "reference"], withRange),
   );
   return table([
     ["Measurement", "npm package", "Standalone binary", "Node.js baseline", REFERENCE],
@@ -232,19 +208,20 @@ function startTable(values: Values): string {
 }
 
 /**
- * Formats one metric as a table cell for each subject in `columns`. A cell is a dash if its subject
- * is `undefined` or was not measured.
+ * Formats one metric as a table row, with a cell for each subject in `columns`. A cell is a dash if
+ * its subject is `undefined` or was not measured.
  */
-function cells(
+function row(
   values: Values,
   name: FigureName,
   columns: readonly (Subject | undefined)[],
   cell: Cell,
 ): string[] {
-  return columns.map((subject) => {
+  const cells = columns.map((subject) => {
     const measured = subject && values[name]?.[subject];
     return measured === undefined ? "–" : cell(figures[name], measured);
   });
+  return [figures[name].title, ...cells];
 }
 
 function median(figure: Figure, values: readonly number[]): string {

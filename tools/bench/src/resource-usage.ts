@@ -1,25 +1,17 @@
-/**
- * Reads CPU, memory and network usage from Linux's /proc.
- *
- * CPU time comes from `schedstat`, which has nanosecond resolution. The usual counters in `stat`
- * count clock ticks, which are too coarse for an agent that runs for only microseconds at a time.
- */
-import { readdirSync, readFileSync } from "node:fs";
+/** Reads CPU, memory and network usage from Linux's /proc. */
+import { readFileSync } from "node:fs";
 import { cpus } from "node:os";
 import { setTimeout } from "node:timers/promises";
 
-/** Total CPU time of the process's live threads, in milliseconds. */
+/** The unit of the times in /proc (`USER_HZ` is 100). */
+const TICK_MS = 10;
+
+/** The process's total CPU time in milliseconds, including that of threads that have exited. */
 export function cpuMs(pid: number): number {
-  let totalNs = 0;
-  for (const thread of readdirSync(`/proc/${pid}/task`)) {
-    try {
-      const text = readFileSync(`/proc/${pid}/task/${thread}/schedstat`, "utf8");
-      totalNs += Number(text.split(" ")[0]);
-    } catch {
-      // The thread exited after the directory was listed.
-    }
-  }
-  return totalNs / 1e6;
+  const text = readFileSync(`/proc/${pid}/stat`, "utf8");
+  // utime and stime are fields 12 and 13 after the process name, which may contain spaces.
+  const fields = text.slice(text.lastIndexOf(")") + 2).split(" ");
+  return (Number(fields[11]) + Number(fields[12])) * TICK_MS;
 }
 
 /** Resident memory in MiB. */

@@ -8,13 +8,12 @@ import { root } from "./update-docs.ts";
  * A program or variant that the benchmarks compare:
  *
  * - `ours`: our agent with default settings.
- * - `tuned`: our agent with `TUNED_CONFIG`.
  * - `one-file`: our agent as a standalone binary.
  * - `reference`: HashiCorp Serf.
  * - `consul`: Consul.
  * - `node`: a baseline Node.js script that only opens the same sockets as an agent.
  */
-export type Subject = "ours" | "tuned" | "one-file" | "reference" | "consul" | "node";
+export type Subject = "ours" | "one-file" | "reference" | "consul" | "node";
 
 /**
  * A group of measurements that run together. Each suite has a JSON file in

@@ -8,7 +8,7 @@ import { join } from "node:path";
 import { afterAll, describe, expect, it, onTestFinished } from "vitest";
 import { ourProgram, type Program, referenceProgram } from "../../e2e/src/programs.ts";
 import { BenchCluster } from "../src/bench-cluster.ts";
-import { streamEvents } from "../src/measure/throughput-during-crash.ts";
+import { streamEvents } from "../src/measure/event-delivery.ts";
 
 const directory = mkdtempSync(join(tmpdir(), "event-promise-"));
 afterAll(() => rmSync(directory, { recursive: true, force: true }));

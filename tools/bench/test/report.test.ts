@@ -66,7 +66,7 @@ describe("verdictOf", () => {
     ["cpu-at-rest", [109], [100], "about the same"],
     ["cpu-at-rest", [125], [100], "1.3 × worse"],
     ["restart-alone", [2_000], [10_000], "better"],
-    ["through-crash", [0], [100], "worse"],
+    ["delivered-at-300", [0], [100], "worse"],
   ] as const)("reports %s of %j against %j as %s", (name, ours, reference, text) => {
     expect(verdictOf({ [name]: { ours, reference } }, name)?.text).toBe(text);
   });
@@ -91,15 +91,12 @@ describe("the cluster benchmark page", () => {
     expect(members).toContain("| Convergence after 16 members join | – | – |");
   });
 
-  it("marks a tuned result, and compares it with HashiCorp Serf's default", () => {
-    const { detection } = blocksOf({
-      killed: { ours: [3_000], tuned: [800, 1_200], reference: [6_000] },
+  it("shows the costs of the standalone binary beside those of the npm package", () => {
+    const { cost } = blocksOf({
+      "memory-at-10": { ours: [75], "one-file": [90], reference: [15] },
     });
 
-    expect(detection).toContain("16 members | 3.00 s | 6.00 s | 2.0 × better |");
-    expect(detection).toContain(
-      "(tuned: `probe_interval` 200ms) | 1.00 s (0.80 to 1.20) | – | 6.0 × better |",
-    );
+    expect(cost).toContain("| 75 MiB | 90 MiB | 15 MiB | 5.0 × worse |");
   });
 });
 

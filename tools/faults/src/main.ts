@@ -55,7 +55,7 @@ const { values: options } = parseArgs({
     members: { type: "string", default: "24" },
     table: { type: "string", default: "members,services" },
     only: { type: "string" },
-    clusters: { type: "string", default: "ours,reference,mixed,consul,tuned" },
+    clusters: { type: "string", default: "ours,reference,mixed,consul" },
     seed: { type: "string", default: "1" },
     runs: { type: "string" },
     results: { type: "string" },
@@ -109,7 +109,7 @@ const reference = referenceProgram();
 let results = earlierResults();
 const hosts = createHosts(Math.max(memberCount, 2 * SITES_HOST_COUNT));
 for (let run = 1; run <= runs; run += 1) {
-  for (const kind of clusters.filter((each) => each !== "consul" && each !== "tuned")) {
+  for (const kind of clusters.filter((each) => each !== "consul")) {
     const missing = chosen.filter(({ name }) => countOf(results, kind, name) < run);
     if (missing.length > 0)
       await measureCluster(kind, missing, join(logDirectory, `${kind}-${run}`));
@@ -135,7 +135,7 @@ async function reportRequests(): Promise<void> {
   // Omit the time of the last failed request for these faults. It would amount to a detection time
   // taken from a single run, and published detection times must be medians of many runs.
   const untimed = disturbances
-    .filter((each) => timed.includes(each) || each.name === "link-down")
+    .filter((each) => timed.includes(each) || ["seed-killed", "link-down"].includes(each.name))
     .map(({ title }) => title);
   const source = `Measured on ${today()} against Consul ${consul}, on ${results.machine}.`;
   const requests = [...requestTable(outcomes, untimed), "", source].join("\n");

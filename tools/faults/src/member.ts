@@ -2,10 +2,9 @@
 import type { ChildProcess } from "node:child_process";
 import { closeSync, openSync, readFileSync } from "node:fs";
 import { connectRpc, type RpcClient } from "@x/agent/rpc-client";
+import { cpuMs } from "../../bench/src/resource-usage.ts";
 import type { Program } from "../../e2e/src/programs.ts";
 import { commandPort, type TestHost } from "./namespace-network.ts";
-
-const clockTicksPerSecond = 100;
 
 /** A cluster member whose agent can be paused, killed and restarted. */
 export class FaultMember {
@@ -135,9 +134,5 @@ export class FaultMember {
 }
 
 function processCpuMs({ pid }: ChildProcess): number {
-  const text = readFileSync(`/proc/${pid}/stat`, "utf8");
-  // utime and stime are fields 12 and 13 after the process name, which may contain spaces.
-  const fields = text.slice(text.lastIndexOf(")") + 2).split(" ");
-  const ticks = Number(fields[11]) + Number(fields[12]);
-  return (ticks * 1_000) / clockTicksPerSecond;
+  return pid === undefined ? 0 : cpuMs(pid);
 }

@@ -5,17 +5,9 @@
  * All runs of a subject reuse one cluster. It is never closed explicitly: its agents are killed when
  * the PID namespace created by `run-in-namespace.ts` ends.
  */
-import { writeFileSync } from "node:fs";
-import { join } from "node:path";
 import { BenchCluster } from "../bench-cluster.ts";
-import {
-  DETECTION_RUNS_MIN,
-  type FigureName,
-  GONE_LIMIT_MS,
-  TUNED_CONFIG,
-} from "../metric-definitions.ts";
-import { temporaryFolder } from "../install-package.ts";
-import { type Measurement, type Turn, wait } from "./measurement.ts";
+import { DETECTION_RUNS_MIN, type FigureName, GONE_LIMIT_MS } from "../metric-definitions.ts";
+import { type Measurement, wait } from "./measurement.ts";
 
 /** The minimum time between a join and the next fault in the same cluster. */
 const SETTLE_MS = 3_000;
@@ -38,14 +30,13 @@ function detection(name: FigureName, memberCount: number, signal: NodeJS.Signals
     runs: DETECTION_RUNS_MIN,
     runSeconds: 11,
     isConcurrent: true,
-    subjects: ["ours", "tuned", "reference"],
-    async measure(turn) {
-      const cluster = healthy ?? (await startCluster(turn, memberCount));
+    async measure({ program, run }) {
+      const cluster = healthy ?? (await BenchCluster.start({ program, memberCount }));
       // Forget the cluster, so that a retry after an error starts a new one.
       healthy = undefined;
       await wait(SETTLE_MS + JITTER_MS * Math.random());
       // Never pick the first member as the victim, because restarted members join through it.
-      const victim = cluster.memberAt(1 + (turn.run % (memberCount - 1)));
+      const victim = cluster.memberAt(1 + (run % (memberCount - 1)));
       const line = new RegExp(`EventMemberFailed: ${victim.agent.node} `);
       const detectedMs = await cluster.untilLogged(line, memberCount - 1, GONE_LIMIT_MS, () =>
         victim.agent.signal(signal),
@@ -55,11 +46,4 @@ function detection(name: FigureName, memberCount: number, signal: NodeJS.Signals
       return { [name]: [detectedMs] };
     },
   };
-}
-
-function startCluster({ subject, program }: Turn, memberCount: number): Promise<BenchCluster> {
-  if (subject !== "tuned") return BenchCluster.start({ program, memberCount });
-  const file = join(temporaryFolder(), "tuned.json");
-  writeFileSync(file, JSON.stringify(TUNED_CONFIG));
-  return BenchCluster.start({ program, memberCount, flags: [`-config-file=${file}`] });
 }

@@ -1,9 +1,11 @@
 /** Measures per-member CPU time, traffic, memory and event latency, when idle and under load. */
 import { BenchCluster } from "../bench-cluster.ts";
 import { cpuMs, networkCounters, residentMib } from "../resource-usage.ts";
+import type { Subject } from "../results.ts";
 import { sendEvent, startEventClock } from "./event-latency.ts";
 import { wait, type Measurement } from "./measurement.ts";
 
+const SUBJECTS: readonly Subject[] = ["ours", "one-file", "reference"];
 const MEMBER_COUNT = 16;
 /**
  * The length of each window in which resource usage is measured. It equals the push/pull interval,
@@ -23,7 +25,8 @@ const TIMED_MS = 6_000;
 export const runningCost: Measurement = {
   name: "running-cost",
   runs: 1,
-  runSeconds: (WARM_UP_MS + SETTLE_MS + (4 * WINDOW_COUNT + 3) * SLOT_MS) / 1_000,
+  runSeconds: (WARM_UP_MS + SETTLE_MS + (5 * WINDOW_COUNT + 4) * SLOT_MS) / 1_000,
+  subjects: SUBJECTS,
   isConcurrent: true,
   measure: ({ program, scaled, subject }) =>
     BenchCluster.during({ program, memberCount: MEMBER_COUNT }, async (cluster) => {
@@ -34,7 +37,8 @@ export const runningCost: Measurement = {
         );
       const untilOwnSlot = (): Promise<void> => {
         const slotMs = scaled(SLOT_MS);
-        return wait(2 * slotMs - ((Date.now() + (subject === "ours" ? 0 : slotMs)) % (2 * slotMs)));
+        const cycleMs = SUBJECTS.length * slotMs;
+        return wait(cycleMs - ((Date.now() + SUBJECTS.indexOf(subject) * slotMs) % cycleMs));
       };
       const windows = async (during: () => Promise<unknown>, before?: () => Promise<void>) => {
         const costs = [];
@@ -45,8 +49,8 @@ export const runningCost: Measurement = {
         return costs;
       };
       await send(10, WARM_UP_MS);
-      const at10 = await windows(() => send(10), untilOwnSlot);
       const memory = cluster.members.map(({ agent }) => residentMib(agent.pid));
+      const at10 = await windows(() => send(10), untilOwnSlot);
       await wait(scaled(SETTLE_MS));
       const atRest = await windows(() => wait(scaled(WINDOW_MS)));
       const at1 = await windows(() => send(1));

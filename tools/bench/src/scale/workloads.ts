@@ -21,7 +21,7 @@ type Workload = (subject: Subject, round: number) => Promise<Samples>;
 
 /** A different 30 % of the members fail in each round, so that none of them counts as flapping. */
 export const ROUND_COUNT = 3;
-const REPEAT_MS = 400;
+const REPEAT_MS = 1_000;
 const WATCH_MS = 2_000;
 const CHANGE_INTERVAL_MS = 50;
 

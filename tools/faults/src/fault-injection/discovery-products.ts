@@ -95,11 +95,7 @@ export function serf(...args: readonly string[]): CommandLine {
  * Creates the adapter for our agent or for HashiCorp Serf, depending on `program`. The first two
  * web servers are the cluster's seeds, as in `examples/recipes`.
  */
-export function serfProduct(
-  program: Program,
-  { webs, balancer }: Machines,
-  config: object = {},
-): Product {
+export function serfProduct(program: Program, { webs, balancer }: Machines): Product {
   const isOurs = program.name === "ours";
   const write = (web: Machine, services = defaultServices(web)): void => {
     const quick = { name: "quick", port: 80, check: { tcp: ":80", rise: 1, fall: 1 } };
@@ -118,12 +114,10 @@ export function serfProduct(
     hasHaproxy: true,
     hasTraefik: isOurs && traefik !== undefined,
     startAgent(machine) {
-      writeJson(machine, "agent.json", config);
       machine.start("agent", [
         program.executable,
         ...program.words,
         "agent",
-        "-config-file=agent.json",
         "-snapshot=serf.snapshot",
         "-rejoin",
         "-retry-interval=1s",

@@ -4,7 +4,7 @@
  * times.
  */
 import { join } from "node:path";
-import { figureNames, TUNED_CONFIG } from "../../../bench/src/metric-definitions.ts";
+import { figureNames } from "../../../bench/src/metric-definitions.ts";
 import type { Values } from "../../../bench/src/results.ts";
 import { condaProgram } from "../../../e2e/src/conda-programs.ts";
 import { ourProgram, referenceProgram } from "../../../e2e/src/programs.ts";
@@ -21,7 +21,7 @@ import { withTraffic } from "./load-generator.ts";
  * Hosts per site: three web servers, the load balancer, and a spare machine for Consul's server.
  */
 const SITE_HOST_COUNT = 5;
-const KINDS = ["ours", "reference", "consul", "tuned"] as const;
+const KINDS = ["ours", "reference", "consul"] as const;
 type Kind = (typeof KINDS)[number];
 /** The number of test hosts that the benchmark needs in order to run one site for each product. */
 export const SITES_HOST_COUNT = KINDS.length * SITE_HOST_COUNT;
@@ -46,8 +46,8 @@ const JITTER_MS = 3_000;
 interface Plan {
   readonly hosts: readonly TestHost[];
   /**
-   * The products to measure: any of `ours`, `reference` (HashiCorp Serf), `consul` and `tuned` (our
-   * agent with `TUNED_CONFIG`). Other names are ignored.
+   * The products to measure: any of `ours`, `reference` (HashiCorp Serf) and `consul`. Other names
+   * are ignored.
    */
   readonly clusters: readonly string[];
   readonly chosen: readonly FaultScenario[];
@@ -61,11 +61,10 @@ interface Plan {
  * sites. Each outcome is also logged to standard error.
  */
 export async function measureRequests(plan: Plan): Promise<readonly Outcome[]> {
-  const clusters = plan.clusters.filter((kind) => kind !== "tuned");
   const all: Outcome[] = [];
   for (let run = 1; run <= plan.runs; run += 1) {
     const directory = join(plan.folder, `services-${run}`);
-    const bySite = await withSites({ ...plan, clusters, folder: directory }, async (site) => {
+    const bySite = await withSites({ ...plan, folder: directory }, async (site) => {
       const outcomes: Outcome[] = [];
       for (const [index, disturbance] of plan.chosen.entries()) {
         if (disturbance.suits?.(site.product) === false) continue;
@@ -88,9 +87,6 @@ export async function measureDetection(plan: Plan): Promise<Values> {
   await withSites({ ...plan, folder: join(plan.folder, "detection") }, async (site, kind) => {
     for (const disturbance of plan.chosen) {
       if (disturbance.suits?.(site.product) === false) continue;
-      // `tuned` changes only the probe interval, which affects the detection of a dead machine but
-      // not health checks.
-      if (kind === "tuned" && disturbance.name !== "machine-killed") continue;
       for (let run = 0; run < plan.runs; run += 1) {
         await pause(SETTLE_MS + JITTER_MS * Math.random());
         await site.recovery();
@@ -167,7 +163,6 @@ function machinesOn(hosts: readonly TestHost[], directory: string): Machines {
 
 function productOf(kind: Kind, machines: Machines): Product | undefined {
   if (kind === "ours") return serfProduct(ourProgram(), machines);
-  if (kind === "tuned") return serfProduct(ourProgram(), machines, TUNED_CONFIG);
   if (kind === "reference") {
     const reference = referenceProgram();
     return reference && serfProduct(reference, machines);

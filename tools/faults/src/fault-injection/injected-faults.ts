@@ -2,11 +2,7 @@
  * The faults that the benchmark injects into a load-balanced site, in the order of the results
  * table. Each `run` function repairs its fault before returning.
  */
-import {
-  DISCOVERY_LIMIT_MS,
-  type FigureName,
-  GONE_LIMIT_MS,
-} from "../../../bench/src/metric-definitions.ts";
+import { type FigureName, GONE_LIMIT_MS } from "../../../bench/src/metric-definitions.ts";
 import { pause, timeUntil } from "../cluster.ts";
 import { switchAddress } from "../namespace-network.ts";
 import type { Machine } from "./machine.ts";
@@ -204,34 +200,31 @@ export const disturbances: readonly FaultScenario[] = [
   },
   {
     name: "seed-killed",
-    title: "A seed (or Consul's only server) dies and a service is added",
-    suits: ({ hasTraefik }) => hasTraefik,
+    title: "A seed dies and a service is added",
+    // A production Consul cluster has three servers, whereas this site has one.
+    suits: ({ hasServer, hasTraefik }) => hasTraefik && !hasServer,
     async run(site) {
-      const { balancer, product, server, webs } = site;
+      const { balancer, product, webs } = site;
       const [seed, , other] = webs as [Machine, Machine, Machine];
-      const victim = product.hasServer ? server : seed;
       const isFound = (): Promise<boolean> => answers({ ...traefikOn(balancer), path: "/added" });
       if ((await timeUntil(async () => !(await isFound()))) === undefined) {
         throw new Error(
           `${product.title}: Traefik still routes to the service of the previous run`,
         );
       }
-      victim.host.setLink("down");
-      await victim.killAll();
+      seed.host.setLink("down");
+      await seed.killAll();
       const url = `http://${other.host.address}/health`;
       product.declare(
         other,
         ["web", "added"].map((name) => ({ name, url })),
       );
-      const [foundMs] = await Promise.all([
-        timeUntil(isFound, DISCOVERY_LIMIT_MS, 50),
-        pause(LONG_FAULT_MS),
-      ]);
+      const [foundMs] = await Promise.all([timeUntil(isFound), pause(LONG_FAULT_MS)]);
       product.declare(other);
-      victim.host.setLink("up");
-      if (product.hasServer) product.startCompanions(balancer);
-      else await site.boot(seed);
-      return { "seed-killed": foundMs ?? DISCOVERY_LIMIT_MS };
+      seed.host.setLink("up");
+      await site.boot(seed);
+      if (foundMs === undefined)
+        throw new Error(`${product.title}: Traefik did not find the new service`);
     },
   },
   {

@@ -1,46 +1,35 @@
-/**
- * Measures event throughput while one of four members crashes. One member sends 100-byte events at
- * a fixed rate, and an event counts only if it reaches all three survivors. The result is the best
- * throughput over several send rates.
- */
+/** Measures the share of a stream of 100-byte events that reaches all four members. */
 import { BenchCluster } from "../bench-cluster.ts";
 import { wait, type Measurement } from "./measurement.ts";
 
-const RATES_PER_SECOND = [300, 1_000, 4_000];
+const EVENTS_PER_SECOND = 300;
+/** The wait after the cluster has formed, so that gossip about the joins can finish. */
+const SETTLE_MS = 2_000;
 const SENDING_S = 5;
 /**
  * Once no event has been delivered for this long, any events that are still missing count as lost.
+ * It exceeds the push/pull interval, because HashiCorp Serf recovers events by push/pull.
  */
-const QUIET_MS = 10_000;
+const QUIET_MS = 35_000;
 /**
  * The maximum number of concurrent `userEvent` calls. The RPC client limits the number of pending
  * requests.
  */
 const MAX_CONCURRENT_CALLS = 1_000;
 
-export const throughputDuringCrash: Measurement = {
-  name: "through-crash",
-  runs: 2,
-  // The extra time allows for HashiCorp Serf, which delivers some events up to 30 s late.
-  runSeconds: RATES_PER_SECOND.length * (2 * (2 + SENDING_S) + QUIET_MS / 1_000) + 40,
-  async measure({ program, run, scaled }) {
-    const rates: number[] = [];
-    for (const [index, perSecond] of RATES_PER_SECOND.entries()) {
-      // Rotate the victim, so that crashes hit different positions in the broadcast tree.
-      const victim = 1 + ((run + index) % 3);
-      const outcome = await BenchCluster.during({ program, memberCount: 4 }, (cluster) =>
-        streamEvents(cluster, {
-          perSecond,
-          count: scaled(perSecond * SENDING_S),
-          victim,
-          fault: () => cluster.memberAt(victim).agent.signal("SIGKILL"),
-          quietMs: scaled(QUIET_MS),
-        }),
-      );
-      rates.push((1_000 * outcome.reachedAllCount) / outcome.sendingMs);
-    }
-    return { "through-crash": [Math.max(...rates)] };
-  },
+export const eventDelivery: Measurement = {
+  name: "delivery",
+  runs: 3,
+  // HashiCorp Serf delivers some events up to a minute late.
+  runSeconds: 2 * (SETTLE_MS / 1_000 + SENDING_S) + QUIET_MS / 1_000 + 60,
+  measure: ({ program, scaled }) =>
+    BenchCluster.during({ program, memberCount: 4 }, async (cluster) => {
+      await wait(scaled(SETTLE_MS));
+      const count = scaled(EVENTS_PER_SECOND * SENDING_S);
+      const stream = { perSecond: EVENTS_PER_SECOND, count, quietMs: scaled(QUIET_MS) };
+      const { reachedAllCount } = await streamEvents(cluster, stream);
+      return { "delivered-at-300": [(100 * reachedAllCount) / count] };
+    }),
 };
 
 interface EventStream {
