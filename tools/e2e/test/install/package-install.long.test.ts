@@ -1,6 +1,14 @@
 /** Tests the bundled code that users install, which the unit tests do not run. */
 import { execFileSync } from "node:child_process";
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import {
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { downloadEnv } from "@x/test-support";
@@ -122,10 +130,14 @@ describe("the packed libraries", () => {
         }
       }`;
 
+    const unbundled = join(directory, "unbundled");
+    mkdirSync(join(unbundled, "node_modules"), { recursive: true });
+    symlinkSync(join(root, "packages"), join(unbundled, "node_modules/@x"), "junction");
+
     const packed = evaluate(project, code).split("\n");
 
     expect(packed).toContainEqual(expect.stringMatching(/^@x\/swim Keyring function Keyring is /));
-    expect(packed).toEqual(evaluate(root, code).split("\n"));
+    expect(packed).toEqual(evaluate(unbundled, code).split("\n"));
   });
 
   it("throw the exported error classes across packages, with stack traces in the sources", () => {
