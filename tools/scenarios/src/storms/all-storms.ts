@@ -15,7 +15,7 @@ import {
 } from "./storm-scenarios.ts";
 import { type StormSetup, InstrumentedCluster } from "./instrumented-cluster.ts";
 
-/** The cluster size at which the results in `docs/internals/testing.md` are measured. */
+/** The cluster size at which our defaults are compared with standard gossip. */
 export const STORM_MEMBERS = 2_000;
 
 export type Storms = Awaited<ReturnType<typeof measureStorms>>;
