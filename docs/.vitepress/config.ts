@@ -146,13 +146,17 @@ function pages(directory: string, names: readonly string[]): { text: string; lin
   });
 }
 
-/** TypeDoc generates these pages, so `target` keeps VitePress's router from handling the link. */
-const apiReference = { text: "API reference", link: "/api/", target: "_self" };
+/** VitePress does not build these pages, so `target` keeps its router from handling the links. */
+const otherPages = [
+  { text: "API reference", link: "/api/", target: "_self" },
+  { text: "Lab", link: "/lab/", target: "_self" },
+];
 
 export default {
   title: "Serf in TypeScript",
   description: "Cluster membership, failure detection and service discovery over gossip.",
   base,
+  head: [["link", { rel: "icon", href: `${base}icon.svg`, type: "image/svg+xml" }]],
   srcDir: "..",
   srcExclude: [
     "**/node_modules/**",
@@ -177,6 +181,7 @@ export default {
   },
   vite: { plugins: [{ name: "resolve-mermaid", resolveId: resolveMermaid }] },
   themeConfig: {
+    logo: "/icon.svg",
     search: {
       provider: "local",
       options: {
@@ -191,7 +196,7 @@ export default {
       },
     },
     outline: [2, 3],
-    nav: [{ text: "Manual", link: "/docs/" }, apiReference],
+    nav: [{ text: "Manual", link: "/docs/" }, ...otherPages],
     sidebar: [
       {
         text: "Introduction",
@@ -206,6 +211,7 @@ export default {
           "joining",
           "failure-detection",
           "events-and-queries",
+          "coordinates",
           "services",
           "dns",
           "templates",
@@ -224,6 +230,7 @@ export default {
           "dashboard",
           "troubleshooting",
           "upgrading",
+          "upgrading-from-0-1",
         ]),
       },
       {

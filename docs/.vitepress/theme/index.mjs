@@ -2,6 +2,7 @@
 import { useData } from "vitepress";
 import DefaultTheme from "vitepress/theme";
 import { h, onMounted, ref, watch } from "vue";
+import "./brand.css";
 
 let drawnCount = 0;
 

@@ -4,7 +4,6 @@ import { checker, descriptionOf, entryPoints, exportedNames, tagText } from "./e
 
 /** One property of the options object of one call. */
 export interface Option {
-  readonly library: string;
   readonly call: string;
   /** For a nested option, this is a dotted path such as `defence.errorMin`. */
   readonly name: string;
@@ -20,7 +19,7 @@ const NESTED = /: (Partial<(\w+Limits|DefenceOptions|RefinementOptions)|Coalesce
 
 /** Lists the options of every call, except for deprecated calls and options. */
 export function libraryOptions(): readonly Option[] {
-  return entryPoints.flatMap(({ library, file }) =>
+  return entryPoints.flatMap(({ file }) =>
     exportedNames(file)
       .filter(({ advice }) => advice === undefined)
       .flatMap(({ name, symbol }) => callsOf(name, symbol))
@@ -28,7 +27,7 @@ export function libraryOptions(): readonly Option[] {
         parameters
           .filter((each) => OPTIONS_PARAMETER.test(each.getText()))
           .flatMap((each) => optionsOf(each, ""))
-          .map((option) => ({ ...option, library, call })),
+          .map((option) => ({ ...option, call })),
       ),
   );
 }
@@ -54,7 +53,7 @@ function isPublic(symbol: ts.Symbol): boolean {
   return !isPrivate && (tagText(symbol, "internal") ?? tagText(symbol, "deprecated")) === undefined;
 }
 
-function optionsOf(holder: ts.Node, prefix: string): readonly Omit<Option, "library" | "call">[] {
+function optionsOf(holder: ts.Node, prefix: string): readonly Omit<Option, "call">[] {
   const properties = checker.getNonNullableType(checker.getTypeAtLocation(holder)).getProperties();
   return properties.filter(isPublic).flatMap((property) => {
     const node = property.declarations?.[0];

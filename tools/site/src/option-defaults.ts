@@ -2,17 +2,10 @@
  * Finds the default value of each library option. Where possible, the value comes from the code
  * that applies it. Otherwise it is taken from the option's docstring.
  */
-import { defaultConnectionLimits } from "../../../packages/agent/src/rpc/server/streams/connection-limits.ts";
-import { httpLimits } from "../../../packages/gateway/src/http/http-limits.ts";
-import {
-  DEFAULT_MAX_PAYLOAD_BYTES,
-  DEFAULT_QUEUE_LIMIT,
-} from "../../../packages/gossip-broadcast/src/transmit-limited-queue.ts";
 import { resolveSerfOptions } from "../../../packages/serf/src/serf-options.ts";
 import { defaultTcpStreamLimits } from "../../../packages/swim/src/node/index.ts";
 import { resolveSwimOptions } from "../../../packages/swim/src/option-defaults.ts";
 import { defaultWireLimits } from "../../../packages/swim/src/wire/index.ts";
-import { defaultVivaldiOptions } from "../../../packages/vivaldi/src/index.ts";
 import type { Option } from "./library-options.ts";
 
 const PROFILES = ["lan", "wan", "local"] as const;
@@ -30,17 +23,8 @@ const RESOLVED: Readonly<Record<string, readonly (object | undefined)[]>> = {
   SerfOptions: PROFILES.map((profile) =>
     resolveSerfOptions({ name: "a", swim: { advertiseEndpoint, profile } }),
   ),
-  httpLimits: [httpLimits],
-  defaultConnectionLimits: [defaultConnectionLimits],
-  TransmitLimitedQueueOptions: [
-    { limit: DEFAULT_QUEUE_LIMIT, maxPayloadBytes: DEFAULT_MAX_PAYLOAD_BYTES },
-  ],
   WireLimits: [defaultWireLimits],
   TcpStreamLimits: [defaultTcpStreamLimits],
-  VivaldiOptions: [defaultVivaldiOptions],
-  VivaldiOptionsInput: [defaultVivaldiOptions],
-  DefenceOptions: [defaultVivaldiOptions.defence],
-  RefinementOptions: [defaultVivaldiOptions.refinement],
 };
 
 /**

@@ -9,7 +9,7 @@ const COMMON =
     " ",
   );
 
-/** The calls whose options get a description. Other calls list only names and defaults. */
+/** The calls whose options are listed. The API reference covers the other calls. */
 const MAIN_CALLS = [
   "startSerf",
   "startSwim",
@@ -40,7 +40,6 @@ export function optionsBlocks(): readonly string[] {
   });
   const common = options.filter(isCommon);
   const main = options.filter((each) => MAIN_CALLS.includes(each.call) && !isCommon(each));
-  const other = options.filter(({ call }) => !MAIN_CALLS.includes(call));
   return [
     "## Common options",
     "These are the options of `startSerf` that most applications need. `startSwim` also accepts them, except for `tags`, `keyringPath` and `snapshotPath`.",
@@ -50,13 +49,6 @@ export function optionsBlocks(): readonly string[] {
     ...groupBy(main, ({ calls }) => calls).flatMap(([calls, group]) => [
       `## ${calls}`,
       group.map(described).join("\n"),
-    ]),
-    "## Other calls",
-    ...groupBy(other, ({ library }) => library).flatMap(([library, own]) => [
-      `### ${library}`,
-      groupBy(own, ({ calls }) => calls)
-        .map(([calls, group]) => `- **${calls}:** ${[...new Set(group.map(named))].join(", ")}`)
-        .join("\n"),
     ]),
   ];
 }

@@ -67,6 +67,7 @@ write("typedoc.json", {
   ],
   internalModule: "Referenced types",
   readme: "none",
+  favicon: join(root, "apps/dashboard/src/icon.svg"),
   projectDocuments: [
     write(
       "deprecated.md",

@@ -33,7 +33,7 @@ it("the sidebar links to every page of the manual", () => {
   const links = site.themeConfig.sidebar.flatMap(({ items }) =>
     items.map(({ link }) => `${link}.md`),
   );
-  const pages = files("docs").filter((path) => /^docs\/(\w+\/)?[a-z-]+\.md$/.test(path));
+  const pages = files("docs").filter((path) => /^docs\/(\w+\/)?[a-z\d-]+\.md$/.test(path));
 
   expect(pages).toContain("docs/tour.md");
   expect(pages.filter((path) => !links.includes(`/${path}`))).toEqual([]);

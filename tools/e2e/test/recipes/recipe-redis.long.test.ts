@@ -51,7 +51,7 @@ describe.skipIf(!(await canRunRedis()))("the Redis recipe", { timeout: 2 * FAILO
 
   it("removes the earlier recipe's systemd hooks with the documented upgrade steps", async () => {
     const [first] = group.machines as [RedisMachine];
-    const steps = commandsOf("docs/operations/upgrading.md").find((block) =>
+    const steps = commandsOf("docs/operations/upgrading-from-0-1.md").find((block) =>
       block.includes("before-start"),
     );
     await first.shell(`mkdir -p ${UNIT_DIRECTORY}; cd /etc/serf-redis
