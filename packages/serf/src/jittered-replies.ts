@@ -1,6 +1,6 @@
 /**
  * Adds a random delay (jitter) to query acks and responses, so that the replies of a large cluster
- * do not all reach the requester at once. `core/jitter.ts` in `@x/swim` computes the delay.
+ * do not all reach the requester at once. `support/jitter.ts` in `@x/swim` computes the delay.
  */
 import type { TimerTable } from "@x/swim/support/internal";
 

@@ -1,6 +1,6 @@
 /** Controls one agent process of the cluster under test, and records its events and CPU time. */
 import type { ChildProcess } from "node:child_process";
-import { closeSync, openSync, readFileSync } from "node:fs";
+import { closeSync, openSync } from "node:fs";
 import { connectRpc, type RpcClient } from "@x/agent/rpc-client";
 import { cpuMs } from "../../bench/src/resource-usage.ts";
 import type { Program } from "../../e2e/src/programs.ts";

@@ -63,7 +63,8 @@ it("does not take an idle session's events for new if an early release lists no 
   const peer = new Listener().learn({}).hear(numbered(A, 1)).advance(idleMs);
   const state = decodeMessageOf("push-pull", peer.pushPull.encode(true));
   const events = state.events?.map(
-    (slot) => slot && { ...slot, events: slot.events?.map(({ ageMs: _, ...rest }) => rest) },
+    (slot) =>
+      slot && { ...slot, events: slot.events?.map((one) => ({ ...one, ageMs: undefined })) },
   );
   const member = new Listener().learn({}).advance(idleMs);
 
