@@ -43,3 +43,6 @@ export { logKind, toAgentLog } from "./start/logger-adapter.ts";
 export { checkMisplacedSettings } from "./start/misplaced-settings.ts";
 export { prepareAgent, type PreparedAgent } from "./start/prepare-agent.ts";
 export { settlesWithin } from "./tasks/task-scope.ts";
+
+// Public types refer to these, so a user's declaration files must be able to name them.
+export type { BrokenFile } from "./config/hcl-definitions.ts";

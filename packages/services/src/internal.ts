@@ -127,3 +127,17 @@ export {
 export { afterRestart, mayBeRemembered, type Memories } from "./reader/member-serialisation.ts";
 export { portTagCatalogue } from "./reader/port-tag-catalogue.ts";
 export { type AddressedMember, instanceJson } from "./reader/service-json.ts";
+
+// Public types refer to these, so a user's declaration files must be able to name them.
+export type { LocalInstance } from "./announcement/announcement.ts";
+export type { EntryForm } from "./definitions/entry-form-defaults.ts";
+export type { LoneCheckEntry } from "./definitions/service-entry.ts";
+export type { TtlReport } from "./member/check-status.ts";
+export type { Judgement } from "./member/check-thresholds.ts";
+export type { CheckedInstance } from "./member/checked-instance.ts";
+export type { MemberConfig, ProgramInstance } from "./member/member-change.ts";
+export type { SavedCheck, SavedReport } from "./member/saved-services.ts";
+export type { CatalogueOptions } from "./reader/catalogue.ts";
+export type { ListStatus } from "./reader/list-state.ts";
+export type { HeardAnnouncement } from "./reader/member-announcements.ts";
+export type { MemberMemory } from "./reader/member-serialisation.ts";

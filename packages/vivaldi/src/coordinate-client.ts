@@ -8,17 +8,18 @@
  * coordinates from your peers' acks to `observe`.
  */
 import { isPlausibleRtt, validateCoordinate } from "./input-validation.ts";
-import type { Coordinate } from "./coordinate.ts";
-import { estimatedRttSeconds } from "./coordinate.ts";
-import type { Outcome, RejectionReason } from "./errors.ts";
-import { ACCEPTED } from "./errors.ts";
+import { type Coordinate, estimatedRttSeconds } from "./coordinate.ts";
+import { ACCEPTED, type Outcome, type RejectionReason } from "./errors.ts";
 import { LatencyFilter } from "./latency-filter.ts";
 import type { UpdateRule } from "./update-rule.ts";
 import { Position } from "./position.ts";
 import { ReferenceUpdateRule } from "./reference-update-rule.ts";
 import { RefinedUpdateRule } from "./refined-update-rule.ts";
-import type { VivaldiOptions, VivaldiOptionsInput } from "./vivaldi-options.ts";
-import { resolveVivaldiOptions } from "./vivaldi-options.ts";
+import {
+  resolveVivaldiOptions,
+  type VivaldiOptions,
+  type VivaldiOptionsInput,
+} from "./vivaldi-options.ts";
 
 /** The statistics of a `CoordinateClient`. Counters are cumulative since its creation. */
 export interface CoordinateStats {

@@ -3,12 +3,14 @@
  *
  * Source: coordinates specification §4 step 1 and §10 numbers 1 to 3.
  */
-import type { Coordinate } from "./coordinate.ts";
-import { isFiniteCoordinate, isList } from "./coordinate.ts";
+import { type Coordinate, isFiniteCoordinate, isList } from "./coordinate.ts";
 import type { RejectionReason } from "./errors.ts";
 import { magnitude } from "./euclidean.ts";
-import type { VivaldiOptionsInput } from "./vivaldi-options.ts";
-import { defaultVivaldiOptions, withDefaults } from "./vivaldi-options.ts";
+import {
+  defaultVivaldiOptions,
+  type VivaldiOptionsInput,
+  withDefaults,
+} from "./vivaldi-options.ts";
 
 /** The maximum accepted RTT, inclusive (coordinates specification §4). */
 const RTT_MAX_SECONDS = 10;

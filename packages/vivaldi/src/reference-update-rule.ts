@@ -6,12 +6,9 @@
  * Source: Dabek, Cox, Kaashoek, Morris, Vivaldi, SIGCOMM 2004; coordinates specification §4, §5.
  */
 import { AdjustmentWindow } from "./adjustment-window.ts";
-import type { Coordinate } from "./coordinate.ts";
-import { nanosecondsOfSeconds, secondsOfNanoseconds } from "./coordinate.ts";
-import type { Vector } from "./euclidean.ts";
-import { euclideanDistance, writeUnitVector } from "./euclidean.ts";
-import type { UpdateRule } from "./update-rule.ts";
-import { RTT_MIN_SECONDS } from "./update-rule.ts";
+import { type Coordinate, nanosecondsOfSeconds, secondsOfNanoseconds } from "./coordinate.ts";
+import { euclideanDistance, type Vector, writeUnitVector } from "./euclidean.ts";
+import { RTT_MIN_SECONDS, type UpdateRule } from "./update-rule.ts";
 import type { Position } from "./position.ts";
 import type { VivaldiOptions } from "./vivaldi-options.ts";
 

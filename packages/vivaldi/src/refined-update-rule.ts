@@ -17,8 +17,7 @@
  */
 import type { Coordinate } from "./coordinate.ts";
 import { COINCIDENCE_SECONDS, magnitude, writeRandomDirection } from "./euclidean.ts";
-import type { UpdateRule } from "./update-rule.ts";
-import { RTT_MIN_SECONDS } from "./update-rule.ts";
+import { RTT_MIN_SECONDS, type UpdateRule } from "./update-rule.ts";
 import type { Position } from "./position.ts";
 import { RecentSamples } from "./recent-samples.ts";
 import { MedianRttEstimator } from "./median-rtt-estimator.ts";

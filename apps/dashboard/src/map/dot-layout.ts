@@ -8,6 +8,7 @@ import { removeOverlaps } from "./overlap-removal.ts";
 import type { Place } from "./latency-plane.ts";
 import type { Size } from "./map-viewport.ts";
 import type { MemberDot } from "./member-dot.ts";
+import { mean } from "./pca-projection.ts";
 
 /**
  * Easing factor: the fraction of a dot's distance from its target that remains after one frame
@@ -217,8 +218,4 @@ function spacingBetween(groups: readonly (readonly MemberDot[])[]): number {
     }
   });
   return spacing;
-}
-
-function mean(values: readonly number[]): number {
-  return values.reduce((sum, value) => sum + value, 0) / values.length;
 }

@@ -54,6 +54,6 @@ function dot(first: readonly number[], second: readonly number[]): number {
   return first.reduce((sum, value, index) => sum + value * (second[index] ?? 0), 0);
 }
 
-function mean(values: readonly number[]): number {
+export function mean(values: readonly number[]): number {
   return values.reduce((sum, value) => sum + value, 0) / values.length;
 }

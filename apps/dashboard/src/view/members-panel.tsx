@@ -1,6 +1,5 @@
 /** The list of members with its search box, counts and copy buttons. */
-import type { ComponentChild } from "preact";
-import type { RefObject } from "preact";
+import type { ComponentChild, RefObject } from "preact";
 import { useState } from "preact/hooks";
 import type { ClusterModel } from "../model/cluster-model.ts";
 import { CONDITIONS, type MemberView } from "../model/member-view.ts";

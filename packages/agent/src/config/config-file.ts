@@ -13,7 +13,7 @@ import {
   readFirstJson,
   readTextFile,
 } from "@x/swim/node/support/internal";
-import { messageOf } from "@x/swim/support/internal";
+import { errorCode, messageOf } from "@x/swim/support/internal";
 import { nameForLog } from "../log/log-line.ts";
 import { ConfigDecodeError, decodeConfig } from "./config-decode.ts";
 import { defaultAgentConfig } from "./config-keys.ts";
@@ -185,7 +185,7 @@ function isDirectory(path: string): boolean {
 
 function readFault(path: string, error: unknown): string {
   const isDangling =
-    (error as NodeJS.ErrnoException).code === "ENOENT" &&
+    errorCode(error) === "ENOENT" &&
     lstatSync(path, { throwIfNoEntry: false })?.isSymbolicLink() === true;
   const advice = isDangling ? ". It is a dangling symbolic link: remove or repair it" : "";
   return `Error reading '${path}': open ${path}: ${errnoText(error)}${advice}`;

@@ -7,7 +7,6 @@
  * @internal
  * @packageDocumentation
  */
-export { covers, parseShorthand, describeTarget, quoteIfNeeded } from "@x/services/internal";
 export { definitionWarnings, entryWarnings } from "./checks/definition-warnings.ts";
 export { findAddresses } from "./checks/resolve-and-connect.ts";
 export { RunningCheck } from "./checks/running-check.ts";

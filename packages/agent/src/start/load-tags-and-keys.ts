@@ -8,7 +8,7 @@ import { Base64Error, decodeBase64, encodeBase64 } from "@x/serf/node/internal";
 import { KeyringFileError, readKeyringFile } from "@x/serf/node";
 import { errnoText } from "@x/swim/node/support/internal";
 import { Keyring, KeyringError } from "@x/swim";
-import { messageOf } from "@x/swim/support/internal";
+import { errorCode, messageOf } from "@x/swim/support/internal";
 import { AgentError } from "../agent-error.ts";
 import type { AgentConfig } from "../config/agent-config.ts";
 import { invalidEncodingWarning } from "../config/config-file.ts";
@@ -137,7 +137,7 @@ export async function readKeyring(config: AgentConfig, log: Log): Promise<Keyrin
 function keyringError(path: string, { code, message, cause }: KeyringFileError): string {
   switch (code) {
     case "unreadable": {
-      const isMissing = (cause as NodeJS.ErrnoException).code === "ENOENT";
+      const isMissing = errorCode(cause) === "ENOENT";
       if (isMissing) return `stat ${path}: no such file or directory`;
       return `Failed to read keyring file: open ${path}: ${errnoText(cause)}`;
     }

@@ -10,7 +10,7 @@ import {
   readTextFile,
   refuseSpecialFile,
 } from "@x/swim/node/support/internal";
-import { messageOf } from "@x/swim/support/internal";
+import { errorCode, isRecord, messageOf } from "@x/swim/support/internal";
 import { jsonText, sortedKeys } from "../formats/json.ts";
 
 /** Thrown when a tags file is valid JSON, but is not an object with string values. */
@@ -38,7 +38,7 @@ export async function readTagsFile(path: string): Promise<TagsFile | undefined> 
     await refuseSpecialFile(path);
     file = readTextFile(path);
   } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === "ENOENT") return undefined;
+    if (errorCode(error) === "ENOENT") return undefined;
     throw new Error(`Failed to read tags file: open ${path}: ${errnoText(error)}`, {
       cause: error,
     });
@@ -63,7 +63,7 @@ export async function readTagsFile(path: string): Promise<TagsFile | undefined> 
 export function parseTags(text: string): Record<string, string> {
   const value = readJson(text);
   if (value === null) return {};
-  if (typeof value !== "object" || Array.isArray(value)) {
+  if (!isRecord(value)) {
     throw new TagsFileError("expected an object with string values");
   }
   const tags = new Map<string, string>();

@@ -7,7 +7,7 @@ import { readTags } from "../usage-hints.ts";
 import { connectionFlags, fail, withAgent } from "../agent-connection.ts";
 import { booleanFlag, type Command, formatFlag, type Invocation, textFlag } from "../command.ts";
 import { LiveDisplay, paint } from "../format/live-display.ts";
-import { memberTable, sortMembers } from "../format/member-table.ts";
+import { colourOf, memberTable, sortMembers } from "../format/member-table.ts";
 import { sanitiseJson, sanitiseText } from "../format/sanitise.ts";
 
 const REPAINT_DELAY_MS = 50;
@@ -159,9 +159,4 @@ async function watch(
     if (terminal.interrupt.aborted) return 0;
     throw error;
   }
-}
-
-function colourOf(status: string | undefined): "good" | "bad" | "gone" {
-  if (status === "alive") return "good";
-  return status === "failed" ? "bad" : "gone";
 }

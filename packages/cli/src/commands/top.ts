@@ -10,7 +10,7 @@ import { connectionFlags, fail, withAgent } from "../agent-connection.ts";
 import type { Command, Invocation } from "../command.ts";
 import { formatColumns } from "../format/columns.ts";
 import { LiveDisplay, paint } from "../format/live-display.ts";
-import { tagsText } from "../format/member-table.ts";
+import { colourOf, tagsText } from "../format/member-table.ts";
 import { ServiceOverview } from "../format/service-overview.ts";
 import { sanitiseText } from "../format/sanitise.ts";
 
@@ -185,9 +185,4 @@ function staleViewWarning(
   if (readiness?.isReady === false) return `not ready: ${readiness.reason}`;
   if (readiness && hasReachedNoPeer(readiness)) return `incomplete view: ${readiness.reason}`;
   return healthScore === 0 ? undefined : `degraded (health score ${healthScore})`;
-}
-
-function colourOf(status: string | undefined): "good" | "bad" | "gone" {
-  if (status === "alive") return "good";
-  return status === "failed" ? "bad" : "gone";
 }

@@ -34,3 +34,8 @@ export function memberTable(members: readonly RpcMember[], isDetailed: boolean):
   });
   return formatColumns(rows).trim();
 }
+
+export function colourOf(status: string | undefined): "good" | "bad" | "gone" {
+  if (status === "alive") return "good";
+  return status === "failed" ? "bad" : "gone";
+}

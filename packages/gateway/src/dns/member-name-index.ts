@@ -5,8 +5,7 @@
  * have the same key as the single label `web.1`. The index is updated incrementally, so the cost of
  * a change does not depend on the cluster size.
  */
-import type { ClusterCatalogue, ClusterMember } from "../agent/cluster-agent.ts";
-import { sortMembers } from "../agent/cluster-agent.ts";
+import { type ClusterCatalogue, type ClusterMember, sortMembers } from "../agent/cluster-agent.ts";
 
 const NO_MEMBERS: readonly ClusterMember[] = [];
 

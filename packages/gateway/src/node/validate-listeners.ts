@@ -10,7 +10,7 @@ import {
   resolveNetwork,
 } from "@x/agent";
 import type { Findings, Problem } from "@x/agent/internal";
-import { joinHostPort } from "@x/swim/support/internal";
+import { errorCode, joinHostPort } from "@x/swim/support/internal";
 import type { GatewaySettings } from "./gateway.ts";
 
 const KEYS = {
@@ -116,7 +116,7 @@ async function isBindable(address: string): Promise<boolean> {
     await listening;
     return true;
   } catch (error) {
-    return !NON_LOCAL_ERROR_CODES.has((error as NodeJS.ErrnoException).code ?? "");
+    return !NON_LOCAL_ERROR_CODES.has(errorCode(error));
   } finally {
     socket.close();
   }

@@ -1,5 +1,11 @@
 /** Runtime argument validation: the checks of `@x/swim`, plus a check for tags. */
-import { argumentKinds, checkArgument, isRecord, shownValue } from "@x/swim/support/internal";
+import {
+  argumentKinds,
+  checkArgument,
+  isRecord,
+  shownValue,
+  tagOf,
+} from "@x/swim/support/internal";
 import type { Tags } from "../member.ts";
 
 export type { Payload } from "@x/swim";
@@ -42,5 +48,5 @@ export function normaliseTags(name: string, tags: TagsInput): Tags {
  * realm, such as a test sandbox.
  */
 function isMap(value: unknown): value is ReadonlyMap<string, unknown> {
-  return Object.prototype.toString.call(value) === "[object Map]";
+  return tagOf(value) === "Map";
 }

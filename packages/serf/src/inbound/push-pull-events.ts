@@ -156,8 +156,9 @@ export class PushPullEvents {
         if (message.serial === undefined) return oldEvents !== "leave-out";
         return mayCatchUp && this.#mayHaveMissed(message, nowMs);
       };
-      const merged = withMinimumAges(messages.filter(shouldMerge), standing);
-      this.#queue(merged, isReplay ? "replayed" : wayOf(oldEvents), nowMs);
+      const merged = messages.filter(shouldMerge);
+      if (isReplay) this.#queue(merged, "replayed", nowMs);
+      else this.#queue(withMinimumAges(merged, standing), wayOf(oldEvents), nowMs);
       this.#catchUpOnSessions(standing, nowMs);
     });
     events.handleRepair(standing.summary, nowMs);

@@ -30,20 +30,20 @@ import {
   unsigned,
   unsigned64,
 } from "@x/swim/support/internal";
-import type {
-  ConflictResponseMessage,
-  JoinIntentMessage,
-  KeyRequestMessage,
-  KeyResponseMessage,
-  LeaveIntentMessage,
-  ConflictMember,
-  QueryMessage,
-  QueryResponseMessage,
-  RelayMessage,
-  SerfMessage,
-  UserEventMessage,
+import {
+  type ConflictMember,
+  type ConflictResponseMessage,
+  DIRECT_BYTES_LIMIT,
+  type JoinIntentMessage,
+  type KeyRequestMessage,
+  type KeyResponseMessage,
+  type LeaveIntentMessage,
+  type QueryMessage,
+  type QueryResponseMessage,
+  type RelayMessage,
+  type SerfMessage,
+  type UserEventMessage,
 } from "./message.ts";
-import { DIRECT_BYTES_LIMIT } from "./message.ts";
 import { pushPullState } from "./push-pull-codec.ts";
 import { serial } from "./session-codec.ts";
 

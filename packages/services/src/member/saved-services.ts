@@ -17,7 +17,7 @@ import type { Drain } from "./service-calls-api.ts";
 const VERSION = 1;
 
 /** The last heartbeat of a TTL check. */
-interface SavedReport extends TtlReport {
+export interface SavedReport extends TtlReport {
   readonly check: string;
   /** The instance ID, or an empty string for a member-level check. Absent in older files. */
   readonly id?: string | undefined;

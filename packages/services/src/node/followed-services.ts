@@ -50,7 +50,7 @@ export interface FollowedServices<Member extends TaggedMember = TaggedMember>
 }
 
 /** Supplies the parts of `FollowedServices` that do not come from the catalogue. @internal */
-interface FollowedSource {
+export interface FollowedSource {
   /** Estimates the round-trip time from the local member to each given member, in milliseconds. */
   rtts(members: readonly string[]): Promise<readonly (number | undefined)[]>;
   close(): Promise<void>;

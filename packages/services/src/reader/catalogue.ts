@@ -45,7 +45,7 @@ import type { CatalogueService, LastResort } from "./instance-selection.ts";
  *
  * @inline
  */
-interface CatalogueOptions {
+export interface CatalogueOptions {
   /** Whether the caller fetches service documents. Default `false`. */
   readonly fetchesDocuments?: boolean;
   /** Whether the caller tests connections to the instances of failed members. Default `false`. */

@@ -176,6 +176,6 @@ function describeType(value: unknown): string {
   return value === undefined || value === null ? String(value) : `a value of type ${tagOf(value)}`;
 }
 
-function tagOf(value: unknown): string {
+export function tagOf(value: unknown): string {
   return Object.prototype.toString.call(value).slice("[object ".length, -1);
 }

@@ -25,6 +25,7 @@ export {
   checkOptions,
   payloadBytes,
   shownValue,
+  tagOf,
 } from "./argument-validation.ts";
 export { setBounded } from "./bounded-map.ts";
 export { AsyncQueue, BoundedQueue, type OfferOutcome } from "./bounded-queue.ts";

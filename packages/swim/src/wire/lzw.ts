@@ -14,8 +14,7 @@
  * IEEE Computer 17 (6), 1984.
  */
 import { WireError } from "../support/codec/errors.ts";
-import type { ScratchBuffer } from "./scratch-buffer.ts";
-import { newScratchBuffer, sharedScratchBuffer } from "./scratch-buffer.ts";
+import { newScratchBuffer, type ScratchBuffer, sharedScratchBuffer } from "./scratch-buffer.ts";
 
 const CLEAR_CODE = 256;
 const END_CODE = 257;

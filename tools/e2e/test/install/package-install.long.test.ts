@@ -44,14 +44,19 @@ function readmeProgram(name: string): string {
   const readme = readFileSync(join(cwd, "node_modules", name, "README.md"), "utf8");
   const [, language, code = ""] = /```(ts|js)\n([\s\S]*?)```/.exec(readme) ?? [];
   writeFileSync(join(cwd, `program.${language}`), code);
-  if (language === "ts") {
-    // Compile away types and `await using`, as a user's build would.
-    const tsc = join(root, "node_modules", "typescript", "bin", "tsc");
-    const options = ["--module", "nodenext", "--target", "es2022", "--skipLibCheck", "--strict"];
-    const types = ["--types", "node", "--typeRoots", join(root, "node_modules", "@types")];
-    execFileSync(process.execPath, [tsc, ...options, ...types, "program.ts"], { cwd });
-  }
+  if (language === "ts") compile(cwd);
   return join(cwd, "program.js");
+}
+
+/** Compiles `program.ts`, including its `await using`, as a user's build would. */
+function compile(cwd: string): void {
+  const tsc = join(root, "node_modules", "typescript", "bin", "tsc");
+  const options = ["--module", "nodenext", "--target", "es2022", "--skipLibCheck", "--strict"];
+  const types = ["--types", "node", "--typeRoots", join(root, "node_modules", "@types")];
+  execFileSync(process.execPath, [tsc, ...options, ...types, "--declaration", "program.ts"], {
+    cwd,
+    encoding: "utf8",
+  });
 }
 
 function evaluate(cwd: string, code: string): string {
@@ -138,6 +143,21 @@ describe("the packed libraries", () => {
 
     expect(packed).toContainEqual(expect.stringMatching(/^@x\/swim Keyring function Keyring is /));
     expect(packed).toEqual(evaluate(unbundled, code).split("\n"));
+  });
+
+  it("let a user's declarations name the types that public types refer to", () => {
+    const code = `
+      import type { ServiceInput } from "@x/agent";
+      import { Catalogue, checksOf, type MemberState } from "@x/services";
+      export const entries = (all: ServiceInput[]) => all.filter((one) => typeof one !== "string");
+      export const copy = (state: MemberState) => ({ ...state });
+      export const checks = (state: MemberState) => checksOf(state).map((one) => ({ ...one }));
+      export const options = (...args: ConstructorParameters<typeof Catalogue>) => args;`;
+    writeFileSync(join(project, "program.ts"), code);
+
+    compile(project);
+
+    expect(readFileSync(join(project, "program.d.ts"), "utf8")).toContain("LoneCheckEntry");
   });
 
   it("throw the exported error classes across packages, with stack traces in the sources", () => {

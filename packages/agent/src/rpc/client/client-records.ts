@@ -3,8 +3,12 @@ import { addressText as addressOf, joinHostPort } from "@x/swim/support/internal
 import type { Coordinate } from "@x/vivaldi";
 import { eventKinds } from "../../formats/event-filter.ts";
 import { sortedKeys } from "../../formats/json.ts";
-import { recordCodecs } from "../commands/command.ts";
-import type { AnswerRecord, MembersResponse, ResponseBody } from "../commands/command.ts";
+import {
+  type AnswerRecord,
+  type MembersResponse,
+  recordCodecs,
+  type ResponseBody,
+} from "../commands/command.ts";
 import type { KeysResponse, WireMember } from "../codec/body-schema.ts";
 import { decodeValue } from "../codec/rpc-values.ts";
 

@@ -4,8 +4,7 @@
  *
  * Source: command line specification §3.
  */
-import { connect } from "node:net";
-import type { Socket } from "node:net";
+import { connect, type Socket } from "node:net";
 import { joinHostPort, splitAddress } from "@x/swim/support/internal";
 import { AddressError, parsePort, splitHostPort } from "../../formats/host-port.ts";
 import { parseUnixAddress } from "../unix-address.ts";

@@ -6,11 +6,16 @@
 import type { Socket } from "node:net";
 import { WireError } from "@x/swim/wire";
 import { type Format, messageOf } from "@x/swim/support/internal";
-import { IPC_VERSION, commandCodecs, recordCodecs } from "../commands/command.ts";
-import type { CommandName, RequestBody, ResponseBody } from "../commands/command.ts";
+import {
+  commandCodecs,
+  type CommandName,
+  IPC_VERSION,
+  recordCodecs,
+  type RequestBody,
+  type ResponseBody,
+} from "../commands/command.ts";
 import { decodeValue, encodeValue } from "../codec/rpc-values.ts";
-import { ResponseDispatcher } from "./response-dispatcher.ts";
-import type { PendingCall } from "./response-dispatcher.ts";
+import { type PendingCall, ResponseDispatcher } from "./response-dispatcher.ts";
 import { RpcError } from "./rpc-error.ts";
 import { Subscription } from "./subscription.ts";
 

@@ -13,7 +13,7 @@ import {
   EXT_TIMESTAMP,
   ExtensionCodec,
 } from "@msgpack/msgpack";
-import { MsgpackScanner } from "@x/swim/support/internal";
+import { MsgpackScanner, tagOf } from "@x/swim/support/internal";
 
 /**
  * A function that validates a received value and returns it with its proper type, like zod's
@@ -176,8 +176,4 @@ function mapKeyConverter(key: unknown): string {
   if (typeof key === "string" || typeof key === "number" || typeof key === "bigint")
     return String(key);
   throw new TypeError("map keys must be strings or numbers");
-}
-
-function tagOf(value: unknown): string {
-  return Object.prototype.toString.call(value).slice("[object ".length, -1);
 }

@@ -15,8 +15,13 @@ import type { PublishedEvent } from "../streams/event-stream.ts";
 import type { QueryStream } from "../streams/query-stream.ts";
 import type { QueryRequest } from "../../commands/command.ts";
 import { FrameWriter } from "./frame-writer.ts";
-import { runRequest, startQuery, toErrorText } from "../requests/request-runner.ts";
-import type { RequestOutcome, RequestPorts } from "../requests/request-runner.ts";
+import {
+  type RequestOutcome,
+  type RequestPorts,
+  runRequest,
+  startQuery,
+  toErrorText,
+} from "../requests/request-runner.ts";
 import { RpcConnection } from "./rpc-connection.ts";
 import type { ConnectionDirective } from "./connection-directive.ts";
 

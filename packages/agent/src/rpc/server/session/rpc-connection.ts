@@ -18,12 +18,15 @@ import type { LogLevel } from "../../../log/log-level.ts";
 import {
   AUTHENTICATION_REQUIRED,
   commandCodecs,
+  type CommandName,
+  commandNameForLog,
   decodeRequest,
   decodeRequestHeader,
   isCommandName,
-  commandNameForLog,
+  type QueryRequest,
+  type Request,
+  type RequestHeader,
 } from "../../commands/command.ts";
-import type { CommandName, QueryRequest, Request, RequestHeader } from "../../commands/command.ts";
 import { FrameSplitter, requestLimits } from "../../codec/frame-codec.ts";
 import { checkServicesToken, toFailure } from "../requests/request-runner.ts";
 import type { Access } from "../requests/services-token-access.ts";

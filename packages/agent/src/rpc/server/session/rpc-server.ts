@@ -5,8 +5,7 @@
  * Source: RPC specification. Read next: `rpc-connection.ts` (the session), `request-runner.ts`
  * (runs the commands), `backend.ts` (what the agent must provide).
  */
-import { createServer } from "node:net";
-import type { AddressInfo, Server, Socket } from "node:net";
+import { type AddressInfo, createServer, type Server, type Socket } from "node:net";
 import {
   argumentKinds,
   checkArgument,
@@ -19,8 +18,7 @@ import { Authenticator } from "./authenticator.ts";
 import { ConnectionDriver } from "./connection-driver.ts";
 import { StatsResponseCache } from "../requests/stats-response-cache.ts";
 import { MembersResponseCache } from "../requests/members-response-cache.ts";
-import { defaultConnectionLimits } from "../streams/connection-limits.ts";
-import type { ConnectionLimits } from "../streams/connection-limits.ts";
+import { type ConnectionLimits, defaultConnectionLimits } from "../streams/connection-limits.ts";
 import { PublishedEvent } from "../streams/event-stream.ts";
 import type { RequestPorts } from "../requests/request-runner.ts";
 import { settlesWithin } from "../../../tasks/task-scope.ts";

@@ -5,8 +5,7 @@
  * Source: RPC specification §7.
  */
 import { BoundedQueue, type OfferOutcome } from "@x/swim/support/internal";
-import type { LogLevel } from "../../../log/log-level.ts";
-import { isLogLevel, isLevelEnabled } from "../../../log/log-level.ts";
+import { isLevelEnabled, isLogLevel, type LogLevel } from "../../../log/log-level.ts";
 import { recordCodecs } from "../../commands/command.ts";
 import { encodeValue } from "../../codec/rpc-values.ts";
 import type { RecordSource } from "./record-source.ts";
