@@ -175,7 +175,7 @@ function headlineTable(all: AllResults): string {
     `${table([head, ...rows])}\n\n` +
     `Results are medians, measured on one machine (${cluster.machine}). Parentheses show the minimum and maximum over at least ` +
     `${Math.min(runCount(detection), runCount(faults))} runs. All programs use their default settings, ` +
-    "and health checks run every second. The Debian package and the container image contain the binary. " +
+    "and health checks run every second. We remove a service after two failed checks, and Consul after one. The Debian package and the container image contain the binary. " +
     "The [cluster benchmark](docs/internals/benchmarks/cluster.md) and the " +
     "[fault-injection benchmark](docs/internals/benchmarks/fault-injection.md) give the methods, conditions and full results."
   );

@@ -15,17 +15,20 @@ const WINDOW_MS = 30_000;
 const WINDOW_COUNT = 3;
 /** How long the cluster handles 10 events per second before it is measured, for JIT warm-up. */
 const WARM_UP_MS = 300_000;
-/** The wait before idle costs are measured. Our agents send digests for a minute after an event. */
-const SETTLE_MS = 60_000;
 /** The clusters run concurrently, but are measured under load in alternate slots of this length. */
 const SLOT_MS = WINDOW_MS + 2_000;
+/**
+ * The wait for the other clusters to finish a phase. It also covers the minute after an event in
+ * which our agents send digests.
+ */
+const SETTLE_MS = (SUBJECTS.length - 1) * SLOT_MS;
 /** How long event latency is measured at each event rate. */
 const TIMED_MS = 6_000;
 
 export const runningCost: Measurement = {
   name: "running-cost",
   runs: 1,
-  runSeconds: (WARM_UP_MS + SETTLE_MS + (5 * WINDOW_COUNT + 4) * SLOT_MS) / 1_000,
+  runSeconds: (WARM_UP_MS + 2 * SETTLE_MS + (5 * WINDOW_COUNT + 2) * SLOT_MS) / 1_000,
   subjects: SUBJECTS,
   isConcurrent: true,
   measure: ({ program, scaled, subject }) =>
@@ -54,6 +57,7 @@ export const runningCost: Measurement = {
       await wait(scaled(SETTLE_MS));
       const atRest = await windows(() => wait(scaled(WINDOW_MS)));
       const at1 = await windows(() => send(1));
+      await wait(scaled(SETTLE_MS));
       // Subscribe after measuring resource usage, because event streams add load to the agents.
       const timeEvent = await startEventClock(cluster);
       await untilOwnSlot();
