@@ -48,6 +48,18 @@ describe("Metrics (agent specification §12)", () => {
     expect(metrics.dump().trimEnd().split("\n")).toHaveLength(METRIC_INTERVAL_LIMIT);
   });
 
+  it("dumps the minute up to the current interval, even if nothing was recorded in it", () => {
+    let nowMs = 0;
+    const metrics = new Metrics(() => nowMs, "host");
+    metrics.count(["expired"]);
+    nowMs = METRIC_INTERVAL_MS;
+    metrics.count(["retained"]);
+
+    nowMs = METRIC_INTERVAL_LIMIT * METRIC_INTERVAL_MS;
+
+    expect(metrics.dump().match(/'.*'/g)).toEqual(["'serf-agent.retained'"]);
+  });
+
   it("reports cumulative totals alongside the last minute's values", () => {
     let nowMs = 0;
     const metrics = new Metrics(() => nowMs, "host");

@@ -255,6 +255,25 @@ describe("startNode option validation", () => {
     expect(warnings).toEqual(["'encrypt_key' has changed, and is not applied until a restart"]);
   });
 
+  it("leaves the caller's log open when it closes, and when it fails to start", async () => {
+    const log = new AgentLog({
+      level: "ERR",
+      format: "text",
+      writeTerminal() {},
+      now: () => new Date(0),
+    });
+    const close = vi.fn<() => void>();
+    log.addSink({ write() {}, close });
+
+    const node = await startNode({ config, log });
+    await node.close();
+    await node.closed;
+    const failing = startNode({ config: { ...config, snapshotPath: tmpdir() }, log });
+
+    await expect(failing).rejects.toThrow("is a directory");
+    expect(close).not.toHaveBeenCalled();
+  });
+
   it("writes to a logger such as console, by level", async () => {
     type Write = (line: string) => void;
     const log = {
