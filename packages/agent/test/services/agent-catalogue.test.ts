@@ -149,7 +149,7 @@ describe("the catalogue of an agent that reports its readiness", () => {
 
     expect(warnings.filter((text) => !text.startsWith("The service"))).toEqual([
       expect.stringContaining("may be partitioned"),
-      "Lists no longer keep members that have failed",
+      expect.stringContaining("no longer falls back to failed members"),
     ]);
   });
 });
