@@ -35,8 +35,9 @@ it("packs tarballs with third-party notices, and removes only our own older tarb
   writeTarball(directory, "x-serf-cli-0.0.2-rc.1.tgz", "@x/serf-cli", "0.0.2-rc.1");
   const before = readdirSync(directory).sort();
 
-  execFileSync(process.execPath, [script, directory], { stdio: "pipe" });
+  const printed = execFileSync(process.execPath, [script, directory], { stdio: "pipe" });
 
+  expect(String(printed)).toMatch(/^@x\/swim:\n {2}npm install "[^"]+x-swim-/m);
   expect(readFileSync(join(directory, "notes.txt"), "utf8")).toBe("keep me");
   expect(readFileSync(join(directory, "other-1.0.0.tgz"), "utf8")).toBe("not ours");
   const after = readdirSync(directory);
