@@ -3,7 +3,7 @@
  */
 import type { RpcAnswer } from "../../rpc/client/client-records.ts";
 import {
-  type KeyKeeping,
+  type KeyPersistence,
   VERSION_QUERY,
   type VersionResponse,
 } from "../../telemetry/version-query.ts";
@@ -27,7 +27,7 @@ export interface MemberProgram {
    * - `configured`: the member has only `encrypt_key`, and its keys have not changed.
    * - `unsaved`: the member has only `encrypt_key`, and a restart would undo a key change.
    */
-  readonly keys?: KeyKeeping;
+  readonly keys?: KeyPersistence;
 }
 
 /** A query that goes to all members and asks each one for an acknowledgement. */
@@ -40,7 +40,7 @@ export interface AckedQuery {
 /** Matches the output of `serf version`, from this implementation or from HashiCorp Serf. */
 const VERSION_OUTPUT = /^(?:Serf )?v?(\d[\w.+-]{0,40})\r?\nAgent Protocol: /;
 const TEXT_LIMIT = 64;
-const KEY_KEEPINGS: readonly KeyKeeping[] = ["file", "configured", "unsaved"];
+const KEY_PERSISTENCE_VALUES: readonly KeyPersistence[] = ["file", "configured", "unsaved"];
 
 /**
  * Scales the timeout with the cluster size: 2 s for up to 9 members, 4 s for up to 99, and so on.
@@ -92,7 +92,7 @@ function readProgram(text: string): MemberProgram {
   const { program, version, runtime, packet_size: packetSizeBytes, build } = response ?? {};
   if (!isShort(program) || !isShort(version) || !isShort(runtime)) return {};
   const size = typeof packetSizeBytes === "number" && { packetSizeBytes };
-  const keys = KEY_KEEPINGS.find((each) => each === response?.keys);
+  const keys = KEY_PERSISTENCE_VALUES.find((each) => each === response?.keys);
   const more = { ...size, ...(isShort(build) && { build }), ...(keys && { keys }) };
   return { program, version, runtime, ...more };
 }
