@@ -37,7 +37,7 @@ async function openTerminals({ onTestFinished }: TestContext) {
   };
 }
 
-describe.concurrent.skipIf(!canCreateNamespaces())("the README's agents", () => {
+describe.skipIf(!canCreateNamespaces()).concurrent("the README's agents", () => {
   it.for([
     { stop: "SIGINT", status: "left" },
     { stop: "serf leave", status: "left" },
