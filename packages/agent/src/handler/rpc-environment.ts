@@ -4,18 +4,8 @@
  */
 import { isAbsolute, resolve } from "node:path";
 
-/**
- * The key of an RPC token that scripts do not receive, because the RPC port is not open. A script can
- * still read the token from its file, so the token is masked in the script's output.
- * The symbol is registered, because the program has a copy of this module in several bundles.
- */
-export const WITHHELD_TOKEN: unique symbol = Symbol.for("@x/agent: withheld token");
-
 /** Overrides for the agent's environment. A value of `undefined` unsets the variable. */
-export interface Environment {
-  readonly [name: string]: string | undefined;
-  readonly [WITHHELD_TOKEN]?: string;
-}
+export type Environment = Readonly<Record<string, string | undefined>>;
 
 /**
  * Builds `SERF_SELF_RPC_ADDR` and `SERF_SELF_RPC_AUTH`. A socket path is made absolute, because a

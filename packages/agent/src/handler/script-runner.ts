@@ -4,8 +4,8 @@
  * Source: agent specification §6.
  */
 import { type Command, runShell, type ShellOutcome, type ShellRun } from "../shell/shell.ts";
-import { maskSpan, maskTokens } from "./mask-token.ts";
-import { type Environment, WITHHELD_TOKEN } from "./rpc-environment.ts";
+import { maskSecrets, maskSpan, TOKEN_VARIABLES } from "./mask-secrets.ts";
+import type { Environment } from "./rpc-environment.ts";
 
 /** The number of bytes that are kept from the end of a script's output. */
 export const SCRIPT_OUTPUT_LIMIT = 8192;
@@ -21,11 +21,19 @@ const SIGNAL_DESCRIPTIONS: Partial<Record<NodeJS.Signals, string>> = {
   SIGQUIT: "quit",
 };
 
-/** Options for one script execution. */
-export interface ScriptRun extends Pick<ShellRun, "input" | "leftovers" | "signal" | "timeoutMs"> {
+/** What all the scripts of one agent or sidecar run with. */
+export interface ScriptContext {
   /** Variables in addition to the agent's own environment. */
   readonly environment: Environment;
+  /**
+   * The strings to mask in the output, in addition to the tokens in the script's environment. They
+   * are read again when the script ends, because a reload may have added one in the meantime.
+   */
+  readonly secrets: Iterable<string>;
 }
+
+/** Options for one script execution. */
+type ScriptRun = ScriptContext & Pick<ShellRun, "input" | "leftovers" | "signal" | "timeoutMs">;
 
 /**
  * Runs a script with standard error merged into its output. Never rejects: errors are returned in
@@ -36,14 +44,17 @@ export interface ScriptRun extends Pick<ShellRun, "input" | "leftovers" | "signa
  * but its output is discarded.
  */
 export async function runScript(script: Command, run: ScriptRun): Promise<ShellOutcome> {
-  const { [WITHHELD_TOKEN]: withheld, ...env } = { ...process.env, ...run.environment };
-  const tokens = { ...env, SERF_SELF_RPC_AUTH: withheld ?? env["SERF_SELF_RPC_AUTH"] };
+  const env = { ...process.env, ...run.environment };
+  const secrets = (): string[] => [
+    ...run.secrets,
+    ...TOKEN_VARIABLES.flatMap((name) => env[name] || []),
+  ];
   const outcome = await runShell(script, {
     ...run,
     env,
     mergesOutput: true,
     // Truncate only after masking, so that the cut cannot separate the token from its name.
-    limitBytes: SCRIPT_OUTPUT_LIMIT + maskSpan(tokens),
+    limitBytes: SCRIPT_OUTPUT_LIMIT + maskSpan(secrets()),
     whenFull: "keep-last",
     timeoutText: `killed after ${run.timeoutMs} ms (handler_timeout)`,
     exitText: ({ exitCode, signalCode }) =>
@@ -51,5 +62,6 @@ export async function runScript(script: Command, run: ScriptRun): Promise<ShellO
         ? `exit status ${exitCode}`
         : `signal: ${SIGNAL_DESCRIPTIONS[signalCode] ?? signalCode}`,
   });
-  return { ...outcome, output: maskTokens(outcome.output, tokens).subarray(-SCRIPT_OUTPUT_LIMIT) };
+  const output = maskSecrets(outcome.output, secrets()).subarray(-SCRIPT_OUTPUT_LIMIT);
+  return { ...outcome, output };
 }

@@ -35,8 +35,8 @@ export interface AgentStartOptions extends Partial<Omit<AgentParts, "config" | "
 /** The full node that an agent is a part of. @internal */
 export interface OwningNode {
   readonly prepared: PreparedAgent;
-  /** The RPC token, which the node may have read from a file. Default: `config.rpcAuth`. */
-  readonly rpcToken?: string;
+  /** The tokens that the node starts with, which it may have read from files. */
+  readonly tokens?: readonly string[];
   /** Whether the caller of `reload` itself reports the settings that need a restart. */
   readonly reportsRestarts: boolean;
   /** Cancels the startup. */

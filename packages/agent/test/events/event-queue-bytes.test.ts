@@ -13,6 +13,7 @@ it("queues at most 8 MiB of events for a slow script", () => {
   const runner = new HandlerRunner([parseHandlerSpec("user=true")].flat(), {
     self: () => member({ name: "s" }),
     log: (_level, text) => void lines.push(text),
+    scriptContext: () => ({ environment: {}, secrets: [] }),
     timeoutMs: 0,
     nowMs: () => 0,
   });

@@ -19,6 +19,7 @@ it("sends the user events that were accepted after the leave before it stops the
   const handlers = new HandlerRunner([], {
     self: () => serf.localMember,
     log: () => undefined,
+    scriptContext: () => ({ environment: {}, secrets: [] }),
     timeoutMs: 0,
     nowMs: () => performance.now(),
   });

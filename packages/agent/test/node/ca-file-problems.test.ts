@@ -67,7 +67,7 @@ it.each([
   const probe = readDefinitions([{ name: "web", check: { http } }])[0]?.checks[0];
   if (probe?.kind !== "http") throw new Error("expected an HTTP check");
 
-  const result = await runProbe(probe, { signal: run.signal, environment: {} });
+  const result = await runProbe(probe, { signal: run.signal, environment: {}, secrets: [] });
 
   expect(result?.output).toContain(cause);
   expect(result?.output).toContain(`SSL_CERT_FILE (${path}) cannot be read: no such file`);

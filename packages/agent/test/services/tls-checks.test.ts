@@ -119,7 +119,7 @@ describe.each(["http", "grpc"])("the output of a TLS check (%s)", (kind) => {
     const run = new AbortController();
     onTestFinished(() => run.abort());
 
-    expect(await runProbe(probe, { signal: run.signal, environment: {} })).toEqual({
+    expect(await runProbe(probe, { signal: run.signal, environment: {}, secrets: [] })).toEqual({
       state: "critical",
       output: expect.stringContaining(explanation) as string,
     });

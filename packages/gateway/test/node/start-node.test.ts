@@ -7,6 +7,7 @@ import { join } from "node:path";
 import { type AgentConfig, AgentLog } from "@x/agent";
 import { connectRpc } from "@x/agent/rpc-client";
 import { startNode } from "@x/gateway/node";
+import { payloadText } from "@x/serf";
 import { defineQuery } from "@x/serf/typed";
 import { freePort, loopback } from "@x/test-support";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
@@ -113,6 +114,27 @@ describe("startNode", () => {
         return (await fetch(`${node.consulUrl}v1/agent/checks`, { headers })).text();
       };
       await expect.poll(checks).toContain(`"Output":"${"*".repeat(16)}"`);
+    },
+  );
+
+  it.skipIf(process.platform === "win32")(
+    "masks the tokens of the configuration, before and after a reload",
+    async () => {
+      const tokensOf = (age: string) => ({
+        rpcAuth: `the-${age}-rpc-token`,
+        servicesToken: `the-${age}-services-token`,
+        httpReadToken: `the-${age}-read-token`,
+      });
+      const printed = [tokensOf("old"), tokensOf("new")].flatMap(Object.values).join(" ");
+      const eventHandlers = [`query:tokens=echo ${printed}`];
+      await using node = await start(WEB, { ...tokensOf("old"), eventHandlers });
+
+      await node.agent.reload({ ...node.agent.config, ...tokensOf("new") });
+
+      const responses: string[] = [];
+      for await (const answer of node.serf.query("tokens", "", { timeoutMs: 30_000 }))
+        if (answer.kind === "response") responses.push(payloadText(answer).trim());
+      expect(responses).toEqual([printed.replaceAll(/\S/g, "*")]);
     },
   );
 

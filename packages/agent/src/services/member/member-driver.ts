@@ -90,7 +90,7 @@ interface MemberPorts {
   readonly logsDrains?: boolean;
   /** Called synchronously after each state change. */
   readonly onChange: (change: MemberChange, before: MemberState) => void;
-  readonly environment: CheckPorts["environment"];
+  readonly scriptContext: CheckPorts["scriptContext"];
   /** Loads the check runners. Not called until a change may add an instance or a check. */
   readonly loadChecks: () => ChecksModule | Promise<ChecksModule>;
 }
@@ -292,7 +292,7 @@ export class MemberDriver {
       if (definition.kind === "ttl" || this.#running.has(key) || this.#checksModule === undefined)
         continue;
       const check = new this.#checksModule.RunningCheck(definition, {
-        environment: this.#ports.environment,
+        scriptContext: this.#ports.scriptContext,
         onResult: (result) => {
           const { state } = this.apply({ kind: "result", key, ...result });
           return checksOf(state).some((each) => each.key === key && hasFirstFailure(each));

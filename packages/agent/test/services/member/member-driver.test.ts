@@ -43,7 +43,7 @@ beforeEach(async () => {
   driver = new MemberDriver(newMember(), {
     log() {},
     onChange() {},
-    environment: () => ({}),
+    scriptContext: () => ({ environment: {}, secrets: [] }),
     loadChecks: () => ({ RunningCheck: ManualCheck as never, definitionWarnings: () => [] }),
   });
   await reload([OLD]);

@@ -1,8 +1,7 @@
 import { expect, it } from "vitest";
-import { maskTokens } from "../../src/handler/mask-token.ts";
+import { maskSecrets } from "../../src/handler/mask-secrets.ts";
 
-const maskToken = (output: Buffer, token: string): Buffer =>
-  maskTokens(output, { SERF_SELF_RPC_AUTH: token });
+const maskToken = (output: Buffer, token: string): Buffer => maskSecrets(output, [token]);
 
 it.each([
   ["abc", "=abc\n", "=***\n"],
@@ -45,10 +44,11 @@ it("handles a very long token, and one that consists of escape characters", () =
   expect(maskToken(nearMiss, `${"\\".repeat(50)}x`)).toEqual(nearMiss);
 });
 
-it("also masks a token that the agent inherited in SERF_RPC_AUTH", () => {
-  const env = { SERF_RPC_AUTH: "other", SERF_SELF_RPC_AUTH: "own" };
+it.each([
+  ["0123456789abcdef", "0123456789abcdef-read"],
+  ["own", "own-read"],
+])("masks %j and %j, although one contains the other", (inner, outer) => {
+  const output = Buffer.from(`SERF_RPC_AUTH=${outer}`);
 
-  const masked = maskTokens(Buffer.from("SERF_RPC_AUTH=other\nSERF_SELF_RPC_AUTH=own\n"), env);
-
-  expect(masked.toString()).toBe("SERF_RPC_AUTH=*****\nSERF_SELF_RPC_AUTH=***\n");
+  expect(maskSecrets(output, [inner, outer]).toString()).toMatch(/^SERF_RPC_AUTH=\*+$/);
 });

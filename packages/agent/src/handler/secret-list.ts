@@ -1,0 +1,43 @@
+/** The tokens that an agent masks in the output of its scripts. */
+import type { CompleteAgentConfig } from "../config/agent-config.ts";
+
+/** The maximum number of tokens that are remembered from reloads. */
+export const RELOADED_SECRET_LIMIT = 32;
+
+/**
+ * Every token that an agent has read. A token stays listed after a reload has replaced it, because
+ * other agents may still accept it.
+ *
+ * @internal
+ */
+export class SecretList implements Iterable<string> {
+  readonly #permanent = new Set<string>();
+  /** In the order in which the tokens were last read. */
+  readonly #reloaded = new Set<string>();
+
+  /** Adds tokens that the agent or its RPC server starts with. They are never evicted. */
+  addPermanent(tokens: Iterable<string | undefined>): void {
+    for (const token of tokens) if (token) this.#permanent.add(token);
+  }
+
+  /** Adds the tokens that a reload has read, and evicts those that were read longest ago. */
+  addReloaded(tokens: Iterable<string | undefined>): void {
+    for (const token of tokens) {
+      if (!token || this.#permanent.has(token)) continue;
+      this.#reloaded.delete(token);
+      this.#reloaded.add(token);
+    }
+    for (const token of [...this.#reloaded].slice(0, -RELOADED_SECRET_LIMIT))
+      this.#reloaded.delete(token);
+  }
+
+  *[Symbol.iterator](): Iterator<string> {
+    yield* this.#permanent;
+    yield* this.#reloaded;
+  }
+}
+
+/** Returns the tokens that a configuration contains itself, rather than in token files. */
+export function configuredTokens(config: CompleteAgentConfig): readonly string[] {
+  return [config.rpcAuth, config.servicesToken, config.httpReadToken];
+}
