@@ -149,7 +149,7 @@ describe("the catalogue of an agent that reports its readiness", () => {
 
     expect(warnings.filter((text) => !text.startsWith("The service"))).toEqual([
       expect.stringContaining("may be partitioned"),
-      expect.stringContaining("no longer falls back to failed members"),
+      "The fallback to failed members during a possible partition has ended",
     ]);
   });
 });
