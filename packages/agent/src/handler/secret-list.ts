@@ -1,5 +1,4 @@
 /** The tokens that an agent masks in the output of its scripts. */
-import type { CompleteAgentConfig } from "../config/agent-config.ts";
 
 /** The maximum number of tokens that are remembered from reloads. */
 export const RELOADED_SECRET_LIMIT = 32;
@@ -35,9 +34,4 @@ export class SecretList implements Iterable<string> {
     yield* this.#permanent;
     yield* this.#reloaded;
   }
-}
-
-/** Returns the tokens that a configuration contains itself, rather than in token files. */
-export function configuredTokens(config: CompleteAgentConfig): readonly string[] {
-  return [config.rpcAuth, config.servicesToken, config.httpReadToken];
 }
