@@ -517,6 +517,16 @@ describe("LeaveCoordinator (Serf specification §5.4, §6.3)", () => {
     expect(isDone()).toBe(true);
   });
 
+  it.each([true, false])("sends direct copies only if all members are eager peers (%s)", (are) => {
+    const parts = new SerfParts().joined("bar");
+    parts.swim.isEveryonePrompt = are;
+    leaving(parts);
+
+    parts.advance(1_000);
+
+    expect([parts.swim.leaves.length, parts.swim.hasSentDirectLeave]).toEqual([1, are]);
+  });
+
   it("waits for its intent to be transmitted without eager gossip, like HashiCorp Serf", () => {
     const swim = { advertiseEndpoint: { address: "10.0.0.1", port: 7_946 }, eagerGossip: false };
     const parts = new SerfParts({ options: { swim } }).joined("bar");

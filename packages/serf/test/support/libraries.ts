@@ -27,6 +27,8 @@ interface SharedCalls {
 export interface AnyMember extends AsyncDisposable {
   readonly api: SharedCalls;
   readonly address: string;
+  /** Calls `leave`. Only Serf has an `onUnsent` option. */
+  leave(options: { readonly signal?: AbortSignal; readonly onUnsent: () => void }): Promise<void>;
   /** Returns a member's state (SWIM) or status (Serf). */
   stateOf(name: string): string | undefined;
   /** Returns the text that a member has passed to `describe` or `optionsFor`. */
@@ -61,6 +63,7 @@ function sharedParts(api: SharedCalls): Pick<AnyMember, "api" | "address" | keyo
 function swimMember(swim: ThreadSwim): AnyMember {
   return {
     ...sharedParts(swim),
+    leave: ({ signal }) => swim.leave(signal && { signal }),
     stateOf: (name) => swim.member(name)?.state,
     textOf: (name) => swim.member(name) && new TextDecoder().decode(swim.member(name)?.meta),
     describe: (text) => swim.updateMeta(text),
@@ -71,6 +74,7 @@ function swimMember(swim: ThreadSwim): AnyMember {
 function serfMember(serf: LocalSerf): AnyMember {
   return {
     ...sharedParts(serf),
+    leave: (options) => serf.leave(options),
     stateOf: (name) => serf.member(name)?.status,
     textOf: (name) => serf.member(name)?.tags["text"],
     announce: (name) => serf.userEvent(name),
@@ -110,8 +114,8 @@ export const simulatedLibraries = [
   {
     ...swimParts,
     title: "SWIM",
-    createNetwork: (latencyMs: number) => {
-      const network = createSwimNetwork({ latencyMs });
+    createNetwork: (latencyMs: number, seed = 1) => {
+      const network = createSwimNetwork({ latencyMs, seed });
       const start = async (name: string, options: StartSwimOptions = {}): Promise<AnyMember> =>
         swimMember(await network.start({ ...options, name }));
       return { network, start };
@@ -120,8 +124,8 @@ export const simulatedLibraries = [
   {
     ...serfParts,
     title: "Serf",
-    createNetwork: (latencyMs: number) => {
-      const network = createSerfNetwork({ latencyMs });
+    createNetwork: (latencyMs: number, seed = 1) => {
+      const network = createSerfNetwork({ latencyMs, seed });
       const start = async (name: string, options: StartSerfOptions = {}): Promise<AnyMember> =>
         serfMember(await network.start({ ...options, name }));
       return { network, start };

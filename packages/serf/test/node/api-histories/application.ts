@@ -8,12 +8,15 @@ export interface Platform {
   readonly joinUndoesLeave: boolean;
   /** The test network. Without it, a history has no network faults and no failure detection. */
   readonly network?: {
+    readonly clock: { nowMs(): number };
     lossRatio: number;
     advance(durationMs: number): Promise<void>;
     crash(name: string): void;
     heal(): void;
     partition(...groups: string[][]): void;
   };
+  /** How long after a join or crash a leave may be seen as a failure, or may lose an event. */
+  readonly settleMs: { readonly leave: number; readonly event: number };
   /** Starts a member, at the same address as any earlier member of this name. */
   start(name: string, text: string, options: Options): Promise<AnyMember>;
   /** Lets time pass until the condition holds, or else rejects. */
@@ -44,10 +47,14 @@ export class Application {
   readonly host: Host;
   /** The state of each member according to `onEvent` alone. */
   readonly states = new Map<string, string>();
+  /** The members that `onEvent` has reported as failed since they last began to leave. */
+  readonly failed = new Set<string>();
   declare member: AnyMember;
   pendingCount = 0;
   /** Whether a leave has resolved, and no join has undone it. */
   hasLeft = false;
+  /** Whether a leave has reported events as unsent, or may have but for an abort. */
+  hasUnsent = false;
   #joinCount = 0;
   #isClosing = false;
   #isClosed = false;
@@ -76,8 +83,9 @@ export class Application {
 
   async leave(signal?: AbortSignal): Promise<void> {
     const joinCount = this.#joinCount;
-    const options = signal && { signal };
-    const hasResolved = await this.#call("leave", () => this.member.api.leave(options), signal);
+    const options = { ...(signal && { signal }), onUnsent: () => (this.hasUnsent = true) };
+    const hasResolved = await this.#call("leave", () => this.member.leave(options), signal);
+    this.hasUnsent ||= !hasResolved;
     if (hasResolved && joinCount === this.#joinCount) this.hasLeft = true;
   }
 
@@ -121,12 +129,17 @@ export class Application {
 
   #handleEvent(event: AnyEvent): void {
     if (this.#isClosed) this.#report(`received ${event.kind} after close`);
-    if ("member" in event) this.states.set(event.member.name, event.member.state);
+    if ("member" in event) this.#noteState(event.member.name, event.member.state);
     if ("members" in event)
-      for (const { name, status } of event.members) this.states.set(name, status);
+      for (const { name, status } of event.members) this.#noteState(name, status);
     if (event.kind !== "user") return;
     if (this.host.delivered.has(event.name)) this.#report(`received ${event.name} twice`);
     this.host.delivered.add(event.name);
+  }
+
+  #noteState(name: string, state: string): void {
+    this.states.set(name, state);
+    if (state === "failed" || state === "dead") this.failed.add(name);
   }
 
   #report(text: string): void {

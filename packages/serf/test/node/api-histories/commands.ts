@@ -16,6 +16,8 @@ interface ModelRun {
   readonly remembered: Set<number>;
   /** The peers that must see this member's leave as a leave, and not as a failure. */
   witnesses: ModelRun[];
+  /** The user events that witnesses must deliver, unless the leave reports them as unsent. */
+  owedEvents: string[];
   leaveCount: number;
 }
 
@@ -24,6 +26,8 @@ export interface Model {
   readonly hasSnapshots: boolean;
   /** Whether the network has had no fault since the cluster last converged. */
   isCalm: boolean;
+  /** When a member last joined, or closed without a leave. */
+  changedMs: number;
   /** Makes each text and event name unique. */
   serial: number;
 }
@@ -48,7 +52,8 @@ interface Subject {
 }
 
 export function modelRun(text: string, remembered: Iterable<number>): ModelRun {
-  return { phase: "running", text, remembered: new Set(remembered), witnesses: [], leaveCount: 0 };
+  const history = { witnesses: [], owedEvents: [], leaveCount: 0 };
+  return { phase: "running", text, remembered: new Set(remembered), ...history };
 }
 
 function subjects(model: Model, cluster: Cluster): Subject[] {
@@ -74,12 +79,29 @@ function sees({ app }: Subject, { app: peer, run }: Subject): boolean {
   return app.member.stateOf(name) === "alive" && app.member.textOf(name) === run.text;
 }
 
+function nowMs({ cluster }: Subject): number {
+  return cluster.platform.network?.clock.nowMs() ?? 0;
+}
+
+/** Whether the cluster has been undisturbed for long enough that a guarantee applies. */
+function isSettled(self: Subject, guarantee: "leave" | "event"): boolean {
+  const { cluster, model } = self;
+  return model.isCalm && nowMs(self) - model.changedMs >= cluster.platform.settleMs[guarantee];
+}
+
+/** Records a join or an abrupt end. Events may now be lost with the only peer that has them. */
+function noteChange(self: Subject): void {
+  self.model.changedMs = nowMs(self);
+  for (const run of self.model.runs) run.owedEvents = [];
+}
+
 /** Records a call of `leave`. Afterwards, it is up to the member to return. */
 function noteLeave(self: Subject): void {
   const { cluster, index, model, run } = self;
   if (run.phase === "closed") return;
   if (run.phase === "running") {
-    const peers = model.isCalm ? subjects(model, cluster) : [];
+    const peers = isSettled(self, "leave") ? subjects(model, cluster) : [];
+    for (const { failed } of cluster.apps) failed.delete(self.app.host.name);
     run.witnesses = peers
       .filter((peer) => peer.index !== index && sees(peer, self) && sees(self, peer))
       .map((peer) => peer.run);
@@ -96,13 +118,35 @@ async function join(self: Subject, seed: Subject): Promise<void> {
   const leaveCount = (): number => run.leaveCount + seed.run.leaveCount;
   const before = leaveCount();
   const wasRunning = seed.run.phase === "running";
+  noteChange(self);
   const hasJoined = await app.join(seed.app.member.address);
   const isRunning = [run, seed.run].every(({ phase }) => phase === "running");
   if (hasJoined && wasRunning && isRunning && leaveCount() === before)
     run.remembered.add(seed.index);
 }
 
-function crash({ app, cluster, run }: Subject): Promise<void> {
+/** The documented signal handler. */
+function shutDown(self: Subject): void {
+  const { app, run } = self;
+  noteLeave(self);
+  if (run.phase !== "closed") run.phase = "stopping";
+  void app.leave().then(() => {
+    run.phase = "closed";
+    return app.close();
+  });
+}
+
+function announce(self: Subject): void {
+  const { app, model, run } = self;
+  const name = `event-${(model.serial += 1)}`;
+  if (app.member.announce !== undefined && run.phase === "running" && isSettled(self, "event"))
+    run.owedEvents.push(name);
+  app.announce(name);
+}
+
+function crash(self: Subject): Promise<void> {
+  const { app, cluster, run } = self;
+  noteChange(self);
   run.phase = "closed";
   cluster.platform.network?.crash(app.host.name);
   return app.close();
@@ -121,26 +165,18 @@ const ACTIONS: Record<string, (self: Subject, other: Subject) => Promise<void> |
     void self.app.leave(controller.signal);
     controller.abort();
   },
-  /** The documented signal handler. */
-  shutDown(self) {
-    const { app, run } = self;
-    noteLeave(self);
-    if (run.phase !== "closed") run.phase = "stopping";
-    void app.leave().then(() => {
-      run.phase = "closed";
-      return app.close();
-    });
-  },
-  close({ app, run }) {
-    run.phase = "closed";
-    void app.close();
+  shutDown,
+  close(self) {
+    noteChange(self);
+    self.run.phase = "closed";
+    void self.app.close();
   },
   crash: (self) => void crash(self),
   describe({ app, model, run }) {
     run.text = `text-${(model.serial += 1)}`;
     app.describe(run.text);
   },
-  announce: ({ app, model }) => app.announce(`event-${(model.serial += 1)}`),
+  announce,
   async restart(self, other) {
     const { cluster, index, model } = self;
     await crash(self);
@@ -179,6 +215,11 @@ function unmetGuarantees(model: Model, cluster: Cluster): string[] {
         "is not connected to": connected.has(peer) && !sees(self, peer),
         "still lists": mustBeGone && listed === "alive",
         "missed the leave of": mustBeLeft && heard !== "left",
+        "saw a failure in the leave of": mustBeLeft && self.app.failed.has(name),
+        "missed a user event of":
+          mustBeLeft &&
+          !peer.app.hasUnsent &&
+          !peer.run.owedEvents.every((event) => self.app.host.delivered.has(event)),
         "missed an event about":
           listed !== "leaving" && (listed === "alive") !== (heard === "alive"),
       };
@@ -229,12 +270,39 @@ export function hostCommands(hostCount: number): fc.Arbitrary<Command>[] {
   );
 }
 
+export function advance(ms: number): Command {
+  return command(`advance(${ms})`, (_, { platform }) => platform.network?.advance(ms));
+}
+
+export function lose(ratio: number): Command {
+  return command(`lose(${ratio})`, (model, { platform: { network } }) => {
+    noteFault(model);
+    if (network !== undefined) network.lossRatio = ratio;
+  });
+}
+
+/** Shuts down most hosts in quick succession. Some of them send an event first. */
+export function scaleDowns(hostCount: number): fc.Arbitrary<Command> {
+  const hosts = Array.from({ length: hostCount }, (_, index) => index);
+  const counts = { minLength: Math.max(1, hostCount - 2), maxLength: hostCount - 1 };
+  return fc
+    .tuple(fc.shuffledSubarray(hosts, counts), fc.subarray(hosts), fc.constantFrom(0, 3, 30))
+    .map(([leavers, senders, gapMs]) => {
+      const title = `scaleDown([${leavers.join()}], [${senders.join()}], ${gapMs})`;
+      return command(title, async (model, cluster) => {
+        for (const index of leavers) {
+          const self = subjects(model, cluster)[index] as Subject;
+          if (senders.includes(index)) announce(self);
+          shutDown(self);
+          await cluster.platform.network?.advance(gapMs);
+        }
+      });
+    });
+}
+
 /** The commands that need a test network. */
 export function networkCommands(hostCount: number): fc.Arbitrary<Command>[] {
-  const advance = (...durations: number[]): fc.Arbitrary<Command> =>
-    fc
-      .constantFrom(...durations)
-      .map((ms) => command(`advance(${ms})`, (_, { platform }) => platform.network?.advance(ms)));
+  const pause = (...durations: number[]) => fc.constantFrom(...durations).map(advance);
   const outage = fc
     .tuple(
       fc.uniqueArray(fc.nat(hostCount - 1), { minLength: 1, maxLength: hostCount - 1 }),
@@ -247,11 +315,7 @@ export function networkCommands(hostCount: number): fc.Arbitrary<Command>[] {
         return platform.network?.advance(ms);
       }),
     );
-  const loss = fc.constantFrom(0.1, 0.4, 1).map((ratio) =>
-    command(`lose(${ratio})`, (model, { platform: { network } }) => {
-      noteFault(model);
-      if (network !== undefined) network.lossRatio = ratio;
-    }),
-  );
-  return [advance(0, 1, 3, 50), advance(300, 1_000), advance(5_000, 45_000), outage, outage, loss];
+  const loss = fc.constantFrom(0.1, 0.4, 1).map(lose);
+  const pauses = [pause(0, 1, 3, 50), pause(300, 1_000), pause(5_000, 45_000)];
+  return [...pauses, outage, outage, loss, scaleDowns(hostCount)];
 }
