@@ -50,8 +50,16 @@ export function startSerfRetryJoin(
     wait: serf,
     memberLog: memberLogs.get(serf),
   });
-  serf.watchMembers(() => {
-    if (serf.state !== "alive") queueMicrotask(() => search.stop());
-  });
+  stopWhenLeaving(serf, search);
   void serf.closed.then(() => search.stop());
+}
+
+/**
+ * Stops the join retries when the member announces its leave. A call of `leave` is too early,
+ * because it first hands off the member's events, which may need a join to succeed.
+ */
+export function stopWhenLeaving(serf: InProcessSerf, retries: { stop(): void }): void {
+  serf.watchMembers(() => {
+    if (serf.state !== "alive") queueMicrotask(() => retries.stop());
+  });
 }
