@@ -5,8 +5,8 @@ import type { ServiceList } from "./service-list.ts";
 /** An agent that runs a member, and shares that member with the embedding application. @internal */
 export interface ServiceHost {
   readonly serviceList: ServiceList;
-  /** The host's leave, if one has started. It outlasts the member's, as it waits for handlers. */
-  leaving(): Promise<void> | undefined;
+  /** Makes the member leave, and then waits for the host's event handlers. It is idempotent. */
+  leave(): Promise<void>;
 }
 
 const hostsByMember = new WeakMap<RunningSerf, ServiceHost>();
