@@ -1,4 +1,5 @@
 import { describe, expect, it } from "vitest";
+import type { Endpoint } from "@x/swim";
 import { startSwim } from "@x/swim/node";
 import { createTestNetwork } from "@x/swim/testing";
 import type { DatagramMessage } from "@x/swim/wire";
@@ -44,6 +45,48 @@ function nextPing(core: CoreHarness): (...gossip: DatagramMessage[]) => void {
   }
   throw new Error("the core has sent no ping");
 }
+
+/** Fails a send to the target, and returns whether the core reports the error. */
+function reportsSendFailure(core: CoreHarness, target: Endpoint): boolean {
+  const before = core.reportsOf("datagram-failed").length;
+  core.call(() => core.swim.handleDatagramFailure({ target, message: "no route" }, core.nowMs));
+  return core.reportsOf("datagram-failed").length > before;
+}
+
+describe("a send error", () => {
+  it("is not reported for a ping to a failed member, even if the transport adds a zone", () => {
+    const core = withFailed(["web"]);
+    const { address, port } = endpoint(2);
+
+    nextPing(core);
+    expect(reportsSendFailure(core, { address, port })).toBe(false);
+    nextPing(core);
+    expect(reportsSendFailure(core, { address: `${address}%eth0`, port })).toBe(false);
+  });
+
+  it("is reported for another endpoint, and for another datagram to the failed member", () => {
+    const core = withFailed(["web"]);
+    nextPing(core);
+
+    const targets = [endpoint(3), { ...endpoint(2), port: 1 }, endpoint(2), endpoint(2)];
+
+    expect(targets.map((each) => reportsSendFailure(core, each))).toEqual([
+      true,
+      true,
+      false,
+      true,
+    ]);
+  });
+
+  it("is reported once the member has returned", () => {
+    const core = withFailed(["web"]);
+    nextPing(core);
+
+    core.receive({ ...aliveOf("web", 2), incarnation: 2 });
+
+    expect(reportsSendFailure(core, endpoint(2))).toBe(true);
+  });
+});
 
 describe("the ping to a failed member", () => {
   it("names only its recipient, and carries no gossip", () => {
