@@ -38,6 +38,8 @@ has_new_process() {
 apt-get install --yes "$(realpath "$1")" >/dev/null
 ! systemctl is-active --quiet serf || fail "an unconfigured agent does not start"
 echo "ok: an unconfigured agent does not start"
+serf validate -config-dir=/etc/serf >/dev/null || fail "its configuration is valid before the first start"
+echo "ok: its configuration is valid before the first start"
 
 serf licenses | grep -q "LIBRARY GENERAL PUBLIC LICENSE" || fail "it has the licence of JavaScriptCore"
 echo "ok: it has the licence of JavaScriptCore"
