@@ -92,6 +92,17 @@ describe("EventRateLimiter", () => {
     expect([MAX_HOLD_MS - 1, 1].map((ms) => member.advance(ms).sent.length)).toEqual([0, 1]);
   });
 
+  it("holds events for an anticipated join, and gives the join itself the whole time", () => {
+    const member = new RateLimitedMember();
+    member.context.firstSync.anticipateJoin(member.nowMs);
+    member.send(1);
+    member.advance(2_000);
+
+    member.context.firstSync.expectJoin(member.nowMs);
+
+    expect([MAX_HOLD_MS - 1, 100].map((ms) => member.advance(ms).sent.length)).toEqual([0, 1]);
+  });
+
   it("sends queued events in FIFO order using a single timer", () => {
     const member = new RateLimitedMember();
     member.isAccepting = false;
