@@ -102,6 +102,19 @@ describe("an SRV lookup with several name servers", () => {
     await expect(lookUpWith(behaviours)).rejects.toMatchObject({ code });
   });
 
+  it("waits only once for a remaining server that is silent", async () => {
+    const timeout = Object.assign(new Error("timed out"), { code: "ETIMEOUT" });
+    const { Resolver } = dns;
+    const silent = vi.fn<() => Promise<never>>().mockRejectedValue(timeout);
+    // Only the remaining servers are tried once. The stand-in saves the wait for their timeout.
+    using _ = vi.spyOn(dns, "Resolver").mockImplementation(function (options) {
+      return Object.assign(new Resolver(options), options?.tries === 1 && { resolveSrv: silent });
+    });
+
+    expect(await lookUpWith(["REFUSED", "down"], "one two second")).toMatchObject(targets);
+    expect(silent).toHaveBeenCalledOnce();
+  });
+
   it("moves on to the next search domain if the remaining server is down", async () => {
     expect(await lookUpWith(["SERVFAIL", "down"], "first second")).toMatchObject(targets);
   });
