@@ -46,6 +46,12 @@ it.skipIf(process.platform === "win32")(
     expect(await agent.sees(/Service cache is passing.*\n/)).toContain(afterReload);
     const query = await agent.command(ourProgram(), ["query", "-timeout=30s", "tokens"]);
     expect(query.stdout).toContain(afterReload);
+
+    const afterRejection = configure("db");
+    writeFileSync(path("agent.json"), JSON.stringify({ profile: "unknown" }));
+    expect((await agent.command(ourProgram(), ["reload"])).code).toBe(1);
+    const later = await agent.command(ourProgram(), ["query", "-timeout=30s", "tokens"]);
+    expect(later.stdout).toContain(afterRejection);
     expect(agent.output).not.toContain("secret-");
   },
 );
