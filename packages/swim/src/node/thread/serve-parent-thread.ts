@@ -1,5 +1,6 @@
 /** The worker side of the RPC channel. See `member-thread.ts` for the parent side. */
 import { parentPort, workerData } from "node:worker_threads";
+import { restoredArguments } from "./cloneable-arguments.ts";
 import {
   Backlog,
   CallState,
@@ -65,12 +66,9 @@ export function serveParentThread(root: object): void {
     return result.value;
   };
 
-  const runAsync = async ({
-    id,
-    name,
-    args,
-    proxies,
-  }: Extract<ParentMessage, { kind: "later" }>) => {
+  const runAsync = async (call: Extract<ParentMessage, { kind: "later" }>) => {
+    const { id, name, proxies } = call;
+    const args = restoredArguments(call);
     const abort = new AbortController();
     running.set(id, abort);
     for (const proxy of proxies) {
@@ -93,7 +91,9 @@ export function serveParentThread(root: object): void {
     if (call.kind === "answer") return pendingRequests.get(call.requestId)?.(call.result);
     if (call.kind === "later") return void runAsync(call);
     try {
-      results.postMessage({ value: invoke(root, call.name, call.args) } satisfies Result);
+      results.postMessage({
+        value: invoke(root, call.name, restoredArguments(call)),
+      } satisfies Result);
     } catch (error) {
       results.postMessage({ error: serializeError(error) } satisfies Result);
     }
