@@ -223,6 +223,43 @@ describe("whileOwner", () => {
   });
 });
 
+describe("followShards in plain JavaScript", () => {
+  it("selects members by tags in a Map", async () => {
+    await using network = createTestNetwork();
+    const tags = new Map([["role", "worker"]]);
+    const serf = await network.start({ name: "web" });
+    await network.start({ name: "worker", join: "web", tags });
+
+    expect(followShards(serf, { tags } as never).members).toEqual(["worker"]);
+  });
+
+  it.each([
+    ["an async where", { where: async () => false }, "synchronous function, got an async function"],
+    ["a where that returns a promise", { where: () => Promise.resolve(false) }, "a promise"],
+    ["a promise of tags", { tags: Promise.resolve({}) }, "did you forget await?"],
+    ["a promise of options", Promise.resolve({}), "did you forget await?"],
+  ])("rejects %s", async (_, options, text) => {
+    await using network = createTestNetwork();
+    const serf = await network.start({ name: "web" });
+
+    expect(() => followShards(serf, options as never)).toThrow(TypeError);
+    expect(() => followShards(serf, options as never)).toThrow(text);
+  });
+
+  it.each([
+    [{ quorum: 3 }, /ignores quorum.*minMembers/],
+    [{ tags: { shard: 3 } }, /tags\["shard"\].*must be a string, got 3/],
+  ])("warns about %j", async (options, text) => {
+    await using network = createTestNetwork();
+    const serf = await network.start({ name: "web" });
+    using warned = vi.spyOn(process, "emitWarning").mockReturnValue();
+
+    followShards(serf, options as never);
+
+    expect(warned.mock.calls).toMatchObject([[expect.stringMatching(text), {}]]);
+  });
+});
+
 describe("followShards with SWIM", () => {
   it("does not reassign the keys of a suspect member", async () => {
     await using network = createSwimNetwork();
