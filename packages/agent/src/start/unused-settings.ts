@@ -73,13 +73,19 @@ export class UnusedSettings {
     work.then(wait, wait);
   }
 
-  /** Warns about tokens that are configured but were not passed to `startRpc`. */
-  noteRpc(tokens: { readonly authKey: string; readonly servicesToken?: string }): void {
+  /** Warns if `startRpc` lacks a token that is configured, or its token is `undefined`. */
+  noteRpc(tokens: { readonly authKey: string | undefined; readonly servicesToken?: string }): void {
     const unused = [
       ...(tokens.authKey ? [] : TOKENS.authKey),
       ...(tokens.servicesToken ? [] : TOKENS.servicesToken),
     ];
     warn(unused.filter(this.#isSet), "pass the token to startRpc(), or ");
+    if (tokens.authKey === undefined && !TOKENS.authKey.some(this.#isSet)) {
+      process.emitWarning(
+        'authKey of startRpc is undefined, so RPC requires no token: pass "" if you mean that',
+        { code: "EMPTY_KEY" },
+      );
+    }
   }
 
   close(): void {
