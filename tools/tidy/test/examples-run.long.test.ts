@@ -1,4 +1,4 @@
-/** Checks that every package's examples run to completion. */
+/** Checks that every package's examples run to completion without a process warning. */
 import { execFile } from "node:child_process";
 import { readdirSync, readFileSync, existsSync } from "node:fs";
 import { join } from "node:path";
@@ -19,13 +19,13 @@ const examples = readdirSync(join(root, "packages"))
       .map((file) => `${name}/${file}`),
   );
 
-function run(example: string): Promise<string> {
+function run(example: string): Promise<{ stdout: string; stderr: string }> {
   const [name = "", file = ""] = example.split("/");
   const words = [tsx, "--conditions=@x/source", join(root, "packages", name, "examples", file)];
   return new Promise((resolve, reject) => {
     execFile(process.execPath, words, { timeout: 90_000 }, (error, stdout, stderr) => {
       if (error) reject(new Error(`${example}: ${error.message}\n${stdout}${stderr}`));
-      else resolve(stdout);
+      else resolve({ stdout, stderr });
     });
   });
 }
@@ -41,9 +41,12 @@ describe("examples", () => {
   );
 
   it.concurrent.each(programs)(
-    "%s exits successfully and prints output",
+    "%s exits successfully, prints output and emits no process warning",
     async (example) => {
-      expect((await run(example)).trim()).not.toBe("");
+      const { stdout, stderr } = await run(example);
+
+      expect(stdout.trim()).not.toBe("");
+      expect(stderr).not.toMatch(/^\(node:\d+\)/m);
     },
     100_000,
   );

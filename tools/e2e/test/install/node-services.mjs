@@ -7,7 +7,13 @@ import { cpSync, mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout } from "node:timers/promises";
 import { freePort } from "@x/test-support";
-import { freeAddress, startProgram, startWatcher, waitWithOutput } from "./node-program.mjs";
+import {
+  assertValidArguments,
+  freeAddress,
+  startProgram,
+  startWatcher,
+  waitWithOutput,
+} from "./node-program.mjs";
 import { root } from "../../../run/prepare.mjs";
 
 const NAMES = ["ip-10-0-1-185.eu-west-1.compute.internal", "second", "third"];
@@ -38,6 +44,7 @@ export async function tryServices(project) {
     }),
   );
   for (const program of programs) program.killGroup();
+  assertValidArguments(programs);
   return outcomes.map(({ value, reason }) => value ?? assert.fail(reason));
 }
 
