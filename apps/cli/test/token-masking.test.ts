@@ -49,7 +49,7 @@ it.skipIf(process.platform === "win32")(
 
     const afterRejection = configure("db");
     writeFileSync(path("agent.json"), JSON.stringify({ profile: "unknown" }));
-    expect((await agent.command(ourProgram(), ["reload"])).code).toBe(1);
+    expect((await agent.command(ourProgram(), ["reload"])).exitCode).toBe(1);
     const later = await agent.command(ourProgram(), ["query", "-timeout=30s", "tokens"]);
     expect(later.stdout).toContain(afterRejection);
     expect(agent.output).not.toContain("secret-");
