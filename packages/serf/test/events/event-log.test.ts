@@ -125,7 +125,7 @@ describe("EventLog", () => {
 
     it("remembers the age of an evicted event if it received the session from the start", () => {
       const parts = new Listener({ options }).learn({ end: 4, beganAgeMs: 9_000 });
-      parts.userEvents.admit(numbered(A, 1), { way: "fetched", ageMs: 9_000 }, parts.nowMs);
+      parts.userEvents.admit(numbered(A, 1), { kind: "fetched", ageMs: 9_000 }, parts.nowMs);
 
       parts.hear(...series(2, 3));
 

@@ -242,7 +242,7 @@ describe("a session whose first event was not received", () => {
 
   it("reports no loss on timeout if the join response listed the events as old", () => {
     const parts = member();
-    parts.userEvents.admit(event(A, 3), { way: "old", ageMs: Infinity }, parts.nowMs);
+    parts.userEvents.admit(event(A, 3), { kind: "old", ageMs: Infinity }, parts.nowMs);
 
     parts.hear(event(A, 3)).advance(2 * START_OFFSET_TIMEOUT_MS);
 

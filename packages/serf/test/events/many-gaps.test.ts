@@ -14,7 +14,7 @@ it.each(["rising", "falling"])(
     const numbers = Array.from({ length: GAP_COUNT }, (_, index) => 3 + 2 * index);
     const { nowMs, userEvents } = parts;
     for (const number of order === "rising" ? numbers : numbers.toReversed()) {
-      userEvents.admit(event(A, number), { way: "fetched", ageMs: 0 }, nowMs);
+      userEvents.admit(event(A, number), { kind: "fetched", ageMs: 0 }, nowMs);
     }
 
     for (let index = 1; index <= SESSION_LIMIT; index += 1)

@@ -68,7 +68,7 @@ class Member extends Listener {
   /** Receives the given events of session A as if anti-entropy had fetched them at age `ageMs`. */
   fetched(ageMs: number, ...numbers: readonly number[]): this {
     for (const number of numbers) {
-      this.userEvents.admit(event(A, number), { way: "fetched", ageMs }, this.nowMs);
+      this.userEvents.admit(event(A, number), { kind: "fetched", ageMs }, this.nowMs);
     }
     return this;
   }

@@ -299,7 +299,7 @@ describe("UserEvents.admit", () => {
    * Admits the second event of session A, then gossips the first. The order of delivery shows
    * whether the second event waited.
    */
-  function admitted(way: EventOrigin["way"], hasId: boolean, evictedBelow: bigint = 0n) {
+  function admitted(kind: EventOrigin["kind"], hasId: boolean, evictedBelow: bigint = 0n) {
     const saved = new Set<string>();
     const snapshot = {
       recordRun: ({ next }: RunPosition) => void (next === 3 && saved.add("position")),
@@ -309,7 +309,7 @@ describe("UserEvents.admit", () => {
     member.userEvents.log.evictedBelow = evictedBelow;
     const message = { ...numbered(A, 2), ...(!hasId && { eventId: undefined }) };
 
-    const entry = member.userEvents.admit(message, { way, ageMs: 0 }, member.nowMs);
+    const entry = member.userEvents.admit(message, { kind, ageMs: 0 }, member.nowMs);
 
     const { delivered } = member.hear(numbered(A, 1));
     const verdict = member.reported("message-outdated").length > 0 ? "reported" : "dropped";
@@ -317,17 +317,17 @@ describe("UserEvents.admit", () => {
   }
 
   it.each([
-    { way: "gossip", hasId: true, delivered: "a1,a2", ifTooOld: "accepted", saved: "position" },
-    { way: "gossip", hasId: false, delivered: "a2,a1", ifTooOld: "reported", saved: "" },
-    { way: "fetched", hasId: true, delivered: "a1,a2", ifTooOld: "accepted", saved: "position" },
-    { way: "fetched", hasId: false, delivered: "a2,a1", ifTooOld: "dropped", saved: "hash" },
-    { way: "replayed", hasId: true, delivered: "a1,a2", ifTooOld: "accepted", saved: "position" },
-    { way: "replayed", hasId: false, delivered: "a2,a1", ifTooOld: "dropped", saved: "hash" },
-    { way: "old", hasId: true, delivered: "a1", ifTooOld: "dropped", saved: "" },
-    { way: "old", hasId: false, delivered: "a1", ifTooOld: "dropped", saved: "" },
-  ] as const)("origin $way, ID $hasId", ({ way, hasId, delivered, ifTooOld, saved }) => {
-    expect(admitted(way, hasId)).toEqual({ delivered, saved, verdict: "accepted" });
-    expect(admitted(way, hasId, 10n).verdict).toBe(ifTooOld);
+    { kind: "gossip", hasId: true, delivered: "a1,a2", ifTooOld: "accepted", saved: "position" },
+    { kind: "gossip", hasId: false, delivered: "a2,a1", ifTooOld: "reported", saved: "" },
+    { kind: "fetched", hasId: true, delivered: "a1,a2", ifTooOld: "accepted", saved: "position" },
+    { kind: "fetched", hasId: false, delivered: "a2,a1", ifTooOld: "dropped", saved: "hash" },
+    { kind: "replayed", hasId: true, delivered: "a1,a2", ifTooOld: "accepted", saved: "position" },
+    { kind: "replayed", hasId: false, delivered: "a2,a1", ifTooOld: "dropped", saved: "hash" },
+    { kind: "old", hasId: true, delivered: "a1", ifTooOld: "dropped", saved: "" },
+    { kind: "old", hasId: false, delivered: "a1", ifTooOld: "dropped", saved: "" },
+  ] as const)("origin $kind, ID $hasId", ({ kind, hasId, delivered, ifTooOld, saved }) => {
+    expect(admitted(kind, hasId)).toEqual({ delivered, saved, verdict: "accepted" });
+    expect(admitted(kind, hasId, 10n).verdict).toBe(ifTooOld);
   });
 });
 
@@ -377,7 +377,7 @@ describe("UserEvents, old events", () => {
   it("records an old event for deduplication without delivering it or creating a session", () => {
     const parts = new Listener();
 
-    parts.userEvents.admit(numbered(A, 1), { way: "old", ageMs: 0 }, parts.nowMs);
+    parts.userEvents.admit(numbered(A, 1), { kind: "old", ageMs: 0 }, parts.nowMs);
     parts.hear({ ...numbered(A, 1), eventId: undefined });
 
     expect([parts.delivered, parts.tell()]).toEqual(["", undefined]);
@@ -398,15 +398,15 @@ describe("UserEvents, old events", () => {
 });
 
 it.each([
-  { way: "gossip", isAccepted: true },
-  { way: "fetched", isAccepted: false },
+  { kind: "gossip", isAccepted: true },
+  { kind: "fetched", isAccepted: false },
 ] as const)(
   "above MAX_UNCHECKED_TIME, only a gossiped event can advance the clock by a large step: %j",
   (row) => {
     const { context, userEvents } = new SerfParts();
     context.clocks.event.restore(MAX_UNCHECKED_TIME);
 
-    userEvents.admit(event("far", MAX_UNCHECKED_TIME + 1_000n), { way: row.way, ageMs: 0 }, 0);
+    userEvents.admit(event("far", MAX_UNCHECKED_TIME + 1_000n), { kind: row.kind, ageMs: 0 }, 0);
 
     expect(context.clocks.event.time > MAX_UNCHECKED_TIME + 1_000n).toBe(row.isAccepted);
   },

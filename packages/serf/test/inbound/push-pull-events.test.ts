@@ -54,7 +54,7 @@ it("omits events that this member skipped, even from a join response", () => {
   const parts = new Listener()
     .hear(numbered(A, 2), numbered(A, 3))
     .learn({ proposedOffset: 3, end: 4 });
-  parts.userEvents.admit({ ...event, name: "old" }, { way: "old", ageMs: Infinity }, parts.nowMs);
+  parts.userEvents.admit({ ...event, name: "old" }, { kind: "old", ageMs: Infinity }, parts.nowMs);
 
   const slots = decodeMessageOf("push-pull", parts.pushPull.encode(true)).events ?? [];
 

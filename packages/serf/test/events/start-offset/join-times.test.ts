@@ -273,11 +273,11 @@ it("a pre-join event without an ID is logged only if a join response lists it", 
   const { nowMs, userEvents } = new Member({});
   const withoutId = { ...event(A, 1), eventId: undefined };
 
-  const ways = (["gossip", "old"] as const).map((way) =>
-    userEvents.admit(withoutId, { way, ageMs: 0 }, nowMs),
+  const results = (["gossip", "old"] as const).map((kind) =>
+    userEvents.admit(withoutId, { kind, ageMs: 0 }, nowMs),
   );
 
-  expect(ways.map((one) => one?.plainCopy)).toEqual([undefined, "old"]);
+  expect(results.map((one) => one?.plainCopy)).toEqual([undefined, "old"]);
 });
 
 it("an implausible time in a snapshot is not applied to older sessions", () => {
