@@ -22,6 +22,7 @@ export function completeSnapshot(port: SnapshotPort): SnapshotRecorder {
     recordGone: (name) => port.recordGone?.(name),
     recordAbsent: (name) => port.recordAbsent?.(name),
     recordRun: (position) => port.recordRun?.(position),
+    recordSkip: (eventTime) => port.recordSkip?.(eventTime),
     recordCluster: (id) => port.recordCluster?.(id),
     recordArrival: (eventTime) => port.recordArrival?.(eventTime),
     recordCall: (position) => port.recordCall?.(position),

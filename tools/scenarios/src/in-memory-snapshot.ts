@@ -73,6 +73,7 @@ export class MemorySnapshot {
       recordGone: (name) => write((nowMs) => log.recordGone(name, nowMs)),
       recordAbsent: (name) => write((nowMs) => log.recordAbsent(name, nowMs)),
       recordRun: (position) => write((nowMs) => log.recordRun(position, nowMs)),
+      recordSkip: (lamportTime) => write((nowMs) => log.recordEventClock(lamportTime, nowMs)),
       recordCluster: (id) => write((nowMs) => log.recordCluster(id, nowMs)),
       recordArrival: (eventTime) => write((nowMs) => log.recordArrival(eventTime, nowMs)),
       recordCall: (position) => write((nowMs) => log.recordCall(position, nowMs)),

@@ -7,6 +7,7 @@ import {
 import { loggedEvent } from "../../src/events/event-log.ts";
 import { MAX_PLAUSIBLE_GAP } from "../../src/events/fifo-delivery.ts";
 import { SenderSession } from "../../src/events/sender-session.ts";
+import type { SnapshotRecorder } from "../../src/serf-context.ts";
 import type { UserEventMessage } from "../../src/wire/message.ts";
 import { SESSION_LIMIT } from "../../src/wire/session-codec.ts";
 import { A, B, event, Listener, series } from "../support/sequenced-events.ts";
@@ -404,6 +405,42 @@ describe("the position in the snapshot", () => {
     const parts = member(...series(1, 300)).learn({ end: 400, goneBelow: 400 });
 
     expect(parts.positions.at(-1)?.next).toBe(parts.events.length + 1);
+  });
+});
+
+describe("the event clock in the snapshot", () => {
+  function recording(): { readonly parts: Listener; readonly saved: readonly string[] } {
+    const saved: string[] = [];
+    const snapshot: Partial<SnapshotRecorder> = {
+      record: (one) => void (one.kind === "user" && saved.push(`event ${one.lamportTime}`)),
+      recordSkip: (time) => void saved.push(`skip ${time}`),
+    };
+    const parts = new Listener({ environment: { snapshot } });
+    parts.context.witness("event", 20n, "private");
+    return { parts, saved };
+  }
+
+  it.each([
+    { skipped: "old events", report: { proposedOffset: 3 }, saved: ["skip 8"] },
+    { skipped: "lost events", report: { goneBelow: 3 }, saved: ["skip 8"] },
+    { skipped: "only the first event", report: { proposedOffset: 2 }, saved: [] },
+  ])("records $saved after a skip of $skipped", ({ report, saved: expected }) => {
+    const { parts, saved } = recording();
+
+    parts.learn({ end: 3, lastTime: 8n, ...report });
+
+    expect(saved).toEqual(expected);
+  });
+
+  it("never passes an event that is queued for delivery", () => {
+    const { parts, saved } = recording();
+
+    parts.userEvents.delivery.batch(parts.nowMs, () => {
+      parts.learn({}).hear(event(A, 1, 5n));
+      parts.learn({ id: B, proposedOffset: 3, end: 3, lastTime: 8n });
+    });
+
+    expect(saved).toEqual(["event 5", "skip 8"]);
   });
 });
 

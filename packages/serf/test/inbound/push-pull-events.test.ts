@@ -1,9 +1,11 @@
 import { isFullSuite } from "@x/test-support";
-import { expect, it } from "vitest";
+import { describe, expect, it } from "vitest";
 import { eventBytes } from "../../src/core/event-bytes.ts";
+import { PRESUMED_IDLE_AGE_MS } from "../../src/core/event-retention.ts";
 import { SLICE_BYTES, STATE_BYTES_LIMIT } from "../../src/inbound/push-pull-events.ts";
 import type { OldEventPolicy } from "../../src/joining/join-queue.ts";
 import { decodeMessageOf, encodeSerfMessage } from "../../src/wire/message-codec.ts";
+import type { SessionReport } from "../../src/wire/session-codec.ts";
 import { A, event as numbered, Listener } from "../support/sequenced-events.ts";
 import { SerfParts } from "../support/serf-parts.ts";
 
@@ -110,3 +112,43 @@ it.each([
     expect(names).toEqual(catchesUp ? ["a1", "a2"] : ["a2"]);
   },
 );
+
+describe("a retired session from before the join, whose clock was ahead", () => {
+  const create = (draw: number) => new Listener({ environment: { random: () => draw } });
+
+  /** Joins a seed, and then receives a state with the session, from the seed's or another cluster. */
+  function afterReport(overrides: Partial<SessionReport>, from: "seed" | "other" = "seed") {
+    const [seed, other, member] = [create(0.3), create(0.1), create(0.6)];
+    const asJoin = { takeOldEventPolicy: () => "skip-all" as const };
+    member.pushPull.merge(seed.pushPull.encode(true), asJoin, member.nowMs);
+    const peer = from === "seed" ? seed : other;
+    const originCluster = peer.context.lineage.cluster;
+    peer
+      .learn({ originCluster })
+      .hear(numbered(A, 1, 9n))
+      .advance(2 * 3_600_000);
+    const state = decodeMessageOf("push-pull", peer.pushPull.encode(true));
+    const eventSync = state.eventSync && {
+      ...state.eventSync,
+      retired: state.eventSync.retired.map((report) => ({ ...report, ...overrides })),
+    };
+    const encoded = encodeSerfMessage({ ...state, events: [], eventSync });
+    member.pushPull.merge(encoded, false, member.nowMs);
+    return member;
+  }
+
+  it("is saved as skipped, and is not reported to peers", () => {
+    const member = afterReport({});
+
+    expect(member.positions).toMatchObject([{ id: A, next: 2, lastTime: 9n }]);
+    expect(member.userEvents.sessions.retiredReports(member.nowMs)).toEqual([]);
+  });
+
+  it("is not saved if its age is only presumed", () => {
+    expect(afterReport({ lastAgeMs: PRESUMED_IDLE_AGE_MS }).positions).toEqual([]);
+  });
+
+  it("is not saved before a merge has settled", () => {
+    expect(afterReport({ lastTime: 10n }, "other").positions).toEqual([]);
+  });
+});

@@ -409,6 +409,39 @@ describe("a new member", () => {
   });
 });
 
+describe("a member that joins through a stale seed", () => {
+  /** Member `k` joins `b`, which has missed v1 and v2, and delivers v3. Then the partition heals. */
+  function afterStaleJoin(cluster: QuietCluster): QuietCluster {
+    const outage = cluster.simulation.isolate("b");
+    cluster.wait(60).deploy("c", "v1").deploy("c", "v2").idle(70).start("k");
+    outage.heal();
+    const wider = cluster.simulation.partition([["b", "k"]]);
+    cluster.joinSeeds("k", ["b"]).wait(40).deploy("b", "v3");
+    wider.heal();
+    return cluster.wait(300);
+  }
+
+  it.each(["a", "k"])("does not deliver the events that it skipped when %s restarts", (name) => {
+    const cluster = afterStaleJoin(trio());
+
+    cluster.stop(name).start(name).wait(100);
+
+    expect(cluster.ran("k")).toBe("v3");
+  });
+
+  it("does not deliver their copies without an ID after a restart", () => {
+    const cluster = new QuietCluster().start("a", { isStandard: true });
+    for (const name of ["b", "c"]) cluster.start(name, { seeds: ["a"] }).wait(40);
+    afterStaleJoin(cluster).stop("k");
+    // Only the member without eager gossip responds to the restarted member.
+    cluster.simulation.partition([["a", "k"]]);
+
+    cluster.start("k", { seeds: ["a"] }).wait(100);
+
+    expect(cluster.ran("k")).toBe("v3");
+  });
+});
+
 it("a large event keeps its coalesce flag", () => {
   const cluster = trio().deploy("a", "v1", { coalesce: true, isLarge: true });
 
