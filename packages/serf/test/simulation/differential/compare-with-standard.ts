@@ -3,7 +3,7 @@
  * what the applications see. `DEVIATIONS.md` lists the accepted differences.
  */
 import type { Build } from "../../support/build.ts";
-import type { History } from "./operator-history.ts";
+import { type History, stepsText } from "./operator-history.ts";
 import { HistoryRun, type Variant } from "./run-history.ts";
 
 /** A defect counts only if the baseline avoids it in this many runs, and so not by luck. */
@@ -45,9 +45,8 @@ export function regressionsOf(history: History, seed: number, release?: Build): 
 export function assertNeverWorse(history: History, seed: number, release?: Build): void {
   const regressions = regressionsOf(history, seed, release);
   if (regressions.length === 0) return;
-  const steps = history.steps.map((step, index) => `${index} ${JSON.stringify(step)}`);
   const summary = `regressions, starting on ${history.release ?? "this build"}: ${regressions.join("; ")}`;
-  throw new Error([summary, ...steps].join("\n"));
+  throw new Error(`${summary}\n${stepsText(history)}`);
 }
 
 function* defectsOf({ steps }: History, run: HistoryRun): Iterable<Defect> {

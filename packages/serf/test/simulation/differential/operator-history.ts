@@ -6,7 +6,11 @@ export type Step =
   | { readonly kind: "form"; readonly names: readonly string[] }
   | { readonly kind: "add" | "restart"; readonly name: string; readonly flags: StartFlags }
   | { readonly kind: "stop" | "leave" | "isolate"; readonly name: string }
+  /** A new member starts on the isolated member's side of the partition. */
+  | { readonly kind: "add-isolated"; readonly name: string; readonly flags: StartFlags }
   | { readonly kind: "heal" }
+  /** Waits until the cluster is quiet. No event is sent afterwards. */
+  | { readonly kind: "settle" }
   /** The member runs this build from its next start. Until then, it runs the history's release. */
   | { readonly kind: "upgrade"; readonly name: string }
   | { readonly kind: "merge" | "rejoin"; readonly name: string; readonly seed: string }
@@ -21,6 +25,8 @@ export type Step =
 export interface History {
   /** The release on which the members start. Default: this build. */
   readonly release?: string;
+  /** A member that runs without eager gossip, and so relays events without their IDs. */
+  readonly standardMember?: string;
   readonly datagramLossRatio: number;
   /** A small buffer stands for an absence in which the cluster sends more than 512 events. */
   readonly eventBufferSlots: number;
@@ -66,6 +72,40 @@ export function drawUpgradeHistory(seed: number, releases: readonly string[]): H
     // Drawn last, so that a new release does not change the steps of a seed.
     release: random.pick(releases),
   };
+}
+
+/**
+ * Draws a history that settles, and continues with restarts and partitions but without events.
+ *
+ * @param releases - if given, the history starts on one of them, and is upgraded after it settles.
+ */
+export function drawSettledHistory(seed: number, releases?: readonly string[]): History {
+  const random = new SeededRandom(seed);
+  const operator = new Operator(random);
+  for (let episode = 0; episode < 2; episode += 1) {
+    if (random.chance(0.4)) operator.episode();
+    else operator.joinStaleSeed(random.pick(["partition", "downtime"] as const));
+  }
+  // A last event hides most faults, because it advances every saved event clock. The upgrade guide
+  // asks for one.
+  if (releases !== undefined || random.chance(0.2)) operator.deploy();
+  operator.steps.push({ kind: "settle" });
+  if (releases !== undefined) operator.upgradeChance = 0.5;
+  for (let action = 0; action < 3; action += 1) operator.maintain();
+  if (releases !== undefined) operator.upgradeRest();
+  operator.restartAll();
+  return {
+    datagramLossRatio: random.pick([0, 0.05, 0.15]),
+    eventBufferSlots: 512,
+    steps: operator.steps,
+    ...(random.chance(0.3) && { standardMember: "m0" }),
+    ...(releases !== undefined && { release: random.pick(releases) }),
+  };
+}
+
+/** Lists the steps of a history, for a failure message. */
+export function stepsText({ steps }: History): string {
+  return steps.map((step, index) => `${index} ${JSON.stringify(step)}`).join("\n");
 }
 
 /** Appends random steps to a history. */
@@ -136,6 +176,45 @@ class Operator {
       if (this.#random.chance(0.4)) this.restart();
       if (this.#random.chance(0.3)) this.#add();
     });
+  }
+
+  /** A new member joins through a seed that has missed events, and cannot reach its peers yet. */
+  joinStaleSeed(cause: "partition" | "downtime"): void {
+    const random = this.#random;
+    const seed = this.#anyone();
+    this.#connected.delete(seed);
+    if (cause === "downtime") this.steps.push({ kind: "stop", name: seed });
+    this.steps.push({ kind: "isolate", name: seed });
+    this.#routine();
+    if (random.chance(0.7)) this.#idle();
+    if (cause === "downtime")
+      this.steps.push({ kind: "restart", name: seed, flags: { ...this.#flags(), seeds: [] } });
+    const name = this.#newMember();
+    this.steps.push({ kind: "add-isolated", name, flags: { ...this.#flags(), seeds: [seed] } });
+    if (random.chance(0.3)) this.deploy([seed, name]);
+    this.steps.push({ kind: "heal" });
+    this.#connected.add(seed).add(name);
+  }
+
+  /** Restarts a member, isolates one or lets time pass, without sending an event. */
+  maintain(): void {
+    const idle = (): void => this.#idle();
+    const restart = (): void => this.restart();
+    const downtime = (): void => this.restart(idle);
+    const partition = (): void => {
+      const name = this.#anyone();
+      this.#connected.delete(name);
+      this.steps.push({ kind: "isolate", name });
+      this.#random.pick([idle, restart])();
+      this.steps.push({ kind: "heal" });
+      this.#connected.add(name);
+    };
+    this.#random.pick([idle, restart, downtime, partition])();
+  }
+
+  /** Restarts the members one at a time. */
+  restartAll(): void {
+    for (const name of Array.from(this.#connected)) this.restart(undefined, name);
   }
 
   /** Upgrades the remaining members in random order. Later members start on this build. */

@@ -19,6 +19,8 @@ interface Expectation {
   readonly starts: { readonly atMs: number; readonly deliveredCount: number }[];
   /** How many events it delivered on an earlier release, or `undefined` if it never ran one. */
   earlierCount?: number;
+  /** How many events it had delivered when the history settled. */
+  settledCount?: number;
   /** How many events it had reported as lost when the last upgrade had settled. */
   upgradeLostCount?: number;
   /**
@@ -43,16 +45,17 @@ export class HistoryRun {
   readonly sentMs: Map<string, number> = new Map();
   /** The events that were sent before the last upgrade. An earlier release may have lost them. */
   readonly beforeUpgrade: Set<string> = new Set();
-  #isolated: { readonly name: string; readonly outage: Outage } | undefined;
+  #isolated: { readonly names: readonly string[]; readonly outage: Outage } | undefined;
 
   constructor(history: History, seed: number, variant: Variant) {
     const { eagerGossip = true, release, skipsUpgrades = false } = variant;
-    const { datagramLossRatio, eventBufferSlots, steps } = history;
+    const { datagramLossRatio, eventBufferSlots, standardMember, steps } = history;
     this.cluster = new QuietCluster({
       seed,
       network: { datagramLossRatio },
       options: { eventBufferSlots },
       swim: { eagerGossip },
+      optionsOf: (name) => (name === standardMember ? { swim: { eagerGossip: false } } : {}),
     });
     for (const step of steps)
       if (release && step.kind === "upgrade") this.cluster.builds.set(step.name, release);
@@ -68,16 +71,19 @@ export class HistoryRun {
         for (const name of step.names) this.#of(name).cluster = version;
         return cluster.startAll(...step.names);
       case "add":
+      case "add-isolated":
       case "restart": {
         const { replay = false, seeds = [] } = step.flags;
         const own = this.#of(step.name);
         own.wantsHistory ||= replay;
         const deliveredCount = cluster.deliveries(step.name).length;
         own.starts.push({ atMs: cluster.simulation.nowMs, deliveredCount });
-        if (step.kind === "add" && replay)
+        if (step.kind !== "restart" && replay)
           for (const held of seeds.flatMap((seed) => this.#heldBy(seed))) own.owed.add(held);
         this.#noteScattered(step.name);
-        cluster.start(step.name, step.flags).wait(SETTLE_SECONDS);
+        cluster.start(step.name, step.flags);
+        if (step.kind === "add-isolated") this.#isolate(step.name);
+        cluster.wait(SETTLE_SECONDS);
         if (own.earlierCount === undefined || own.upgradeLostCount !== undefined) return;
         for (const [name, one] of this.expectations)
           if (one.earlierCount !== undefined) one.upgradeLostCount = cluster.lostCount(name);
@@ -92,13 +98,15 @@ export class HistoryRun {
         for (const sent of this.sentMs.keys()) this.beforeUpgrade.add(sent);
         return;
       case "isolate":
-        this.#isolated = { name: step.name, outage: cluster.simulation.isolate(step.name) };
+        this.#isolate(step.name);
         return cluster.wait(60);
       case "heal":
         for (const name of cluster.running()) this.#noteScattered(name);
         this.#isolated?.outage.heal();
         this.#isolated = undefined;
         return cluster.wait(2 * SETTLE_SECONDS);
+      case "settle":
+        return this.#settle();
       case "merge":
         for (const one of this.expectations.values()) one.cluster = this.#of(step.name).cluster;
         return cluster.joinSeeds(step.name, [step.seed]).wait(SETTLE_SECONDS);
@@ -110,10 +118,27 @@ export class HistoryRun {
         this.sentMs.set(version, cluster.simulation.nowMs);
         for (const one of this.expectations.values()) {
           if (one.cluster === this.#of(step.name).cluster) one.owed.add(version);
-          if (step.name === this.#isolated?.name) one.scattered.add(version);
+          if (this.#isolated?.names.includes(step.name)) one.scattered.add(version);
         }
         return cluster.deploy(step.name, version, step).wait(10);
     }
+  }
+
+  /** Moves a member to the isolated side of the partition. */
+  #isolate(name: string): void {
+    const names = [...(this.#isolated?.names ?? []), name];
+    this.#isolated?.outage.heal();
+    this.#isolated = { names, outage: this.cluster.simulation.partition([names]) };
+  }
+
+  #settle(): void {
+    const { cluster } = this;
+    let toldCount;
+    do {
+      toldCount = cluster.told.length;
+      cluster.wait(2 * SETTLE_SECONDS);
+    } while (cluster.told.slice(toldCount).some(({ event }) => event.kind === "user"));
+    for (const [name, one] of this.expectations) one.settledCount = cluster.deliveries(name).length;
   }
 
   #noteScattered(name: string): void {
