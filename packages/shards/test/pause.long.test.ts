@@ -35,7 +35,7 @@ async function startPair(context: TestContext, address: string, host: string, is
   return { child, messages, shards };
 }
 
-describe.concurrent("a process", { timeout: 120_000 }, () => {
+describe.concurrent("a process", () => {
   it.skipIf(process.platform === "win32").for([
     ["[::1]", "[::1]", false],
     ["127.0.0.1", "localhost", true],

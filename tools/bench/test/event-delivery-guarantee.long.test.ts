@@ -35,50 +35,46 @@ async function start(
 
 const numbersUpTo = (count: number): number[] => Array.from({ length: count }, (_, index) => index);
 
-describe(
-  "exactly-once event delivery to the healthy agents in a cluster of four",
-  { timeout: 120_000 },
-  () => {
-    it.each([
-      { perSecond: 100, victim: 1 },
-      { perSecond: 200, victim: 2 },
-      { perSecond: 1_000, victim: 1 },
-      { perSecond: 1_000, victim: 2 },
-      { perSecond: 1_000, victim: 3 },
-    ])("holds at $perSecond events/s when m$victim crashes", async ({ perSecond, victim }) => {
+describe("exactly-once event delivery to the healthy agents in a cluster of four", () => {
+  it.each([
+    { perSecond: 100, victim: 1 },
+    { perSecond: 200, victim: 2 },
+    { perSecond: 1_000, victim: 1 },
+    { perSecond: 1_000, victim: 2 },
+    { perSecond: 1_000, victim: 3 },
+  ])("holds at $perSecond events/s when m$victim crashes", async ({ perSecond, victim }) => {
+    const cluster = await start(4);
+    const count = 4 * perSecond;
+    const fault = (): void => cluster.memberAt(victim).agent.signal("SIGKILL");
+
+    const outcome = await streamEvents(cluster, { perSecond, count, victim, fault, quietMs });
+
+    expect(outcome.reachedAllCount).toBe(count);
+    expect(outcome.received.map(({ length }) => length)).toEqual([count, count, count]);
+  });
+
+  it.each([1, 2])(
+    "holds for all agents at 1,000 events/s when m%i pauses for 2 s",
+    async (index) => {
       const cluster = await start(4);
-      const count = 4 * perSecond;
-      const fault = (): void => cluster.memberAt(victim).agent.signal("SIGKILL");
+      const { agent } = cluster.memberAt(index);
+      const fault = (): void => {
+        agent.signal("SIGSTOP");
+        setTimeout(() => agent.signal("SIGCONT"), 2_000);
+      };
 
-      const outcome = await streamEvents(cluster, { perSecond, count, victim, fault, quietMs });
+      const outcome = await streamEvents(cluster, {
+        perSecond: 1_000,
+        count: 4_000,
+        fault,
+        quietMs,
+      });
 
-      expect(outcome.reachedAllCount).toBe(count);
-      expect(outcome.received.map(({ length }) => length)).toEqual([count, count, count]);
-    });
-
-    it.each([1, 2])(
-      "holds for all agents at 1,000 events/s when m%i pauses for 2 s",
-      async (index) => {
-        const cluster = await start(4);
-        const { agent } = cluster.memberAt(index);
-        const fault = (): void => {
-          agent.signal("SIGSTOP");
-          setTimeout(() => agent.signal("SIGCONT"), 2_000);
-        };
-
-        const outcome = await streamEvents(cluster, {
-          perSecond: 1_000,
-          count: 4_000,
-          fault,
-          quietMs,
-        });
-
-        expect(outcome.reachedAllCount).toBe(4_000);
-        expect(outcome.received.map(({ length }) => length)).toEqual(Array(4).fill(4_000));
-      },
-    );
-  },
-);
+      expect(outcome.reachedAllCount).toBe(4_000);
+      expect(outcome.received.map(({ length }) => length)).toEqual(Array(4).fill(4_000));
+    },
+  );
+});
 
 it("delivers six consecutive events in order", async () => {
   const cluster = await start(4);
@@ -139,5 +135,4 @@ it.skipIf(reference === undefined)(
     expect(reachedAllCount).toBe(400);
     expect(lines.filter((line) => /unknown|\[ERR/i.test(line))).toEqual([]);
   },
-  120_000,
 );

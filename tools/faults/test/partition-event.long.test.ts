@@ -55,4 +55,4 @@ it("notifies a handler and a stream when a partition starts and when it heals", 
   } finally {
     await group.close();
   }
-}, 120_000);
+});

@@ -96,5 +96,5 @@ describe('a TypeScript 5 project with "module": "commonjs"', () => {
     expect(compiler).toMatchObject({ stdout: "", status: 0 });
     expect(node("entries.js")).toMatchObject({ status: 0 });
     expect(node("main.js")).toMatchObject({ stdout: "nest 8\n", status: 0 });
-  }, 120_000);
+  });
 });

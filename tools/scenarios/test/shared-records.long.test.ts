@@ -33,6 +33,5 @@ describe("members that share a record pool", () => {
       expect(shared?.views.agreeingCount).toBe(alone?.views.agreeingCount);
       expect(shared?.simulation.traffic().datagramsSent).toBeGreaterThan(5_000);
     },
-    60_000,
   );
 });

@@ -19,7 +19,7 @@ describe("members that react to the same update", () => {
     expect(queryToAll(storm)).toMatchObject({ acks: 700, answers: 700, dropped: 0 });
     expect(installKey(storm)).toMatchObject({ replies: 700, dropped: 0 });
     expect(await newDocument(storm)).toMatchObject({ served: 699, dropped: 0 });
-  }, 180_000);
+  });
 
   it("flush pending acks before shutting down", () => {
     const storm = formed(100);

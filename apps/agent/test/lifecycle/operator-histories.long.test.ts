@@ -163,82 +163,78 @@ const histories = fc.sample(
   { numRuns: Number(process.env["LIFECYCLE_HISTORIES"] ?? 5), unbiased: true },
 );
 
-it.each(histories)(
-  "keeps its guarantees in history %#",
-  { timeout: 180_000 },
-  async ({ hasSnapshot, rounds }) => {
-    let version = 1;
-    const machine = new Machine(configOf(version, hasSnapshot));
-    const { httpCertFile, httpKeyFile } = writeCertificate(machine.directory, "agent");
-    const edits: Record<string, object> = {
-      valid: {},
-      "adds TLS": { http_cert_file: httpCertFile, http_key_file: httpKeyFile },
+it.each(histories)("keeps its guarantees in history %#", async ({ hasSnapshot, rounds }) => {
+  let version = 1;
+  const machine = new Machine(configOf(version, hasSnapshot));
+  const { httpCertFile, httpKeyFile } = writeCertificate(machine.directory, "agent");
+  const edits: Record<string, object> = {
+    valid: {},
+    "adds TLS": { http_cert_file: httpCertFile, http_key_file: httpKeyFile },
+  };
+  const registers = NAMES.map((name) => ({ name, model: new Register() }));
+  const trace: string[] = [];
+  let agent = await machine.start();
+
+  for (const { lanes, fault, edit, hangsUp, stop, faultAt, stopAt } of rounds) {
+    trace.push(`round with fault '${fault}' and stop ${stop}`);
+    const isValid = typeof edit === "string";
+    machine.write("agent.json", {
+      ...configOf(version + 1, hasSnapshot),
+      ...(isValid ? edits[edit] : edit),
+    });
+    if (isValid) version += 1;
+    let stopped: Promise<unknown> | undefined;
+    const beginStop = (): void => {
+      if (stop !== null) stopped ??= stop === "leave" ? agent.client.leave() : agent.stop(stop);
     };
-    const registers = NAMES.map((name) => ({ name, model: new Register() }));
-    const trace: string[] = [];
-    let agent = await machine.start();
-
-    for (const { lanes, fault, edit, hangsUp, stop, faultAt, stopAt } of rounds) {
-      trace.push(`round with fault '${fault}' and stop ${stop}`);
-      const isValid = typeof edit === "string";
-      machine.write("agent.json", {
-        ...configOf(version + 1, hasSnapshot),
-        ...(isValid ? edits[edit] : edit),
-      });
-      if (isValid) version += 1;
-      let stopped: Promise<unknown> | undefined;
-      const beginStop = (): void => {
-        if (stop !== null) stopped ??= stop === "leave" ? agent.client.leave() : agent.stop(stop);
-      };
-      if (hangsUp) {
-        const hangUpCount = (): number => agent.output().split("hangup").length;
-        const before = hangUpCount();
-        agent.child.kill("SIGHUP");
-        await until("SIGHUP arrives before any stop signal", () => hangUpCount() > before);
-      }
-      let faults: readonly string[] | undefined;
-      const reloaded = overRpc(async (client) => (faults = (await client.reload())?.faults))(
-        agent,
-        0,
-      );
-      let writeCount = 0;
-      const writes = registers.map(async ({ name, model }, index) => {
-        for (const { value, ways } of lanes[index] ?? []) {
-          if (writeCount === faultAt) machine.write("fault", fault);
-          if (writeCount++ === stopAt) beginStop();
-          const outcomes = await Promise.all(
-            ways.flatMap((way) => WRITES[name][way]?.(agent, value) ?? []),
-          );
-          trace.push(`${name}=${value} by ${ways.join()}: ${outcomes.join()}`);
-          model.record(value, outcomes);
-        }
-      });
-      await Promise.all([reloaded, ...writes]);
-      beginStop();
-
-      const exit = stop === null ? null : await stopped?.then(() => agent.ended);
-      expect(exit, `output: ${agent.output()}`).toBe(
-        stop && { SIGKILL: "SIGKILL", SIGTERM: 1, SIGINT: 0, leave: 0 }[stop],
-      );
-      expect(agent.output()).not.toContain("report this bug");
-      expect(stop !== null || (faults?.length === 0) === isValid, `faults: ${faults?.join()}`).toBe(
-        true,
-      );
-      if (stop !== null) {
-        machine.write("fault", "");
-        machine.write("agent.json", configOf(version, hasSnapshot));
-        agent = await machine.start();
-      }
-      await expectVersion(agent, version);
-      const values = await readValues(agent);
-      for (const { name, model } of registers) {
-        expect(
-          stop === null ? model.live : model.durable,
-          `${name} after\n${trace.join("\n")}`,
-        ).toContain(values[name]);
-        model.live = [values[name]];
-        if (stop !== null) model.durable = model.live;
-      }
+    if (hangsUp) {
+      const hangUpCount = (): number => agent.output().split("hangup").length;
+      const before = hangUpCount();
+      agent.child.kill("SIGHUP");
+      await until("SIGHUP arrives before any stop signal", () => hangUpCount() > before);
     }
-  },
-);
+    let faults: readonly string[] | undefined;
+    const reloaded = overRpc(async (client) => (faults = (await client.reload())?.faults))(
+      agent,
+      0,
+    );
+    let writeCount = 0;
+    const writes = registers.map(async ({ name, model }, index) => {
+      for (const { value, ways } of lanes[index] ?? []) {
+        if (writeCount === faultAt) machine.write("fault", fault);
+        if (writeCount++ === stopAt) beginStop();
+        const outcomes = await Promise.all(
+          ways.flatMap((way) => WRITES[name][way]?.(agent, value) ?? []),
+        );
+        trace.push(`${name}=${value} by ${ways.join()}: ${outcomes.join()}`);
+        model.record(value, outcomes);
+      }
+    });
+    await Promise.all([reloaded, ...writes]);
+    beginStop();
+
+    const exit = stop === null ? null : await stopped?.then(() => agent.ended);
+    expect(exit, `output: ${agent.output()}`).toBe(
+      stop && { SIGKILL: "SIGKILL", SIGTERM: 1, SIGINT: 0, leave: 0 }[stop],
+    );
+    expect(agent.output()).not.toContain("report this bug");
+    expect(stop !== null || (faults?.length === 0) === isValid, `faults: ${faults?.join()}`).toBe(
+      true,
+    );
+    if (stop !== null) {
+      machine.write("fault", "");
+      machine.write("agent.json", configOf(version, hasSnapshot));
+      agent = await machine.start();
+    }
+    await expectVersion(agent, version);
+    const values = await readValues(agent);
+    for (const { name, model } of registers) {
+      expect(
+        stop === null ? model.live : model.durable,
+        `${name} after\n${trace.join("\n")}`,
+      ).toContain(values[name]);
+      model.live = [values[name]];
+      if (stop !== null) model.durable = model.live;
+    }
+  }
+});

@@ -20,4 +20,4 @@ it("reports a member whose service document is not served, as after serf check w
   expect((await diagnose(client)).findings).toMatchObject([
     { kind: "missing-document", member: "web-1" },
   ]);
-}, 30_000);
+});

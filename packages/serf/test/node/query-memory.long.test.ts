@@ -39,4 +39,4 @@ it("open queries retain no names or payloads, and a bounded amount of response d
   expect(count).toBe(600);
   // Retaining every name, payload and response would take 69 MiB.
   expect(mebibytes).toBeLessThan(20);
-}, 120_000);
+});

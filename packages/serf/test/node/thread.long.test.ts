@@ -32,7 +32,7 @@ it("stays alive while the parent thread is blocked for 30 s, unless blockedLimit
   await expect.poll(() => namesAt("member-join").length, { timeout: 60_000 }).toBe(4);
   expect(namesAt("member-failed")).toEqual(["limited"]);
   expect(watcher.members.map(({ status }) => status)).toEqual(["alive", "alive", "alive"]);
-}, 120_000);
+});
 
 it("notifies the parent thread of a lost name conflict", async () => {
   const warned = vi.spyOn(process, "emitWarning").mockReturnValue();

@@ -46,7 +46,7 @@ it("with a new sender every second, a partitioned member receives each event or 
   expect(gotCount).toBeLessThan(150);
   expect(lossesOf(cluster, "m2")).toEqual({ count: 150 - gotCount, mayBeMore: false });
   expect(cluster.losses.filter((loss) => !loss.startsWith("m2"))).toEqual([]);
-}, 120_000);
+});
 
 it.each([
   { jobCount: 3, eventBufferSlots: 512, loss: { count: 0, mayBeMore: false } },
@@ -82,7 +82,6 @@ it.each([
     }
     expect(cluster.losses.filter((one) => !/^m[23]/.test(one))).toEqual([]);
   },
-  120_000,
 );
 
 it("reports no false loss after a member was down, or a sender was idle, for two hours", () => {
@@ -108,7 +107,7 @@ it("reports no false loss after a member was down, or a sender was idle, for two
     ["m0 1"],
     "m0 1",
   ]);
-}, 120_000);
+});
 
 it("no member reports an outdated message at 17 events per second", () => {
   const cluster = new StreamingCluster({ seed: 1, memberCount: 3 });
@@ -117,4 +116,4 @@ it("no member reports an outdated message at 17 events per second", () => {
   cluster.stream(() => `m${(count += 1) % 3}`, 17, 200_000, 1);
 
   expect(cluster.reports.filter(({ report }) => report.kind === "message-outdated")).toEqual([]);
-}, 120_000);
+});

@@ -781,18 +781,14 @@ describe("large numbers of instances", () => {
     ]);
   });
 
-  it.runIf(isFullSuite())(
-    "are omitted above the limit until space is freed",
-    { timeout: 60_000 },
-    () => {
-      arrive(Math.ceil(CATALOGUE_INSTANCE_LIMIT / 256) + 1);
-      const [last = "", ...others] = catalogue.leftOut;
-      expect([catalogue.instancesOn(last), others]).toEqual([[], []]);
+  it.runIf(isFullSuite())("are omitted above the limit until space is freed", () => {
+    arrive(Math.ceil(CATALOGUE_INSTANCE_LIMIT / 256) + 1);
+    const [last = "", ...others] = catalogue.leftOut;
+    expect([catalogue.instancesOn(last), others]).toEqual([[], []]);
 
-      catalogue.update({ removed: ["m500"] }, nowMs);
-      catalogue.handleTimeout(nowMs);
+    catalogue.update({ removed: ["m500"] }, nowMs);
+    catalogue.handleTimeout(nowMs);
 
-      expect([catalogue.instancesOn(last).length, catalogue.leftOut.size]).toEqual([256, 0]);
-    },
-  );
+    expect([catalogue.instancesOn(last).length, catalogue.leftOut.size]).toEqual([256, 0]);
+  });
 });

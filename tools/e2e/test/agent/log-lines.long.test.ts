@@ -53,7 +53,7 @@ async function withAgents(
 }
 
 describe.concurrent.each(programs)("the log of $name (agent specification §4)", (program) => {
-  it("records joins, updates, failures and leaves", { timeout: 180_000 }, async () => {
+  it("records joins, updates, failures and leaves", async () => {
     await withAgents(program, async (start) => {
       const quick = configured({ reconnect_interval: "2s" });
       const foo = await start("foo", quick);
@@ -113,7 +113,7 @@ describe.concurrent.each(programs)("the log of $name (agent specification §4)",
     });
   });
 
-  it("records client requests and handler results", { timeout: 120_000 }, async () => {
+  it("records client requests and handler results", async () => {
     await withAgents(program, async (start) => {
       const foo = await start(
         "foo",
@@ -144,7 +144,7 @@ describe.concurrent.each(programs)("the log of $name (agent specification §4)",
     });
   });
 
-  it("records encryption mismatches and malformed packets", { timeout: 120_000 }, async () => {
+  it("records encryption mismatches and malformed packets", async () => {
     await withAgents(program, async (start) => {
       const plain = await start("plain");
       const first = await start("first", `-encrypt=${firstKey}`);
@@ -178,7 +178,7 @@ describe.concurrent.each(programs)("the log of $name (agent specification §4)",
     });
   });
 
-  it("records name conflicts", { timeout: 120_000 }, async () => {
+  it("records name conflicts", async () => {
     await withAgents(program, async (start) => {
       const foo = await start("foo");
       const same = await start("same", `-join=${foo.bind}`);
@@ -195,7 +195,7 @@ describe.concurrent.each(programs)("the log of $name (agent specification §4)",
     });
   });
 
-  it("records restored state, key changes and shutdown", { timeout: 120_000 }, async () => {
+  it("records restored state, key changes and shutdown", async () => {
     const [tags, keys] = [
       joinPath(directory, `${program.name}.tags`),
       joinPath(directory, `${program.name}.keys`),
@@ -235,7 +235,7 @@ describe.concurrent.each(programs)("the log of $name (agent specification §4)",
     });
   });
 
-  it("records snapshot errors and rejoin attempts", { timeout: 120_000 }, async () => {
+  it("records snapshot errors and rejoin attempts", async () => {
     const path = joinPath(directory, `${program.name}.snapshot`);
     writeFileSync(path, "rubbish\nclock: x\nleave\nalive: bar 127.0.0.1:2\n");
     await withAgents(program, async (start) => {
@@ -251,7 +251,7 @@ describe.concurrent.each(programs)("the log of $name (agent specification §4)",
     });
   });
 
-  it("records a UDP port conflict and exhausted join retries", { timeout: 120_000 }, async () => {
+  it("records a UDP port conflict and exhausted join retries", async () => {
     const port = await freePort();
     const socket = createSocket("udp4");
     await new Promise<void>((resolve) => socket.bind(port, "127.0.0.1", resolve));

@@ -61,7 +61,6 @@ async function runScenario(group: AgentGroup, program: Program): Promise<AgentPr
 
 it.skipIf(reference === undefined)(
   "emits every metric of HashiCorp Serf, with the same event counts",
-  { timeout: 180_000 },
   async () => {
     if (reference === undefined) return;
     const group = new AgentGroup();

@@ -11,7 +11,6 @@ const reference = referenceProgram();
 
 it.skipIf(reference === undefined)(
   "tuned, default and HashiCorp agents agree during a rolling change",
-  { timeout: 180_000 },
   async () => {
     if (reference === undefined) return;
     const [ours, theirs] = [

@@ -130,6 +130,6 @@ scrape_configs:
         warnings.filter((line) => !/_total|_count"|snake_case|abbreviated/.test(line)),
       ).toEqual([]);
       expect(body).not.toContain(UNKNOWN_METRIC_HELP);
-    }, 120_000);
+    });
   },
 );

@@ -41,7 +41,7 @@ afterAll(async () => {
 
 const text = (file: string): string => (existsSync(file) ? readFileSync(file, "utf8") : "");
 
-it("reloads once when ten members fail at the same moment", { timeout: 120_000 }, async () => {
+it("reloads once when ten members fail at the same moment", async () => {
   const render = RunningProgram.serf(ours, [
     "render",
     `-template=${source}:${target}:wc -l <${target} >>${reloads}`,

@@ -43,7 +43,7 @@ async function busyAgent({ onTestFinished }: TestContext): Promise<BlockedAgent>
   return { agent, release: () => rmSync(busy), handled: () => readFileSync(handled, "utf8") };
 }
 
-describe.concurrent("queued handler events", { timeout: 60_000 }, () => {
+describe.concurrent("queued handler events", () => {
   it.for(["SIGINT", "SIGTERM"] as const)("are still handled after %s", async (signal, test) => {
     const { agent, handled, release } = await busyAgent(test);
 
@@ -96,7 +96,7 @@ function ownAgentCommand({ executable, words }: Program, name: string): string {
   return [executable, ...words, name, "-rpc-addr=$SERF_SELF_RPC_ADDR"].join(" ");
 }
 
-describe.concurrent("a leave", { timeout: 60_000 }, () => {
+describe.concurrent("a leave", () => {
   it.for(programs)(
     "lets the member-leave handler send an event to the only peer ($name)",
     async (program, test) => {

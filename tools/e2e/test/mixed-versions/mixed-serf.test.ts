@@ -126,7 +126,7 @@ describe.skipIf(reference === undefined)("a mixed cluster", () => {
       `-tag=role=${name.startsWith("our") ? "web" : "db"}`,
       `-event-handler=query:load=printf "%s hears " "$SERF_SELF_NAME"; cat`,
     ]);
-  }, 90_000);
+  });
   afterAll(() => cluster.close());
 
   it.each(actors)(

@@ -15,9 +15,5 @@ describe("fuzzing mDNS, client protocols and files", () => {
     "tags-file",
     "keyring",
     "config",
-  ] as const)(
-    "the %s target never throws or exceeds its CPU time or memory limit",
-    findsNothingAt,
-    120_000,
-  );
+  ] as const)("the %s target never throws or exceeds its CPU time or memory limit", findsNothingAt);
 });

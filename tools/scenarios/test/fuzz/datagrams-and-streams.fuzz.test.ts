@@ -5,6 +5,5 @@ describe("fuzzing the gossip port", () => {
   it.each(["datagram", "sealed-datagram", "stream", "sealed-stream"] as const)(
     "the %s target never throws or exceeds its CPU time or memory limit",
     findsNothingAt,
-    120_000,
   );
 });
