@@ -135,7 +135,7 @@ export class SenderSession {
    * the `asking` state.
    */
   setStartOffset({ skippedMs = -Infinity, ...startOffset }: StartOffset): void {
-    const number = Math.max(1, Math.min(startOffset.number, this.window.end));
+    const number = Math.max(this.window.next, Math.min(startOffset.number, this.window.end));
     this.startOffset = { ...startOffset, number, skippedMs: number > 1 ? skippedMs : undefined };
     if (number > 1)
       this.timestamps.noteSkipped(skippedMs > -Infinity ? skippedMs : this.timestamps.lastMs);
@@ -148,6 +148,11 @@ export class SenderSession {
     this.window.skipTo(number);
   }
 
+  /** Requests the start offset again if a skipped session turns out to have events up to `end`. */
+  reopenIfSkipped(end: number): void {
+    if (this.state === "skipped" && end > this.window.end) this.startOffset = { state: "asking" };
+  }
+
   /**
    * Switches to normal in-order delivery (`following`), unless the start offset is still unknown.
    */
@@ -157,14 +162,14 @@ export class SenderSession {
   }
 
   /**
-   * Records in which cluster and at what time the session started. A session whose start offset
-   * request timed out (state `unanswered`) cannot be reported to peers without these two facts.
-   * Once it has them, it enters the normal `following` state.
+   * Records in which cluster and at what time the session started. A session in the state
+   * `unanswered` or `skipped` cannot be reported to peers without these two facts. Once it has
+   * them, it enters the normal `following` state.
    */
   setOrigin(cluster: number, beganMs: number): void {
     this.timestamps.originCluster = cluster;
     this.timestamps.beganMs = beganMs;
-    if (this.state === "unanswered") this.markFollowing();
+    if (this.state === "unanswered" || this.state === "skipped") this.markFollowing();
   }
 
   /** Builds the session report for a peer that joined at `sinceMs`. */

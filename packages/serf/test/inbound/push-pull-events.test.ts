@@ -133,7 +133,7 @@ describe("a retired session from before the join, whose clock was ahead", () => 
       retired: state.eventSync.retired.map((report) => ({ ...report, ...overrides })),
     };
     const encoded = encodeSerfMessage({ ...state, events: [], eventSync });
-    member.pushPull.merge(encoded, false, member.nowMs);
+    member.pushPull.merge(encoded, false, member.advance(1_000).nowMs);
     return member;
   }
 
@@ -146,6 +146,10 @@ describe("a retired session from before the join, whose clock was ahead", () => 
 
   it("is not saved if its age is only presumed", () => {
     expect(afterReport({ lastAgeMs: PRESUMED_IDLE_AGE_MS }).positions).toEqual([]);
+  });
+
+  it("is not saved if it may have ended just after the join", () => {
+    expect(afterReport({ lastAgeMs: 500 }).positions).toEqual([]);
   });
 
   it("is not saved before a merge has settled", () => {

@@ -429,6 +429,31 @@ describe("a member that joins through a stale seed", () => {
     expect(cluster.ran("k")).toBe("v3");
   });
 
+  /** Member `k` joins `b`, and meets `c`, which has only v1, before it meets the sender `a`. */
+  function afterPartialReport(meanwhile: (cluster: QuietCluster) => void): QuietCluster {
+    const cluster = trio();
+    const { simulation } = cluster;
+    const outage = simulation.isolate("b");
+    cluster.wait(60).deploy("a", "v1");
+    const senderOutage = simulation.isolate("a");
+    cluster.wait(60).idle(40).deploy("a", "v2").idle(30).start("k");
+    outage.heal();
+    const wider = simulation.partition([["b", "k"]]);
+    cluster.joinSeeds("k", ["b"]).wait(40);
+    wider.heal();
+    meanwhile(cluster.joinSeeds("k", ["c"]).wait(60));
+    senderOutage.heal();
+    return cluster.joinSeeds("k", ["a"]).wait(100);
+  }
+
+  it("also skips the old events that its first peer did not know", () => {
+    expect(afterPartialReport((cluster) => cluster.idle(40)).ran("k")).toBe("");
+  });
+
+  it("delivers only the new events of a session that its first peer took to be retired", () => {
+    expect(afterPartialReport((cluster) => cluster.deploy("a", "v3")).ran("k")).toBe("v3");
+  });
+
   it("does not deliver their copies without an ID after a restart", () => {
     const cluster = new QuietCluster().start("a", { isStandard: true });
     for (const name of ["b", "c"]) cluster.start(name, { seeds: ["a"] }).wait(40);
