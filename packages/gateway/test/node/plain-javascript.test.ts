@@ -204,6 +204,11 @@ describe("an unset or misnamed secret", () => {
     ["startRpc", open, () => startRpc(undefined)],
     ["keyringFile", plain, nodeWith({ keyringFile: undefined })],
     ["over defaults", plain, nodeWith({ ...defaultAgentConfig, ...config, encryptKey: undefined })],
+    [
+      "keyringFile over defaults",
+      "keyringFile of",
+      nodeWith({ ...defaultAgentConfig, ...config, keyringFile: undefined }),
+    ],
     ["keyringPath", plain, () => startSerf({ bind, keyringPath: js(undefined) })],
     ["token in startSwim", plain, () => startSwim(js({ bind, token: KEY }))],
     ["allowlist", "swim.allowedNetworks?", () => startSerf(js({ bind, allowlist: ["::1/128"] }))],
@@ -213,6 +218,12 @@ describe("an unset or misnamed secret", () => {
 
     expect(warnings).toEqual([expect.stringContaining(effect), expect.stringContaining(effect)]);
     expect(String(warnings)).not.toContain(KEY);
+  });
+
+  it("does not suggest a token as an encryption key if RPC has a token", async () => {
+    await run(nodeWith({ rpcAuth: KEY, password: KEY }));
+
+    expect(String(warnings)).not.toContain(plain);
   });
 });
 
