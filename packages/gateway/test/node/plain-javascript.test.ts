@@ -118,6 +118,7 @@ describe("a forgotten await", () => {
     ["query options", () => node.serf.query("restart", "", pending({}))],
     ["filterTags", () => node.serf.query("restart", "", { filterTags: pending(tags) })],
     ["ask", () => load.ask(node.serf, null, pending({}))],
+    ["ask's member", () => load.ask(pending(node.serf), null)],
     ["a thread's setTags", () => thread.setTags(pending(tags))],
     ["a thread's options", () => thread.userEvent("deploy", "", pending({}))],
     ["a thread's async call", () => thread.forceLeave("b", pending({}))],
