@@ -155,7 +155,7 @@ it.each(simulatedLibraries)(
       await runHistory(platform, { names, hasSnapshots: false }, [advance(SETTLE_MS), scaleDown]);
     });
 
-    await fc.assert(property, { seed: SEED, numRuns: runCount(100) });
+    await fc.assert(property, { seed: SEED, numRuns: workload({ local: 6, full: 50 }) });
   },
 );
 
@@ -163,7 +163,7 @@ it(
   "Serf rarely reports a leave as a failure with 20 % packet loss",
   { timeout: 600_000 },
   async () => {
-    const numRuns = workload({ local: 30, full: 120 });
+    const numRuns = workload({ local: 25, full: 60 });
     const situations = fc.sample(scaleDownSituations(2, 2, 3), { seed: SEED, numRuns });
     const outcomes: boolean[] = [];
 

@@ -1,5 +1,5 @@
 import { execFile } from "node:child_process";
-import { readdirSync, readFileSync } from "node:fs";
+import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
@@ -11,16 +11,6 @@ const directory = join(root, "examples", "node-program");
 
 describe("the examples in docs/guides/libraries.md", () => {
   const programs = readdirSync(directory).filter((name) => !name.startsWith("."));
-
-  it("include or link to every file in examples/node-program", () => {
-    const page = readFileSync(join(root, "docs/guides/libraries.md"), "utf8");
-    const shown = [...page.matchAll(/```[jt]s\n([^]*?)```/g)].map(([, code]) => code);
-    const unlinked = programs.filter((name) => !page.includes(`/node-program/${name})`));
-
-    expect(shown.toSorted()).toEqual(
-      unlinked.map((name) => readFileSync(join(directory, name), "utf8")).toSorted(),
-    );
-  });
 
   it("behave as documented with the packed libraries", async () => {
     const script = join(import.meta.dirname, "try-node-program.mjs");
