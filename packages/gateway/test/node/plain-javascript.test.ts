@@ -140,6 +140,27 @@ describe("a forgotten await", () => {
   });
 });
 
+describe.each([
+  ["compact", JSON.stringify({ encryptKey: KEY })],
+  ["saved on Windows", `\uFEFF{\r\n  "encryptKey": "${KEY}"\r\n}\r\n`],
+])("options that are still JSON (%s)", (_, json) => {
+  it.each<Case>([
+    ["startSwim", () => startSwim(js(json))],
+    ["startSwimThread", () => startSwimThread(js(json))],
+    ["startSerf", () => startSerf(js(json))],
+    ["startSerfThread", () => startSerfThread(js(json))],
+    ["config", () => startNode({ config: js(json), log })],
+    ["reload", () => node.agent.reload(js(json))],
+    ["connectRpc", () => connectRpc(js(json))],
+  ])("are rejected with advice, and never shown: %s", async (_title, call) => {
+    const error = await run(call).catch((cause: unknown) => cause);
+
+    expect(error).toBeInstanceOf(TypeError);
+    expect(String(error)).toContain("did you forget JSON.parse?");
+    expect(String(error)).not.toContain(KEY.slice(0, 6));
+  });
+});
+
 describe("an option whose loss widens the call", () => {
   const query = { name: "restart" };
   const filter = js({ filterNodes: ["b"] });
