@@ -81,6 +81,7 @@ export class SenderSession {
     const { timestamps, window } = this;
     if (number >= window.end)
       timestamps.noteLastEvent(event.receivedMs, event.lamportTime, clockTime);
+    else timestamps.noteLateEvent(event.lamportTime, clockTime);
     window.add(number);
     this.#events.set(number, event);
     this.senderHash ??= event.eventId?.sender;

@@ -329,6 +329,18 @@ describe("a session report", () => {
 
     expect(parts.tell()?.lastTime).toBe(4n);
   });
+
+  it.each([
+    { fetched: [event(A, 2, 7n), event(A, 3, 9n)], lastTime: 9n },
+    { fetched: [event(A, 3, 9n), event(A, 2, 7n)], lastTime: 9n },
+    { fetched: [event(A, 2, 7n), event(A, 3, 2n ** 63n)], lastTime: 7n },
+  ])("has the Lamport time of events that arrive after their report (%#)", (situation) => {
+    const parts = member(event(A, 1, 4n)).learn({ end: 4, lastTime: 9n });
+
+    parts.hear(...situation.fetched);
+
+    expect(parts.tell()?.lastTime).toBe(situation.lastTime);
+  });
 });
 
 describe("events that a peer has evicted", () => {

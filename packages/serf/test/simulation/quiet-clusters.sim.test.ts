@@ -467,6 +467,37 @@ describe("a member that joins through a stale seed", () => {
   });
 });
 
+describe.each([1, 2, 3])("an old event that a peer fetched by anti-entropy (seed %i)", (seed) => {
+  /** While `b` is down, `c` misses the gossip of v1 and fetches it. Then the sender `a` stops. */
+  function afterRepair(): QuietCluster {
+    const cluster = new QuietCluster({ seed }).startAll("a", "b", "c").stop("b").wait(60);
+    const outage = cluster.simulation.isolate("c");
+    cluster.call("a", (core, nowMs) => core.userEvent("deploy", "v1", { coalesce: false }, nowMs));
+    cluster.wait(1.2);
+    outage.heal();
+    return cluster.wait(30).stop("a").idle(70);
+  }
+
+  it("is not delivered by a later member when the sender restarts", () => {
+    const cluster = afterRepair();
+    const outage = cluster.simulation.isolate("c");
+    cluster.start("b").start("k", { seeds: ["b"] });
+    cluster.wait(40).stop("b");
+    outage.heal();
+    cluster.joinSeeds("k", ["c"]).wait(100).deploy("c", "v2").wait(100);
+
+    cluster.start("a", { seeds: ["k"] }).wait(200);
+
+    expect(cluster.ran("k")).toBe("v2");
+  });
+
+  it("is reported as lost by a returning member if that peer has restarted", () => {
+    const cluster = afterRepair().stop("c").start("c").wait(40);
+
+    expect(cluster.start("b").wait(200).ran("b")).toBe("lost");
+  });
+});
+
 it("a large event keeps its coalesce flag", () => {
   const cluster = trio().deploy("a", "v1", { coalesce: true, isLarge: true });
 

@@ -55,12 +55,21 @@ export class SessionTimestamps {
    * Records the arrival time and Lamport time of the session's newest event.
    *
    * @param clockTime - the value of the local event clock. The clock advances past every Lamport
-   *   time that it accepts. A `lastTime` at or above `clockTime` was therefore rejected, and is not
-   *   recorded.
+   *   time that it accepts. A `lastTime` at or above `clockTime` was therefore rejected, or is
+   *   known only from a peer's report, and is not recorded.
    */
   noteLastEvent(lastMs: number, lastTime: LamportTime, clockTime: LamportTime): void {
     this.lastMs = lastMs;
     if (lastTime < clockTime) this.lastTime = lastTime;
+  }
+
+  /**
+   * Records the Lamport time of an event that fills a gap. In anti-entropy, a report announces the
+   * session's newest event before the clock has reached it, so `lastTime` may still be too low. A
+   * peer would then conclude that the session ended before it joined.
+   */
+  noteLateEvent(lamportTime: LamportTime, clockTime: LamportTime): void {
+    if (lamportTime > this.lastTime && lamportTime < clockTime) this.lastTime = lamportTime;
   }
 
   /** Records that events with timestamps up to `latestMs` were skipped. */
