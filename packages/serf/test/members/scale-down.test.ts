@@ -31,3 +31,24 @@ it.each([1, 2, 3])(
     await network.close();
   },
 );
+
+it.each([1, 2, 3])(
+  "members that leave a new cluster together are all listed as left (seed %i)",
+  async (seed) => {
+    await using network = createTestNetwork({ seed, latencyMs: 100 });
+    const members = [await network.start({ name: "web-0" })];
+    while (members.length < 20) {
+      await network.advance(250);
+      members.push(await network.start({ name: `web-${members.length}`, retryJoin: ["web-0"] }));
+    }
+    await network.advance(5_000);
+
+    const leavers = members.splice(2);
+    await network.until(Promise.all(leavers.map((each) => each.leave().then(() => each.close()))));
+    await network.advance(10_000);
+
+    for (const member of members) {
+      expect(member.members.filter(({ status }) => status === "left")).toHaveLength(18);
+    }
+  },
+);
