@@ -52,7 +52,7 @@ describe("after partitions", () => {
       const { cluster, names } = new EventLoadCluster(24, seed);
       const random = new SeededRandom(seed);
 
-      for (let round = 0; round < 3; round += 1) {
+      for (let round = 0; round < 6; round += 1) {
         cluster.simulation.partition([names.filter(() => random.unit() < 0.5)]).forMs(7_500);
         cluster.simulation.runFor(12_000);
       }

@@ -11,9 +11,12 @@ import { SerfParts, type SerfPartsSetup } from "../support/serf-parts.ts";
  */
 const CROWD = ["a", "b", "c", "d", "e", "f"];
 
+/** Thresholds at which two failures start a hold, which keeps the tests short. */
+const THRESHOLDS = { flapFailureLimit: 2, flapWindowMs: 120_000 };
+
 /** Creates a member whose peers are `CROWD` and `bar`. */
 function crowd(options: NonNullable<SerfPartsSetup["options"]> = {}): SerfParts {
-  const parts = new SerfParts({ options });
+  const parts = new SerfParts({ options: { ...THRESHOLDS, ...options } });
   for (const name of [...CROWD, "bar"]) parts.joined(name);
   parts.joinIntent("bar", 5n);
   parts.events.length = 0;
@@ -30,6 +33,7 @@ function flap(parts: SerfParts, name: string = "bar", times: number = 1): SerfPa
 function suspected(parts: SerfParts, name: string = "bar"): SerfParts {
   const member = parts.swim.member(name);
   if (member === undefined) throw new Error(`there is no ${name}`);
+  parts.swim.memberStates.set(name, "suspect");
   parts.membership.handleSwimEvent({ kind: "member-suspected", member, accuser: "a" }, parts.nowMs);
   return parts.settle();
 }
@@ -37,6 +41,7 @@ function suspected(parts: SerfParts, name: string = "bar"): SerfParts {
 function refuted(parts: SerfParts, name: string = "bar"): SerfParts {
   const member = parts.swim.member(name);
   if (member === undefined) throw new Error(`there is no ${name}`);
+  parts.swim.memberStates.set(name, "alive");
   parts.membership.handleSwimEvent({ kind: "suspicion-refuted", member }, parts.nowMs);
   return parts.settle();
 }
@@ -102,18 +107,33 @@ describe("a flapping member", () => {
     ]);
   });
 
-  it("restarts its stability period when suspected, without an event", () => {
+  it("is released on time despite a refuted suspicion", () => {
     const parts = flap(crowd(), "bar", 2);
-    const eventsBefore = parts.story();
 
-    suspected(parts.advance(20_000)).advance(60_000);
-    expect(parts.status("bar")).toBe("failed");
-    refuted(parts).advance(29_999);
-    expect(parts.status("bar")).toBe("failed");
-    expect(parts.story()).toEqual(eventsBefore);
+    refuted(suspected(parts.advance(20_000)).advance(2_000));
 
-    parts.advance(1);
-    expect(parts.status("bar")).toBe("alive");
+    expect(parts.advance(7_999).status("bar")).toBe("failed");
+    expect(parts.advance(1).status("bar")).toBe("alive");
+  });
+
+  it("is released when it refutes a suspicion that outlasted its hold", () => {
+    const parts = flap(crowd(), "bar", 2);
+    parts.events.length = 0;
+
+    suspected(parts.advance(29_000)).advance(5_000);
+    expect(parts.story()).toEqual([]);
+
+    expect(refuted(parts).story()).toEqual(["member-join bar"]);
+  });
+
+  it("starts a new hold if a suspicion that outlasted its hold ends in a failure", () => {
+    const parts = flap(crowd(), "bar", 2);
+    parts.events.length = 0;
+
+    flap(suspected(parts.advance(29_000)).advance(5_000));
+
+    expect(refuted(suspected(parts)).advance(29_999).story()).toEqual([]);
+    expect(parts.advance(1).story()).toEqual(["member-join bar"]);
   });
 
   it("causes no events for further failures while it is held", () => {
@@ -148,40 +168,26 @@ describe("a flapping member", () => {
     expect(parts.status("bar")).toBe(status);
   });
 
-  it("is held after its first failure if it has already refuted two suspicions", () => {
-    const parts = crowd();
-    for (let suspicion = 0; suspicion < 2; suspicion += 1) {
-      refuted(suspected(parts.advance(20_000)).advance(2_000));
-    }
-
-    flap(parts);
-
-    expect(parts.story()).toEqual(["member-failed bar"]);
-    expect(parts.advance(30_000).story()).toEqual(["member-failed bar", "member-join bar"]);
-  });
-
   it.each([
-    ["fewer suspicions", 1, 20_000],
-    ["suspicions further apart than two minutes", 3, 121_000],
-  ])("is not held after its first failure after %s (%i, %i ms apart)", (_title, count, apartMs) => {
-    const parts = crowd();
-    for (let suspicion = 0; suspicion < count; suspicion += 1) {
-      refuted(suspected(parts.advance(apartMs)).advance(2_000));
-    }
+    [3, 60_000, "alive"],
+    [4, 60_000, "failed"],
+    [8, 60_001, "alive"],
+  ])("by default, after %i failures %i ms apart, is %s", (count, apartMs, status) => {
+    const parts = new SerfParts();
+    for (const name of [...CROWD, "bar"]) parts.joined(name);
 
-    flap(parts);
+    for (let failure = 0; failure < count; failure += 1) flap(parts.advance(apartMs - 10_000));
 
-    expect(parts.status("bar")).toBe("alive");
+    expect(parts.status("bar")).toBe(status);
   });
 
-  it("is never held for suspicions alone, however many", () => {
-    const parts = crowd();
+  it("is not held for suspicions, which neither count nor extend the window", () => {
+    const parts = flap(crowd());
     for (let suspicion = 0; suspicion < 100; suspicion += 1) {
       refuted(suspected(parts.advance(1_000)).advance(1_000));
     }
 
-    expect(parts.story()).toEqual([]);
-    expect(parts.status("bar")).toBe("alive");
+    expect(flap(parts).status("bar")).toBe("alive");
   });
 
   it("causes no event for a refuted suspicion", () => {
@@ -533,58 +539,6 @@ describe("the flap history", () => {
     parts.context.timers.clear();
 
     expect(parts.advance(60_000).story()).toEqual(eventsBefore);
-  });
-});
-
-describe("after false suspicions of many members", () => {
-  function suspectTwice(parts: SerfParts, names: readonly string[]): SerfParts {
-    for (const name of [...names, ...names]) refuted(suspected(parts, name), name);
-    return parts;
-  }
-
-  it.each([
-    ["a third of the others", "failed", ["bar", "a"]],
-    ["more", "alive", ["bar", "a", "b"]],
-  ])("with %s, a member that returns from its first failure is %s", (_what, status, names) => {
-    expect(flap(suspectTwice(crowd(), names)).status("bar")).toBe(status);
-  });
-
-  it("each member counts once, however often it was suspected", () => {
-    const parts = suspectTwice(suspectTwice(crowd(), ["a"]), ["a", "bar"]);
-
-    expect(flap(parts).status("bar")).toBe("failed");
-  });
-
-  it("a member counts until it is forgotten, and only if it was suspected", () => {
-    const statusAfter = (goes: string): string | undefined => {
-      const parts = suspectTwice(crowd().joined("g"), ["a", "b"]);
-      parts.departed("c").joined("c").departed(goes, "left");
-      return flap(suspectTwice(parts, ["bar"])).status("bar");
-    };
-
-    expect([statusAfter("a"), statusAfter("c")]).toEqual(["failed", "alive"]);
-  });
-
-  it("the count of suspected members is reset after two minutes", () => {
-    const parts = suspectTwice(crowd(), ["a", "b", "c"]).advance(120_000);
-
-    expect(flap(suspectTwice(parts, ["bar", "d", "e"])).status("bar")).toBe("alive");
-  });
-
-  it("failures still count", () => {
-    expect(flap(suspectTwice(crowd(), CROWD), "bar", 2).status("bar")).toBe("failed");
-  });
-
-  it("suspicions do not count for two minutes", () => {
-    const parts = suspectTwice(crowd(), ["a", "b", "c"]).advance(119_999);
-
-    expect(flap(suspectTwice(parts, ["bar"])).status("bar")).toBe("alive");
-  });
-
-  it("suspicions count again two minutes later", () => {
-    const parts = suspectTwice(crowd(), CROWD).advance(120_000);
-
-    expect(flap(suspectTwice(parts, ["bar"])).status("bar")).toBe("failed");
   });
 });
 

@@ -20,7 +20,7 @@ describe.each([FAST, { probeIntervalMs: 500, probeTimeoutMs: 250 }, { suspicionM
         }
         const statuses = () => [...new Set(members.map((each) => each.member("web-6")?.status))];
 
-        for (const expected of ["alive", "failed"]) {
+        for (const expected of ["alive", "alive", "alive", "failed"]) {
           network.pause("web-6");
           await network.until(() => !statuses().includes("alive"));
           network.resume("web-6");

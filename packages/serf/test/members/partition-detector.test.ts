@@ -60,7 +60,7 @@ describe("PartitionDetector", () => {
   });
 
   it("does not apply flap damping to members that were partitioned twice", () => {
-    const member = parts();
+    const member = parts({ options: { flapFailureLimit: 2 } });
     const returns = (...names: readonly string[]): void => {
       for (const name of names) member.joined(name, { incarnation: 9 }).advance(500);
       expect(names.map((name) => member.status(name))).toEqual(names.map(() => "alive"));
@@ -74,7 +74,7 @@ describe("PartitionDetector", () => {
   });
 
   it("releases a held member when a partition begins", () => {
-    const member = parts();
+    const member = parts({ options: { flapFailureLimit: 2 } });
     for (let time = 1; time <= 2; time += 1) {
       member.departed("m0").advance(500);
       member.joined("m0", { incarnation: 9 + time }).advance(500);

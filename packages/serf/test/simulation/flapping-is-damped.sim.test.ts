@@ -6,6 +6,8 @@ import { campaignOf } from "./scenario-campaign.ts";
 const campaign = campaignOf("a flapping member", "flapping-is-damped");
 
 const STABLE_MS = 30_000;
+/** Thresholds at which two failures start a hold, which keeps the simulations short. */
+const THRESHOLDS = { flapFailureLimit: 2, flapWindowMs: 120_000 };
 const OTHERS = ["m0", "m1", "m2", "m3", "m4", "m5"];
 
 function formed(
@@ -16,7 +18,7 @@ function formed(
     seed,
     memberCount: 7,
     network: { latency: { kind: "uniform", minMs: 0.5, maxMs: 20 } },
-    options,
+    options: { ...THRESHOLDS, ...options },
     swim: { profile: "local" },
     replayHint: (failed) => campaign.replayCommand(failed),
   }).form();

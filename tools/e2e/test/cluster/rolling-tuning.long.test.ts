@@ -41,10 +41,10 @@ it.skipIf(reference === undefined)(
     await allList([seed, ...agents], alive);
     // Make the victim fail repeatedly until flap damping holds it on all of our agents. This
     // requires the agent with the default `probe_interval` to count the failures that the faster
-    // agents declare. Two failures are normally enough.
+    // agents declare. Four failures are normally enough.
     const holdsVictim = ({ output }: AgentProcess) =>
       /WARN.*serf: .*hashicorp-2 .*failed/.test(output);
-    for (let failure = 0; failure < 5 && !agents.every(holdsVictim); failure += 1) {
+    for (let failure = 0; failure < 8 && !agents.every(holdsVictim); failure += 1) {
       victim.signal("SIGSTOP");
       await allList([seed, ...agents], failed);
       victim.signal("SIGCONT");

@@ -50,7 +50,7 @@ const reaping: Scenario = {
   },
 };
 
-const MAX_PAUSES = 10;
+const MAX_PAUSES = 12;
 const HELD_WARNING = /WARN.*flapper has failed .* until it has been stable/;
 
 const flapping: Scenario = {
@@ -72,7 +72,7 @@ const flapping: Scenario = {
       agent.output.split(`EventMember${event}: flapper`).length - 1;
     const isHeld = (agent: AgentProcess) => HELD_WARNING.test(agent.output);
     await plain.sees("EventMemberJoin: flapper");
-    // Pause the member repeatedly until flap damping holds it. Two failures usually suffice, but an
+    // Pause the member repeatedly until flap damping holds it. Four failures usually suffice, but an
     // agent may not count every failure. If it misses the gossiped suspicion, the failure seems to
     // arrive early. The agent then attributes the failure to a refused connection, which does not
     // count as flapping.
