@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { type AgentConfig, AgentLog } from "@x/agent";
+import { type AgentConfig, AgentLog, loadConfig } from "@x/agent";
 import { connectRpc } from "@x/agent/rpc-client";
 import { startNode } from "@x/gateway/node";
 import { payloadText } from "@x/serf";
@@ -76,6 +76,35 @@ describe("startNode", () => {
       2,
       undefined,
     ]);
+  });
+
+  it("stores null in a service's tags and meta as an empty string", async () => {
+    const definition = (name: string) => ({ name, tags: ["v2", null], meta: { version: null } });
+    const directory = mkdtempSync(join(tmpdir(), "start-node-"));
+    onTestFinished(() => rmSync(directory, { recursive: true }));
+    writeFileSync(join(directory, "web.json"), JSON.stringify({ service: definition("file") }));
+    const { services } = loadConfig([`-config-dir=${directory}`], () => WEB).config;
+    await using node = await start(WEB, { services, consulAddress: "127.0.0.1:0" });
+
+    const body = JSON.stringify(definition("consul"));
+    await fetch(`${node.consulUrl}v1/agent/service/register`, { method: "PUT", body });
+
+    const stored = { Tags: ["v2", ""], Meta: { version: "" } };
+    const response = await fetch(`${node.consulUrl}v1/agent/services`);
+    expect(await response.json()).toMatchObject({ file: stored, consul: stored });
+  });
+
+  it.each([
+    ["tags", { tags: [undefined] }],
+    ["header", { check: { http: "/", header: { Authorization: [undefined] } } }],
+  ])("rejects undefined in %s, although JSON would turn it into null", async (key, fields) => {
+    await using node = await start(WEB);
+    await using client = await connectRpc({ address: node.rpcAddress ?? "" });
+
+    for (const { services } of [node.agent, client]) {
+      const registered = services.register([{ name: "web", port: 80, ...fields } as never]);
+      await expect(registered).rejects.toThrow(`'${key}' must`);
+    }
   });
 
   it.each([
