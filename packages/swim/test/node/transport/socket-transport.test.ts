@@ -94,6 +94,12 @@ describe("SocketTransport", () => {
     expect(transport.receiveBufferBytes).toBeGreaterThanOrEqual(64 * 1024);
   });
 
+  it("treats a receive buffer size of null as the default", async () => {
+    const transport = await bind({ receiveBufferBytes: null as never });
+
+    expect(transport.receiveBufferBytes).toBe((await bind({})).receiveBufferBytes);
+  });
+
   it("fails a datagram if the send queue is full", async () => {
     const { transport, heard } = await recorded({ sendQueueLimitBytes: 10 });
 
