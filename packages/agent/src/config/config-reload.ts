@@ -1,7 +1,7 @@
 /** Determines which configuration changes a reload applies and which need a restart. */
 import { isDeepStrictEqual } from "node:util";
 import type { AgentConfig, CompleteAgentConfig } from "./agent-config.ts";
-import { completeConfig } from "./complete-config.ts";
+import { checkConfigObject, completeConfig } from "./complete-config.ts";
 import { type ConfigKey, fieldKeys } from "./config-keys.ts";
 import { detectionTiming } from "./detection-timing.ts";
 
@@ -29,6 +29,7 @@ export function reloadedConfig(
   running: CompleteAgentConfig,
   next: AgentConfig,
 ): CompleteAgentConfig {
+  checkConfigObject(running);
   const complete = completeConfig(next);
   const taken = fieldKeys
     .filter((key) => isApplied(key, running, complete))
@@ -46,6 +47,8 @@ export function configChanges(
   running: CompleteAgentConfig,
   next: CompleteAgentConfig,
 ): ConfigChanges {
+  checkConfigObject(running);
+  checkConfigObject(next);
   // Writing out a default timing, as `serf config` does, is not a change.
   const before = { ...running, ...detectionTiming(running) };
   const after = { ...next, ...detectionTiming({ ...next, profile: running.profile }) };

@@ -84,7 +84,7 @@ export function loadConfig(
   hostName: () => string,
   options: LoadOptions = {},
 ): LoadedConfig {
-  checkArgument("words", words, argumentKinds.texts);
+  checkArgument("words", words, { ...argumentKinds.texts, isSecret: true });
   checkArgument("hostName", hostName, argumentKinds.callback);
   checkOptions("loadConfig", options, { keepLevel: argumentKinds.text });
   const { faults, brokenFiles, config, notices, origin } = examineConfig(words, hostName, options);

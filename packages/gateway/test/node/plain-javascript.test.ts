@@ -1,13 +1,15 @@
 /** Mistakes that only a type checker would catch must not silently disable a safeguard. */
 import { runInNewContext } from "node:vm";
-import { Agent, defaultAgentConfig } from "@x/agent";
+import { Agent, defaultAgentConfig, loadConfig, resolveNetwork } from "@x/agent";
 import { connectRpc, type RpcClient } from "@x/agent/rpc-client";
 import { type RunningNode, startNode } from "@x/gateway/node";
+import { resolveSerfOptions } from "@x/serf";
 import { type LocalSerf, startSerf } from "@x/serf/node";
 import { endDrain, startDrain } from "@x/serf/services";
+import { createTestNetwork } from "@x/serf/testing";
 import { startSerfThread } from "@x/serf/thread";
 import { defineQuery } from "@x/serf/typed";
-import { Keyring } from "@x/swim";
+import { Keyring, resolveSwimOptions } from "@x/swim";
 import { startSwim } from "@x/swim/node";
 import { startSwimThread } from "@x/swim/thread";
 import {
@@ -141,24 +143,48 @@ describe("a forgotten await", () => {
 });
 
 describe.each([
-  ["compact", JSON.stringify({ encryptKey: KEY })],
-  ["saved on Windows", `\uFEFF{\r\n  "encryptKey": "${KEY}"\r\n}\r\n`],
-])("options that are still JSON (%s)", (_, json) => {
+  ["JSON", JSON.stringify({ encryptKey: KEY })],
+  ["YAML", `encryptKey: ${KEY}\n`],
+  ["dotenv without a newline", `KEY=${KEY}`],
+  ["a Buffer", Buffer.from(`KEY=${KEY}`)],
+  ["an ArrayBuffer", new TextEncoder().encode(`KEY=${KEY}`).buffer],
+])("an unparsed settings file (%s)", (_, content) => {
+  const file = js(content);
+
   it.each<Case>([
-    ["startSwim", () => startSwim(js(json))],
-    ["startSwimThread", () => startSwimThread(js(json))],
-    ["startSerf", () => startSerf(js(json))],
-    ["startSerfThread", () => startSerfThread(js(json))],
-    ["config", () => startNode({ config: js(json), log })],
-    ["reload", () => node.agent.reload(js(json))],
-    ["connectRpc", () => connectRpc(js(json))],
-  ])("are rejected with advice, and never shown: %s", async (_title, call) => {
+    ["startSwim", () => startSwim(file)],
+    ["startSwimThread", () => startSwimThread(file)],
+    ["startSerf", () => startSerf(file)],
+    ["startSerfThread", () => startSerfThread(file)],
+    ["swim options", () => startSerf({ bind, swim: file })],
+    ["resolveSwimOptions", () => resolveSwimOptions(file)],
+    ["resolveSerfOptions", () => resolveSerfOptions(file)],
+    ["a test member", () => createTestNetwork().start(file)],
+    ["a test cluster", () => createTestNetwork().startCluster(["a"], file)],
+    ["startNode", () => startNode(file)],
+    ["a node's config", () => startNode({ config: file, log })],
+    ["config.tags", () => startNode({ config: { ...config, tags: file }, log })],
+    ["config.services", () => startNode({ config: { ...config, services: file }, log })],
+    ["Agent.start", () => Agent.start(file)],
+    ["an agent's config", () => Agent.start({ config: file, log })],
+    ["reload", () => node.agent.reload(file)],
+    ["resolveNetwork", () => resolveNetwork(file)],
+    ["connectRpc", () => connectRpc(file)],
+  ])("is rejected with advice, and never shown: %s", async (_title, call) => {
     const error = await run(call).catch((cause: unknown) => cause);
 
     expect(error).toBeInstanceOf(TypeError);
-    expect(String(error)).toContain("did you forget JSON.parse?");
+    expect(String(error)).toContain("parse it first");
     expect(String(error)).not.toContain(KEY.slice(0, 6));
   });
+
+  it("is not shown by loadConfig", () => {
+    expect(() => loadConfig(file, () => "a")).toThrow(/^words must be .* a value of type \w+$/);
+  });
+});
+
+it("does not show the lines of a settings file in place of options", async () => {
+  await expect(startSerf(js([`KEY=${KEY}`]))).rejects.toThrow(/must be an object, got an array$/);
 });
 
 describe("an option whose loss widens the call", () => {
@@ -186,7 +212,11 @@ describe("an option whose loss widens the call", () => {
       "{ id, state }",
       () => node.agent.services.heartbeat({ id: "web" }, js("critical")),
     ],
-    ['drain("web")', "drain({ id })", () => node.agent.services.drain(js("web"))],
+    [
+      'drain("web")',
+      "ignores a string: did you mean drain({ id })",
+      () => node.agent.services.drain(js("web")),
+    ],
     ["drain({ name })", "drain({ id })", () => client.services.drain(js({ name: "web" }))],
     ["endDrain({ name })", "{ id }", () => node.agent.services.endDrain(js({ name: "web" }))],
     ['startDrain("web")', "startDrain({ service })", () => startDrain(js("web"))],
@@ -286,6 +316,14 @@ describe("a call that works", () => {
     expect(keyring.keys).toHaveLength(1);
   });
 
+  it.each([null, undefined])("may look for %j in an empty keyring", (key) => {
+    const keyring = Keyring.create();
+
+    keyring.remove(js(key));
+
+    expect(keyring.has(js(key))).toBe(false);
+  });
+
   it("may pass a promise of a keyring to startSerf", async () => {
     await using serf = await startSerf({ bind, keyring: pending(Keyring.create([], keyBytes)) });
 
@@ -306,6 +344,7 @@ describe("a call that works", () => {
     ],
     ["one of two keys", () => startSerf({ bind, encryptKey: KEY, keyringPath: js(undefined) })],
     ['startRpc("")', () => startRpc("")],
+    ["null as cluster options", () => createTestNetwork().startCluster([], js(null))],
     ["an unrelated promise", () => startSwimThread(js({ bind, database: pending({}) }))],
     ["shared event options", () => node.serf.userEvent("deploy", "", js(shared))],
     ["shared RPC options", () => client.members(shared)],

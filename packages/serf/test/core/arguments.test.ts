@@ -63,7 +63,10 @@ describe("checkOptions", () => {
 
   it.each([
     [{ coalesce: "no" }, 'coalesce must be true or false, got "no"'],
-    ["wan", 'argument "options" of x must be an object, got "wan"'],
+    [
+      "wan",
+      'argument "options" of x must be an object, got a string (if it holds settings, parse it first)',
+    ],
     [null, 'argument "options" of x must be an object, got null'],
     [{ profile: 1n }, "profile must be a string, got 1"],
   ])("rejects %o with a descriptive error", (options, message) => {

@@ -14,7 +14,10 @@ describe("startSwim", () => {
     [{ bind: 7946 }, "bind must be a string, got 7946"],
     [{ onReport: true }, "onReport must be a function, got true"],
     [{ profile: "lna", bind: "127.0.0.1:0" }, 'profile must be "lan", "wan" or "local", got "lna"'],
-    ["127.0.0.1:7946", 'options of startSwim must be an object, got "127.0.0.1:7946"'],
+    [
+      "127.0.0.1:7946",
+      "options of startSwim must be an object, got a string (if it holds settings, parse it first)",
+    ],
   ])("rejects %j with a descriptive error", async (options, message) => {
     const given = typeof options === "object" ? { bind: "127.0.0.1:0", ...options } : options;
 
