@@ -69,6 +69,15 @@ describe.skipIf(process.platform !== "linux")("under a service manager", () => {
     expect(agent.output()).not.toMatch(/^(?!<[3467]>)./m);
   });
 
+  it("the agent truncates a line that the journal would split at 48 KiB", async () => {
+    const agent = start([...AGENT, `-event-handler=false ${"€".repeat(20_000)}`]);
+
+    await agent.prints(/Error invoking script.*\n/);
+    const [line = ""] = /^<3>.*Error invoking script.*/m.exec(agent.output()) ?? [];
+    expect(Buffer.byteLength(line)).toBeLessThan(48 * 1024);
+    expect(line.slice(-2)).toBe("€…");
+  });
+
   it("redirected output has no priorities", async () => {
     const agent = start(AGENT, { isRedirected: true });
 

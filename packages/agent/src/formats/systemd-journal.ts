@@ -3,12 +3,15 @@
  *
  * Source: systemd.exec(5), `$JOURNAL_STREAM` and `SyslogLevelPrefix=`; sd-daemon(3).
  */
+import { truncateLine } from "./truncate-line.ts";
 
+/** The journal splits a line at 48 KiB (`LineMax=`), and reads a priority from each part. */
+const LINE_BYTES_LIMIT = 48_000;
 const PRIORITIES = { TRACE: 7, DEBUG: 7, INFO: 6, WARN: 4, ERR: 3 } as const;
 
 /**
  * Adds the journal's `<N>` priority prefix to each line of `text`, if `stream` is connected to the
- * journal. `text` must consist of whole lines.
+ * journal. `text` must consist of whole lines. Lines that the journal would split are truncated.
  */
 export type WithPriority = (
   stream: "stdout" | "stderr",
@@ -23,7 +26,12 @@ export type WithPriority = (
 export function journalPriorities(): WithPriority {
   const connected = { stdout: isJournal(1), stderr: isJournal(2) };
   return (stream, level, text) =>
-    connected[stream] ? text.replaceAll(/[^\n]+/g, `<${PRIORITIES[level]}>$&`) : text;
+    connected[stream]
+      ? text.replaceAll(
+          /[^\n]+/g,
+          (line) => `<${PRIORITIES[level]}>${truncateLine(line, LINE_BYTES_LIMIT)}`,
+        )
+      : text;
 }
 
 /**

@@ -8,7 +8,7 @@ import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import type { LogSink } from "../../src/log/agent-log.ts";
 import { PENDING_BYTES_LIMIT } from "../../src/log/reconnecting-writer.ts";
 import type { LogLevel } from "../../src/log/log-level.ts";
-import { openSyslog } from "../../src/log/syslog.ts";
+import { formatSyslogLine, openSyslog } from "../../src/log/syslog.ts";
 
 let directory = "";
 beforeEach(() => {
@@ -120,11 +120,13 @@ describe("openSyslog", () => {
     daemon = await StreamDaemon.listen(path);
     sink = await openSyslog("LOCAL0", [path]);
     await daemon.stop();
-    const text = "x".repeat(PENDING_BYTES_LIMIT / 16);
+    const text = "x".repeat(7_000);
+    const record = { time: new Date(), level: "INFO", component: "agent", text } as const;
+    const kept = Math.floor(PENDING_BYTES_LIMIT / formatSyslogLine(record, 16, process.pid).length);
 
-    for (let count = 0; count < 20; count += 1) writeLine(sink, text);
+    for (let count = 0; count < kept + 5; count += 1) sink.write(record);
     daemon = await StreamDaemon.listen(path);
-    await until("what was kept", () => (daemon?.received.match(/xx\n/g) ?? []).length === 15);
+    await until("what was kept", () => (daemon?.received.match(/xx\n/g) ?? []).length === kept);
     writeLine(sink, "after");
 
     await until("the last line", () => daemon?.received.includes("after") === true);
@@ -171,5 +173,33 @@ describe("openSyslog", () => {
     const started = textOf("arguments").trim().split("\n");
     expect(started).toContain(`-t serf[${process.pid}] -p local3.notice`);
     expect(started).toContain(`-t serf[${process.pid}] -p local3.err`);
+  });
+
+  it("truncates a message on a stream socket to 8,000 bytes", async () => {
+    const path = join(directory, "log");
+    daemon = await StreamDaemon.listen(path);
+    sink = await openSyslog("LOCAL0", [path]);
+
+    writeLine(sink, "x".repeat(7_994));
+
+    await until("the line arrives", () => daemon?.received.endsWith("\n") === true);
+    expect(daemon.received).toMatch(/: agent: x{7990}…\n$/);
+  });
+
+  it.each([
+    ["a message at the limit", "x".repeat(953), "x".repeat(953)],
+    ["a longer message", "x".repeat(954), `${"x".repeat(950)}…`],
+    ["multi-byte characters", "🦊".repeat(300), `${"🦊".repeat(237)}…`],
+    ["control characters", `xx${"\0".repeat(300)}`, `xx${"\\x00".repeat(237)}…`],
+    ["newlines", "x\n".repeat(600), `${"x ".repeat(475)}…`],
+  ])("gives a BusyBox or BSD logger one line of at most 960 bytes: %s", async (_, text, sent) => {
+    installLogger("exit 1");
+    sink = await openSyslog("LOCAL0", [await refusingSocket()]);
+
+    writeLine(sink, text);
+
+    await until("every logger runs", () => textOf("pids").trim().split("\n").length === 5);
+    await until("the line arrives", () => textOf("lines").endsWith("\n"));
+    expect(textOf("lines")).toBe(`agent: ${sent}\n`);
   });
 });
