@@ -14,6 +14,8 @@ interface CertificateOptions {
   readonly issuer?: CertificateFiles;
   /** The host names to certify instead of 127.0.0.1 and ::1. */
   readonly dnsNames?: readonly string[];
+  /** Whether to restrict the key usage to keyAgreement, which excludes digitalSignature. */
+  readonly forbidsSigning?: boolean;
 }
 
 const DAY_MS = 86_400_000;
@@ -38,6 +40,8 @@ const TAG = {
 };
 const COMMON_NAME = objectId("550403");
 const SUBJECT_ALT_NAME = objectId("551d11");
+const KEY_USAGE = objectId("551d0f");
+const KEY_AGREEMENT = der(TAG.bitString, Buffer.of(3, 0b0000_1000));
 const BASIC_CONSTRAINTS = objectId("551d13");
 const ECDSA_WITH_SHA256 = sequence(objectId("2a8648ce3d040302"));
 const TRUE = der(TAG.boolean, Buffer.of(0xff));
@@ -54,29 +58,30 @@ export function writeCertificate(
   directory: string,
   name: string,
   days = 2,
-  { issuer, dnsNames }: CertificateOptions = {},
+  { issuer, dnsNames, forbidsSigning = false }: CertificateOptions = {},
 ): CertificateFiles {
   const names =
     dnsNames?.map((host) => der(TAG.dnsName, Buffer.from(host))) ??
     LOOPBACK_ADDRESSES.map((address) => der(TAG.ipAddress, address));
-  const extension = sequence(SUBJECT_ALT_NAME, der(TAG.octetString, sequence(...names)));
-  return issue(directory, name, { days, extension, issuer });
+  const extensions = [sequence(SUBJECT_ALT_NAME, der(TAG.octetString, sequence(...names)))];
+  if (forbidsSigning) extensions.push(sequence(KEY_USAGE, der(TAG.octetString, KEY_AGREEMENT)));
+  return issue(directory, name, { days, extensions, issuer });
 }
 
 /** Writes the root certificate and key of a private CA. */
 export function writeCa(directory: string, name: string): CertificateFiles {
   const extension = sequence(BASIC_CONSTRAINTS, TRUE, der(TAG.octetString, sequence(TRUE)));
-  return issue(directory, name, { days: 2, extension, issuer: undefined });
+  return issue(directory, name, { days: 2, extensions: [extension], issuer: undefined });
 }
 
 interface Contents {
   readonly days: number;
-  readonly extension: Buffer;
+  readonly extensions: readonly Buffer[];
   readonly issuer: CertificateFiles | undefined;
 }
 
 function issue(directory: string, name: string, contents: Contents): CertificateFiles {
-  const { days, extension, issuer } = contents;
+  const { days, extensions, issuer } = contents;
   const { publicKey, privateKey } = generateKeyPairSync("ec", {
     namedCurve: "P-256",
     publicKeyEncoding: { type: "spki", format: "der" },
@@ -92,7 +97,7 @@ function issue(directory: string, name: string, contents: Contents): Certificate
     sequence(daysFromNow(days > 0 ? -0.001 : days - 1), daysFromNow(days)),
     distinguishedName(name),
     publicKey,
-    der(TAG.extensions, sequence(extension)),
+    der(TAG.extensions, sequence(...extensions)),
   );
   const signature = sign("sha256", body, issuer ? readFileSync(issuer.httpKeyFile) : privateKey);
   const signed = sequence(body, ECDSA_WITH_SHA256, der(TAG.bitString, Buffer.of(0), signature));

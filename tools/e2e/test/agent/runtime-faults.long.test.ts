@@ -8,6 +8,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { until } from "@x/test-support";
 import { afterEach, beforeEach, describe, expect, it, onTestFinished } from "vitest";
+import { writeCertificate } from "../../../../packages/gateway/test/support/certificates.ts";
 import { canCreateNamespaces, NetworkNamespace } from "../../src/network-namespace.ts";
 import { ourProgram, programOnPath } from "../../src/programs.ts";
 import { outputOf, type RunningProgram } from "../../src/running-program.ts";
@@ -58,6 +59,25 @@ describe.runIf(canCreateNamespaces() && programOnPath("dnsmasq", "dnsmasq-base")
 
       expect(await serf("join", "192.0.2.2")).toContain("no route to host");
       expect(await serf("join", "192.0.2.1:1")).toContain("connection refused");
+    });
+
+    it("accepts a certificate without digitalSignature, or explains why it cannot", async () => {
+      const files = writeCertificate(directory, "web", 2, { forbidsSigning: true });
+      const server = `const [cert, key] = process.argv.slice(1).map((path) => fs.readFileSync(path));
+        https.createServer({ cert, key }, (_, response) => response.end())
+          .listen(8443, "127.0.0.1", () => console.log("listening"));`;
+      await network
+        .start(process.execPath, "--eval", server, files.httpCertFile, files.httpKeyFile)
+        .sees("listening");
+      const check = { http: "https://:8443/", tls_skip_verify: true, timeout: "30s" };
+
+      const agent = await startAgent({ services: [{ name: "web", port: 8443, check }] });
+
+      await agent.sees(
+        executable === process.execPath
+          ? "Service web is passing"
+          : /Service web is critical.*digitalSignature.*Reissue.*or use a script check/,
+      );
     });
 
     it("passes a check by host name while the first of two name servers is silent", async () => {
