@@ -71,11 +71,12 @@ describe.skipIf(process.platform === "win32")("a template's commands", () => {
   });
 
   it("may leave a server running, whose later output is still logged", async () => {
-    const go = join(directory, "go");
-    const server = `(until test -e ${go}; do sleep 0.02; done; echo a log line; echo alive >&2) &`;
+    const hold = join(directory, "hold");
+    writeFileSync(hold, "");
+    const server = `(while test -e ${hold}; do sleep 0.02; done; echo a log line; echo alive >&2) &`;
 
     const { reports } = await update("served", { command: server });
-    writeFileSync(go, "");
+    rmSync(hold);
 
     await expect.poll(() => reports.join("\n"), { timeout: 30_000 }).toMatch(/a log line\nalive$/);
   });
