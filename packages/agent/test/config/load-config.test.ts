@@ -57,8 +57,9 @@ describe("loadConfig (agent specification §1, §2)", () => {
         text: ["x.example", "x.example"],
         boolean: [!entry.defaultValue, !entry.defaultValue],
         count: [900, 900],
-        duration:
-          entry.key === "probe_timeout" ? (["0.4s", 400] as const) : (["1m", 60_000] as const),
+        duration: ["probe_timeout", "coalesce_delay"].includes(entry.key)
+          ? (["0.4s", 400] as const)
+          : (["1m", 60_000] as const),
         seconds: ["1m", 60],
         list: [["a"], ["a"]],
         items: [[{ a: 1 }], [{ a: 1 }]],

@@ -13,7 +13,7 @@ export const eventCommand: Command = {
       name: "coalesce",
       kind: "boolean",
       help:
-        "Coalesce events: members wait one second and deliver only the latest event of each " +
+        "Coalesce events: members wait briefly and deliver only the latest event of each " +
         "name. Coalesced events are not covered by the guarantees of ordered delivery and " +
         "loss detection.",
       shownDefault: "true",

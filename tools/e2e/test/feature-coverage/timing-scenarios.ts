@@ -177,6 +177,34 @@ const unreachableSeed: Scenario = {
   },
 };
 
+const shortCoalescing: Scenario = {
+  title: "a short coalescing delay",
+  referenceForms: [],
+  expected: { "key coalesce_delay": "delivers consecutive events of a burst" },
+  async play(harness) {
+    const client = await harness.client(await harness.start({ coalesce_delay: "10ms" }));
+    const events = client.events("user");
+    await events.ready;
+    // With the default delay, a window would hold dozens of these events, and deliver only the last.
+    let previous: bigint | undefined;
+    let hasConsecutive = false;
+    const send = async (): Promise<boolean> => {
+      await client.userEvent("deploy", "", { coalesce: true });
+      return hasConsecutive;
+    };
+    const receive = async (): Promise<void> => {
+      for await (const event of events) {
+        if (event.kind !== "user") continue;
+        hasConsecutive = previous === event.lamportTime - 1n;
+        if (hasConsecutive) return;
+        previous = event.lamportTime;
+      }
+    };
+    await Promise.all([until("consecutive events", send), receive()]);
+    return { "key coalesce_delay": "delivers consecutive events of a burst" };
+  },
+};
+
 /** The scenarios of this file, slowest first. */
 export const timingScenarios: readonly Scenario[] = [
   reaping,
@@ -184,4 +212,5 @@ export const timingScenarios: readonly Scenario[] = [
   refused,
   shortTimeouts,
   unreachableSeed,
+  shortCoalescing,
 ];
