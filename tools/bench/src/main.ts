@@ -7,8 +7,8 @@
  *     npm run bench cluster -- --report        # only regenerates the docs from saved results
  *     npm run bench cluster -- --short         # quick trial run: prints tables, saves nothing
  *
- * `npm run bench detection` does the same for failure detection, and saves
- * `docs/internals/benchmarks/detection.json`.
+ * `npm run bench detection` and `npm run bench handlers` do the same for failure detection and
+ * handler latency, and save `detection.json` and `handlers.json`.
  */
 import { spawnSync } from "node:child_process";
 import { fileURLToPath } from "node:url";
@@ -18,9 +18,8 @@ import type { Programs } from "./run-interleaved.ts";
 import { currentConditions, requireIdleMachine } from "./run-conditions.ts";
 import { installedProgram, standaloneProgram, useNodeDefaults } from "./install-package.ts";
 import { measureIsolated } from "./run-in-namespace.ts";
-import { detectionMeasurements } from "./measure/detection.ts";
 import { type Measurement, subjectsOf } from "./measure/measurement.ts";
-import { measurements, secondsOf } from "./measurements.ts";
+import { secondsOf, suites } from "./measurements.ts";
 import type { FigureName } from "./metric-definitions.ts";
 import { busyPercent } from "./resource-usage.ts";
 import { machine, root } from "./update-docs.ts";
@@ -38,13 +37,14 @@ const TIMEOUT_MARGIN_S = 180;
 const { positionals: names, values: options } = parseArgs({
   allowPositionals: true,
   options: {
-    detection: { type: "boolean" },
+    suite: { type: "string", default: "cluster" },
     report: { type: "boolean" },
     short: { type: "boolean" },
   },
 });
 const isShort = options.short === true;
-const suite = options.detection === true ? "detection" : "cluster";
+if (!Object.hasOwn(suites, options.suite)) fail(`Unknown suite '${options.suite}'.`);
+const suite = options.suite as keyof typeof suites;
 
 // Exit explicitly on a signal, so that the "exit" handlers kill the agents.
 for (const signal of ["SIGINT", "SIGTERM"]) process.once(signal, () => process.exit(1));
@@ -108,7 +108,7 @@ async function measureSubjects(
 }
 
 function chosenMeasurements(): readonly Measurement[] {
-  const all = suite === "detection" ? detectionMeasurements : measurements;
+  const all = suites[suite];
   const known = all.map(({ name }) => name);
   const unknown = names.find((name) => !known.includes(name));
   if (unknown !== undefined) fail(`No measurement ${unknown}; there are: ${known.join(" ")}`);
@@ -144,7 +144,7 @@ function programsFor(chosen: readonly Measurement[], reference: Program): Progra
   const bareNode = fileURLToPath(new URL("bare-node.cjs", import.meta.url));
   const node = { name: "ours", executable: process.execPath, words: [bareNode] } as const;
   const ours = installedProgram();
-  let programs: Programs = { ours, reference, node };
+  let programs: Programs = { ours, tuned: ours, reference, node };
   if (chosen.some(({ subjects }) => subjects?.includes("one-file"))) {
     try {
       programs = { ...programs, "one-file": standaloneProgram() };

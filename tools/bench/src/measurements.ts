@@ -1,4 +1,6 @@
-/** The measurements of `npm run bench cluster`, in the order in which they run. */
+/** The measurements of the suites that `main.ts` runs. */
+import { detectionMeasurements } from "./measure/detection.ts";
+import { handlerLatency } from "./measure/handler-latency.ts";
 import { join } from "./measure/join.ts";
 import { leave } from "./measure/leave.ts";
 import type { Measurement } from "./measure/measurement.ts";
@@ -9,7 +11,7 @@ import { spread, spreadOf100 } from "./measure/dissemination-latency.ts";
 import { memory, start } from "./measure/startup.ts";
 import { eventDelivery } from "./measure/event-delivery.ts";
 
-export const measurements: readonly Measurement[] = [
+const clusterMeasurements: readonly Measurement[] = [
   start,
   memory,
   spread,
@@ -21,6 +23,15 @@ export const measurements: readonly Measurement[] = [
   runningCost,
   spreadOf100,
 ];
+
+/** Each suite's measurements, in the order in which they run. */
+export const suites: Readonly<
+  Record<"cluster" | "detection" | "handlers", readonly Measurement[]>
+> = {
+  cluster: clusterMeasurements,
+  detection: detectionMeasurements,
+  handlers: [handlerLatency],
+};
 
 /** Estimates a measurement's duration on two idle cores. */
 export function secondsOf({ runs, runSeconds }: Measurement): number {

@@ -6,8 +6,17 @@
 /** A metric, shown as one row of a results table. */
 export interface Figure {
   /** The results table that shows this metric. */
-  readonly section: "dissemination" | "detection" | "services" | "members" | "cost" | "start";
+  readonly section:
+    | "dissemination"
+    | "handlers"
+    | "detection"
+    | "services"
+    | "members"
+    | "cost"
+    | "start";
   readonly title: string;
+  /** Replaces `title` in the README, which does not describe the method. */
+  readonly headlineTitle?: string;
   /**
    * The unit shown in the table, or an empty string for a count. Times are stored in milliseconds
    * regardless of this unit.
@@ -28,14 +37,22 @@ export const GONE_LIMIT_MS = 60_000;
 /** The minimum number of runs behind a detection time that is published in the docs. */
 export const DETECTION_RUNS_MIN = 20;
 
+/** The `coalesce_delay` of the subject `tuned`. */
+export const TUNED_DELAY = "50ms";
+
 const spread = { section: "dissemination", unit: "ms", limitMs: PROPAGATION_TIMEOUT_MS } as const;
+const handlers = { ...spread, section: "handlers" } as const;
 const detection = { section: "detection", unit: "s", limitMs: GONE_LIMIT_MS } as const;
 const services = { section: "services", unit: "s", limitMs: GONE_LIMIT_MS } as const;
 const restart = { section: "members", unit: "ms", limitMs: RESTART_LIMIT_MS } as const;
 const cost = (title: string, unit: Figure["unit"]): Figure => ({ section: "cost", title, unit });
 
 const FIGURES = {
-  event: { ...spread, title: "Event latency, 16 members" },
+  event: {
+    ...spread,
+    title: "Event latency, 16 members",
+    headlineTitle: "Uncoalesced event between RPC clients, 16 members",
+  },
   "event-of-100": { ...spread, title: "Event latency, 100 members" },
   "event-at-10": { ...spread, title: "Event latency at 10 events/s, 16 members" },
   "event-at-50": { ...spread, title: "Event latency at 50 events/s, 16 members" },
@@ -47,6 +64,13 @@ const FIGURES = {
     unit: "%",
     isMoreBetter: true,
   },
+
+  "handler-event": { ...handlers, title: "`serf event` to handlers, 16 members" },
+  "handler-uncoalesced": {
+    ...handlers,
+    title: "`serf event -coalesce=false` to handlers, 16 members",
+  },
+  "handler-join": { ...handlers, title: "`serf agent -join` to handlers, 16 members" },
 
   "killed-of-6": { ...detection, title: "Crash detection, 6 members" },
   killed: { ...detection, title: "Crash detection, 16 members" },
@@ -106,6 +130,7 @@ export function sectionRows(section: Figure["section"]): readonly FigureName[] {
 /** The rows of the README's performance tables. */
 export const headline: readonly FigureName[] = [
   "event",
+  "handler-event",
   "delivered-at-300",
   "killed",
   "frozen",

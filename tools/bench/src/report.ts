@@ -8,6 +8,7 @@ import {
   figures,
   headline,
   sectionRows,
+  TUNED_DELAY,
 } from "./metric-definitions.ts";
 import { type Blocks, root, formatNumber, table, writeBlocks } from "./update-docs.ts";
 import { rangePlot } from "./range-plot.ts";
@@ -59,13 +60,14 @@ export function pagesOf(all: AllResults): Readonly<Record<string, Blocks>> {
       setup: conditionsText(all.cluster),
       summary: summary(values),
       dissemination: comparison(values, "dissemination"),
-      detection: `${comparison(values, "detection")}\n\n${detectionSetup(all.detection)}`,
+      handlers: `${handlerTable(values)}\n\n${suiteSetup(all.handlers)}`,
+      detection: `${comparison(values, "detection")}\n\n${suiteSetup(all.detection)}`,
       members: comparison(values, "members"),
       cost: comparison(values, "cost"),
       start: startTable(values),
     },
     "docs/internals/benchmarks/fault-injection.md": {
-      detection: `${serviceDetectionTable(values)}\n\n${detectionSetup(all["fault-injection"])}`,
+      detection: `${serviceDetectionTable(values)}\n\n${suiteSetup(all["fault-injection"])}`,
     },
     "README.md": { headline: headlineTables(all) },
   };
@@ -73,7 +75,12 @@ export function pagesOf(all: AllResults): Readonly<Record<string, Blocks>> {
 
 /** Merges the samples of all benchmark suites. */
 export function valuesOf(all: AllResults): Values {
-  return { ...all.cluster.values, ...all.detection.values, ...all["fault-injection"].values };
+  return {
+    ...all.cluster.values,
+    ...all.detection.values,
+    ...all.handlers.values,
+    ...all["fault-injection"].values,
+  };
 }
 
 /**
@@ -131,7 +138,7 @@ export function conditionsText({
   );
 }
 
-function detectionSetup(results: Results): string {
+function suiteSetup(results: Results): string {
   return `Each result is the median and range of at least ${runCount(results)} runs. ${conditionsText(results)}`;
 }
 
@@ -169,14 +176,25 @@ function headlineTables(all: AllResults): string {
     ["Measurement", "This project", `Consul ${faults.consul}`],
     ...headline.filter(isService).flatMap((name) => headlineRows(values, name, "consul")),
   ]);
+  const [, tuned] = row(values, "handler-event", ["tuned"], median);
   return (
-    `${serfTable}\n\n${consulTable}\n\n` +
-    `Results are medians, measured on one machine (${cluster.machine}). Parentheses show the minimum and maximum over at least ` +
-    `${Math.min(runCount(detection), runCount(faults))} runs. All programs use their default settings, ` +
+    `${serfTable}\n\n` +
+    `Tuned with [\`-coalesce-delay=${TUNED_DELAY}\`](docs/guides/events-and-queries.md#coalescing), \`serf event\` reaches all handlers in ${tuned}.\n\n` +
+    `${consulTable}\n\n` +
+    `Results are medians. ${machinesText(all)} Parentheses show the minimum and maximum over at least ` +
+    `${Math.min(runCount(detection), runCount(faults))} runs. In the tables, all programs use their default settings, ` +
     "and health checks run every second. We remove a service after two failed checks, and Consul after one. Our results are for the npm package, except in the row for the standalone binary. The Debian package and the container image contain the binary. " +
     "The [cluster benchmark](docs/internals/benchmarks/cluster.md) and the " +
     "[fault-injection benchmark](docs/internals/benchmarks/fault-injection.md) give the methods, conditions and full results."
   );
+}
+
+/** Describes the cluster benchmark's machine, and that of each suite that ran on another. */
+function machinesText({ cluster, ...others }: AllResults): string {
+  const exceptions = Object.entries(others)
+    .filter(([, { machine }]) => machine !== cluster.machine)
+    .map(([suite, { machine }]) => `; for the ${suite} benchmark, ${machine}`);
+  return `All agents share the CPU of one machine (${cluster.machine}${exceptions.join("")}).`;
 }
 
 /**
@@ -184,9 +202,9 @@ function headlineTables(all: AllResults): string {
  * needs more of it than the npm package.
  */
 function headlineRows(values: Values, name: FigureName, peer: Subject): string[][] {
-  const { section, title } = figures[name];
+  const { section, title, headlineTitle = title } = figures[name];
   const cell = section === "services" || section === "detection" ? withRange : median;
-  const npmRow = row(values, name, ["ours", peer], cell);
+  const npmRow = row(values, name, ["ours", peer], cell).with(0, headlineTitle);
   if (name !== "memory-at-10") return [npmRow];
   const [, ...binaryCells] = row(values, name, ["one-file", peer], cell);
   return [npmRow, [`${title}, standalone binary`, ...binaryCells]];
@@ -206,6 +224,16 @@ function comparison(values: Values, section: Figure["section"]): string {
     row(values, name, subjects, withRange).concat(verdictOf(values, name)?.text ?? ""),
   );
   return table([["Measurement", ...head], ...rows]);
+}
+
+function handlerTable(values: Values): string {
+  const rows = sectionRows("handlers").map((name) =>
+    row(values, name, ["ours", "tuned", "reference"], withRange),
+  );
+  return table([
+    ["Measurement", "This project", `With \`-coalesce-delay=${TUNED_DELAY}\``, REFERENCE],
+    ...rows,
+  ]);
 }
 
 function startTable(values: Values): string {

@@ -8,18 +8,19 @@ import { root } from "./update-docs.ts";
  * A program or variant that the benchmarks compare:
  *
  * - `ours`: our agent with default settings.
+ * - `tuned`: our agent with a short `coalesce_delay`.
  * - `one-file`: our agent as a standalone binary.
  * - `reference`: HashiCorp Serf.
  * - `consul`: Consul.
  * - `node`: a baseline Node.js script that only opens the same sockets as an agent.
  */
-export type Subject = "ours" | "one-file" | "reference" | "consul" | "node";
+export type Subject = "ours" | "tuned" | "one-file" | "reference" | "consul" | "node";
 
 /**
  * A group of measurements that run together. Each suite has a JSON file in
  * `docs/internals/benchmarks`.
  */
-type Suite = "cluster" | "detection" | "fault-injection";
+type Suite = "cluster" | "detection" | "handlers" | "fault-injection";
 
 export type AllResults = Readonly<Record<Suite, Results>>;
 
@@ -52,6 +53,7 @@ export function readAllResults(): AllResults {
   return {
     cluster: readResults("cluster"),
     detection: readResults("detection"),
+    handlers: readResults("handlers"),
     "fault-injection": readResults("fault-injection"),
   };
 }

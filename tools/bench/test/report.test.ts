@@ -11,7 +11,12 @@ const read = (path: string): string => readFileSync(join(root, path), "utf8");
 
 function blocksOf(values: Values) {
   const results = { ...saved.cluster, values };
-  const all = { cluster: results, detection: results, "fault-injection": results };
+  const all = {
+    cluster: results,
+    detection: results,
+    handlers: results,
+    "fault-injection": results,
+  };
   return pagesOf(all)["docs/internals/benchmarks/cluster.md"] ?? {};
 }
 
@@ -39,12 +44,30 @@ describe("the benchmark documentation", () => {
     expect(blocks?.["headline"]).toContain("HashiCorp Serf 9.8.7");
   });
 
+  it("names a suite's machine in the README only if it differs", () => {
+    const on = (machine: string) => ({ ...saved.cluster, machine });
+    const all = { cluster: on("A"), detection: on("A"), "fault-injection": on("A") };
+    const text = (machine: string) =>
+      pagesOf({ ...all, handlers: on(machine) })["README.md"]?.["headline"];
+
+    expect(text("A")).toContain("one machine (A).");
+    expect(text("B")).toContain("one machine (A; for the handlers benchmark, B).");
+  });
+
+  it("keeps the tuned result out of the README's table", () => {
+    const values = { "handler-event": { ours: [1_200], tuned: [300], reference: [1_300] } };
+    const blocks = pagesOf({ ...saved, handlers: { ...saved.handlers, values } })["README.md"];
+
+    expect(blocks?.["headline"]).toContain("to handlers, 16 members | 1,200 ms | 1,300 ms |");
+    expect(blocks?.["headline"]).toMatch(/^Tuned with .* 300 ms\.$/m);
+  });
+
   it("compares each README row with one peer, and includes the binary's memory", () => {
     const lines = (pagesOf(saved)["README.md"]?.["headline"] ?? "").split("\n");
     const rows = lines
       .filter((line) => line.startsWith("| ") && !/^\| (Measurement|---) /.test(line))
       .map((line) => line.slice(2, -2).split(" | "));
-    const titles = headline.map((name) => figures[name].title);
+    const titles = headline.map((name) => figures[name].headlineTitle ?? figures[name].title);
 
     expect(rows.map(([title = ""]) => title).toSorted()).toEqual(
       [...titles, `${figures["memory-at-10"].title}, standalone binary`].toSorted(),
@@ -62,7 +85,7 @@ describe("the benchmark documentation", () => {
     expect(incomplete).toEqual([]);
   });
 
-  it.each(["detection", "fault-injection"] as const)(
+  it.each(["detection", "handlers", "fault-injection"] as const)(
     "has enough runs for each result in %s.json",
     (suite) => {
       expect(runCount(saved[suite])).toBeGreaterThanOrEqual(DETECTION_RUNS_MIN);

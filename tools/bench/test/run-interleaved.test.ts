@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { runInterleaved } from "../src/run-interleaved.ts";
 import type { Measurement } from "../src/measure/measurement.ts";
-import { measurements, secondsOf } from "../src/measurements.ts";
+import { secondsOf, suites } from "../src/measurements.ts";
 
 const program = { name: "ours", executable: "serf", words: [] } as const;
 const programs = { ours: program, reference: program };
@@ -40,5 +40,5 @@ it("retries a failed measurement once", async () => {
 });
 
 it("estimates less than 30 minutes for the whole suite", () => {
-  expect(measurements.reduce((sum, each) => sum + secondsOf(each), 0)).toBeLessThan(30 * 60);
+  expect(suites.cluster.reduce((sum, each) => sum + secondsOf(each), 0)).toBeLessThan(30 * 60);
 });
