@@ -44,7 +44,7 @@ describe("RpcClient commands", () => {
     expect(await client.membersFiltered({ tags: { role: "w.b" } })).toHaveLength(1);
   });
 
-  it("reports an invalid expression and stays connected (RPC specification §15)", async () => {
+  it("reports an invalid expression and stays connected (RPC specification §14)", async () => {
     await expect(client.membersFiltered({ name: "(" })).rejects.toMatchObject({
       code: "remote",
       message: "Failed to compile regex: error parsing regexp: missing closing ): `^($`",
@@ -120,7 +120,7 @@ describe("RpcClient commands", () => {
     expect(await client.coordinate("b")).toBeUndefined();
   });
 
-  it("does not block a fast command behind a slow command (RPC specification §15)", async () => {
+  it("does not block a fast command behind a slow command (RPC specification §14)", async () => {
     let finish: (contacted: number) => void = () => {};
     backend.script.join = () => new Promise((resolve) => (finish = resolve));
     const joining = client.join(["dead-host"]);

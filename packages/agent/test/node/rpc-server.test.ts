@@ -285,7 +285,7 @@ describe("RpcServer", () => {
     finish();
   });
 
-  it("reports dropped records in stats only if there are any (RPC specification §15)", async () => {
+  it("reports dropped records in stats only if there are any (RPC specification §14)", async () => {
     await start({ limits: { recordLimit: 1 } });
     backend.statsGroups = { agent: { name: "a" } };
     const [slow, good] = [await open(), await open()];

@@ -33,7 +33,7 @@ afterEach(() => server?.close());
  * Our deliberate differences from HashiCorp Serf, keyed by conversation name. Each function
  * converts the recorded responses to those that our server must send.
  *
- * Source: RPC specification §8, §11 and §15.
+ * Source: RPC specification §8, §11 and §14.
  */
 const improvements: Record<string, (recorded: WireRecord[]) => WireRecord[]> = {
   // We return an error and an empty list, whereas HashiCorp Serf disconnects.

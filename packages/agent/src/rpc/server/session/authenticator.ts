@@ -2,7 +2,7 @@
  * Verifies RPC tokens with a constant-time comparison. Failures are delayed with exponential
  * backoff to slow down brute-force attacks.
  *
- * Source: RPC specification §4 (auth) and §15 (weaknesses of HashiCorp Serf).
+ * Source: RPC specification §4 (auth) and §14 (weaknesses of HashiCorp Serf).
  */
 import { createHash, timingSafeEqual } from "node:crypto";
 import type { Access } from "../requests/services-token-access.ts";

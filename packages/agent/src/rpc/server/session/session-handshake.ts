@@ -4,7 +4,7 @@
  * An unauthenticated client may send only small messages, must authenticate before a deadline, and
  * is disconnected after a few rejected commands. Only its first rejected command is logged.
  *
- * Source: RPC specification §4 and §15.
+ * Source: RPC specification §4 and §14.
  */
 import { IPC_VERSION } from "../../commands/command.ts";
 import { requestLimits, type FrameLimits } from "../../codec/frame-codec.ts";

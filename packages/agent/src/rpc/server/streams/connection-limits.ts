@@ -1,4 +1,4 @@
-/** The limits of one RPC connection. Source: RPC specification §10 and §15. */
+/** The limits of one RPC connection. Source: RPC specification §10 and §14. */
 export const defaultConnectionLimits = {
   /** The timeout in milliseconds for the handshake, and for `auth` if it is required. */
   openTimeoutMs: 30_000,
