@@ -4,7 +4,7 @@
  * The broadcast tree reaches every member within milliseconds. If they all responded at once, the
  * sender's socket would buffer about 500 datagrams and drop the rest. Higher layers therefore delay
  * their acks, responses and requests by a random time that scales with the cluster size. See
- * docs/internals/testing.md#large-clusters for measurements.
+ * docs/internals/benchmarks/simulation.md#large-clusters for measurements.
  *
  * Deviation: HashiCorp Serf responds immediately, but its slower gossip spreads the responses over
  * about a second.

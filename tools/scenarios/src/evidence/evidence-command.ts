@@ -22,7 +22,7 @@ const ALL = new Map<string, () => string | Promise<string>>([
 
 /**
  * Runs the named experiments, or all by default. `--write` also updates
- * `docs/internals/testing.md`.
+ * `docs/internals/benchmarks/simulation.md`.
  */
 export async function evidenceCommand(args: readonly string[]): Promise<number> {
   const { switches, words } = readArguments(args, [], ["write"]);
@@ -34,7 +34,8 @@ export async function evidenceCommand(args: readonly string[]): Promise<number> 
     if (words.length > 0 && !words.includes(name)) continue;
     const tables = await measure();
     stdout.write(`## ${name}\n\n${tables}\n\n`);
-    if (switches.has("write")) await writeBlocks("docs/internals/testing.md", { [name]: tables });
+    if (switches.has("write"))
+      await writeBlocks("docs/internals/benchmarks/simulation.md", { [name]: tables });
   }
   return 0;
 }

@@ -7,9 +7,9 @@
  * large cluster therefore do not trigger it, since the tree delivers these updates reliably. A burst
  * of accusations only postpones a catch-up, because a catch-up does not prevent false positives.
  *
- * Measurements: docs/internals/testing.md#eager-gossip-under-load. This test fails without the
- * mechanism: `packages/swim/test/push-pull-scheduling.test.ts`, "also runs on existing members
- * after a mass join".
+ * Measurements: docs/internals/benchmarks/simulation.md#eager-gossip-under-load. This test fails
+ * without the mechanism: `packages/swim/test/push-pull-scheduling.test.ts`, "also runs on existing
+ * members after a mass join".
  */
 import { RateMeter } from "../../core/rate-meter.ts";
 import type { UpdateTopic } from "../gossip-queue.ts";

@@ -9,9 +9,9 @@
  * If the collector crashes or stalls, periodic rounds and anti-entropy deliver the events until the
  * collector is suspected and the next member on the ring takes over.
  *
- * Measurements: docs/internals/testing.md#eager-gossip-under-load. This test fails without the
- * mechanism: `tools/scenarios/test/steady-events.sim.long.test.ts`, "are batched at 100 per second,
- * with a median latency below 500 ms".
+ * Measurements: docs/internals/benchmarks/simulation.md#eager-gossip-under-load. This test fails
+ * without the mechanism: `tools/scenarios/test/steady-events.sim.long.test.ts`, "are batched at 100
+ * per second, with a median latency below 500 ms".
  */
 import { RateMeter } from "../../core/rate-meter.ts";
 

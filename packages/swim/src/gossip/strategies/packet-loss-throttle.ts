@@ -11,9 +11,9 @@
  * the updates piggybacked on those make up for the skipped rounds. The retransmit limit is
  * unchanged. The trade-off is that real crashes are detected more slowly during heavy packet loss.
  *
- * Measurements: docs/internals/testing.md#eager-gossip-under-load. This test fails without the
- * mechanism: `packages/swim/test/gossip/strategies/eager-gossip.test.ts`, "further suspicions wait
- * for regular rounds, but the first failure does not".
+ * Measurements: docs/internals/benchmarks/simulation.md#eager-gossip-under-load. This test fails
+ * without the mechanism: `packages/swim/test/gossip/strategies/eager-gossip.test.ts`, "further
+ * suspicions wait for regular rounds, but the first failure does not".
  *
  * Deviation: memberlist gossips at a fixed rate.
  */
