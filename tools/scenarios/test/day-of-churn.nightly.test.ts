@@ -273,7 +273,7 @@ const SLOW_TO_FILL: Readonly<Record<string, number>> = {
   "EventLog.#byKey": RETAINED_EVENTS,
   "SenderSession.#events": RETAINED_EVENTS,
   "SessionTimestamps.#events": RETAINED_EVENTS,
-  "EventRepair.#partners": 64,
+  "RepairPartners.#names": 64,
   "SessionTable.#retired": 8_192,
 };
 

@@ -185,7 +185,7 @@ it("chooses a live partner, and the most recent partner more than half of the ti
   for (const name of ["suspect", "bar", "dead", "self", "stranger"]) member.answered([], name);
   member.departed("dead").swim.memberStates.set("suspect", "suspect");
 
-  const names = Array.from({ length: 200 }, () => member.repair.choosePartner()?.name);
+  const names = Array.from({ length: 200 }, () => member.repair.partners.choose()?.name);
 
   expect(new Set(names)).toEqual(new Set(["suspect", "bar"]));
   expect(names.filter((name) => name === "bar").length / 200).toBeCloseTo(0.75, 1);
@@ -588,9 +588,9 @@ it("a failed partner is distinguished from a partner that has left", () => {
   for (const name of ["left", "erased"])
     member.joined(name).answered([], name).departed(name, "left");
   member.leaveIntent("erased", 9n, true);
-  expect(member.repair.hasFailedPartner).toBe(false);
+  expect(member.repair.partners.hasFailedMember).toBe(false);
 
-  expect(member.departed("bar").repair.hasFailedPartner).toBe(true);
+  expect(member.departed("bar").repair.partners.hasFailedMember).toBe(true);
 });
 
 it("adopting a cluster ID from a repair response does not settle a member, as the session list is partial", () => {
