@@ -10,7 +10,7 @@ const REJECTED: SwimReport = {
   message: "rubbish",
 };
 
-describe("ReportLimit (wire specification §13.14)", () => {
+describe("ReportLimit (wire specification §13.16)", () => {
   it("allows 100 reports of each kind per second and counts the rest", () => {
     const limit = new ReportLimit<SwimReport>(rateLimitedReportKinds);
 
