@@ -3,7 +3,10 @@
  * would otherwise send them to the log, and to any member that sends a query.
  */
 
-/** The agent sets the first variable, and passes on the second if it was started with it. */
+/**
+ * The environment variables in which a script can find a token. The agent sets `SERF_SELF_RPC_AUTH`
+ * for its scripts. They inherit `SERF_RPC_AUTH` if it is in the agent's own environment.
+ */
 export const TOKEN_VARIABLES: readonly string[] = ["SERF_SELF_RPC_AUTH", "SERF_RPC_AUTH"];
 const NAME_LIMIT = Math.max(...TOKEN_VARIABLES.map((name) => name.length));
 /** The maximum length of the punctuation and padding between the variable's name and its value. */

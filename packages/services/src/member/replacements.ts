@@ -7,7 +7,10 @@ import { type CheckStatus, lacksResult } from "./check-status.ts";
 import { isSameEndpoint } from "./checked-instance.ts";
 import { fieldsOf, type MemberState } from "./member-state.ts";
 
-/** A new instance of a service that loses a usable instance in the same change. */
+/**
+ * An instance that a change adds while it also removes a usable instance of the same service, for
+ * example when a reload changes the port. The added instance's health is not known yet.
+ */
 interface UncheckedReplacement {
   readonly id: string;
   /** The checks of the instance and of its member that have no result yet. Never empty. */
