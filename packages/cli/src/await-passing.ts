@@ -1,6 +1,6 @@
 /** Polls the health of newly registered instances for `serf register`. */
 import { setTimeout as delay } from "node:timers/promises";
-import { harmless } from "@x/swim/support/internal";
+import { escapeControls } from "@x/swim/support/internal";
 import type { OwnInstance, ServiceCalls } from "@x/services";
 import { covers, quoteIfNeeded } from "@x/services/internal";
 
@@ -40,7 +40,9 @@ export async function awaitPassing(
 /** Formats an instance's state, for example `green is critical: connection refused`. */
 export function stateLine({ id, state, isDrained, outputs }: InstanceState): string {
   const details = outputs.length === 0 ? "" : `: ${outputs.join("; ").replaceAll(/\s+/g, " ")}`;
-  return harmless(`${quoteIfNeeded(id)} is ${state}${isDrained ? " and drained" : ""}${details}`);
+  return escapeControls(
+    `${quoteIfNeeded(id)} is ${state}${isDrained ? " and drained" : ""}${details}`,
+  );
 }
 
 function statesOf(

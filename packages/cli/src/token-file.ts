@@ -1,6 +1,6 @@
 /** Reads a token from the file that a flag or an environment variable names. */
 import { statSync } from "node:fs";
-import { harmless } from "@x/swim/support/internal";
+import { escapeControls } from "@x/swim/support/internal";
 import { readSecret } from "@x/agent/formats/internal";
 import { readInput, type Terminal, writeLog } from "./terminal.ts";
 
@@ -17,7 +17,7 @@ export async function readTokenFile(
 ): Promise<string> {
   const token = await readSecret(`@${path}`, (...input) => readInput(terminal, ...input), "token");
   if (/[\r\n]/.test(token)) {
-    const source = path === "-" ? "standard input" : harmless(path);
+    const source = path === "-" ? "standard input" : escapeControls(path);
     warn(
       `Warning: ${source} has several lines, and all of them are used as the token. Remove any comments.`,
     );

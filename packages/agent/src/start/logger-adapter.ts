@@ -1,5 +1,5 @@
 /** Creates an embedded agent's log, which writes to standard error or the application's logger. */
-import { type ArgumentKind, harmless, shownValue } from "@x/swim/support/internal";
+import { type ArgumentKind, escapeControls, shownValue } from "@x/swim/support/internal";
 import { guardedWriter, isLogger } from "@x/swim/node/support/internal";
 import type { Logger } from "@x/swim/node";
 import type { AgentConfig } from "../config/agent-config.ts";
@@ -56,7 +56,7 @@ export function toAgentLog(config: AgentConfig, given: AgentLog | Logger | undef
   const write = guardedWriter(given);
   log.addSink({
     write: (record) =>
-      write(METHODS[record.level], `${record.component}: ${harmless(record.text)}`),
+      write(METHODS[record.level], `${record.component}: ${escapeControls(record.text)}`),
     close: () => undefined,
   });
   return log;

@@ -3,7 +3,7 @@
  * that only the gateway still remembers.
  */
 import type { Finding } from "@x/agent/doctor";
-import { harmless } from "@x/swim/support/internal";
+import { escapeControls } from "@x/swim/support/internal";
 import type { MissingMember } from "./cluster-agent.ts";
 
 /** The maximum number of member names in the problem description. */
@@ -12,7 +12,7 @@ const NAMED_LIMIT = 3;
 /** @param missing - members that the gateway remembers but the agent forgot when it restarted. */
 export function missingMemberFindings(missing: readonly MissingMember[]): readonly Finding[] {
   if (missing.length === 0) return [];
-  const names = missing.map(({ name }) => harmless(name)).sort();
+  const names = missing.map(({ name }) => escapeControls(name)).sort();
   const more = names.length > NAMED_LIMIT ? ` and ${names.length - NAMED_LIMIT} more` : "";
   return [
     {

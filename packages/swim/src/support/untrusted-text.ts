@@ -5,9 +5,9 @@
  * kept, because error messages can span several lines.
  *
  * @example
- * harmless("caf\udce9\r"); // => "caf\\xe9\\x0d"
+ * escapeControls("caf\udce9\r"); // => "caf\\xe9\\x0d"
  */
-export function harmless(text: string): string {
+export function escapeControls(text: string): string {
   return text.replaceAll(UNPRINTABLE, (found) => {
     return `\\x${(found.charCodeAt(0) & 0xff).toString(16).padStart(2, "0")}`;
   });
