@@ -2,6 +2,8 @@
 
 const OWN_FLAGS = ["--check", "--executable"];
 const PACKAGE_FILTER = /^(--filter|-F)/;
+const TURBO_FLAG_WITH_VALUE =
+  /^(-F|--(filter|concurrency|cache|cache-dir|dry|dry-run|env-mode|graph|log-order|log-prefix|output-logs|profile|ui|verbosity))$/;
 const VITEST_FLAG = /^(-t|--testNamePattern|-w|--watch|-u|--update)(=|$)/;
 
 /** Returns the runner and its arguments, or an error message if the arguments conflict. */
@@ -20,15 +22,13 @@ export function routeArguments(given) {
     const example = "npm test -- packages/swim -t refutes";
     return { error: `${conflict} cannot be combined with ${selector}. For example: ${example}` };
   }
-  const command = args.includes("--watch") || args.includes("-w") ? "watch" : "run";
+  const command = args.some((arg) => /^(-w|--watch(=true)?)$/.test(arg)) ? "watch" : "run";
   // Vitest caches no results, so there is nothing to force.
   const rest = args.filter((arg) => arg !== "--force" && arg !== "--");
   return { runner: "vitest", args: [command, ...rest], hasFilter: false };
 }
 
-/** Whether an argument is neither a flag nor a flag's value, as in `--filter NAME`. */
+/** Whether an argument is neither a flag nor a turbo flag's value, as in `--filter NAME`. */
 function isFile(args, index) {
-  const previous = args[index - 1] ?? "";
-  const isValue = previous.startsWith("-") && !previous.includes("=") && previous !== "--force";
-  return !isValue && !args[index].startsWith("-");
+  return !args[index].startsWith("-") && !TURBO_FLAG_WITH_VALUE.test(args[index - 1] ?? "");
 }

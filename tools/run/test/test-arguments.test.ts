@@ -13,6 +13,7 @@ describe.each(["", "--"])("with the separator '%s'", (separator) => {
     ["probe.test", "vitest", "run probe.test"],
     ["--force probe.test", "vitest", "run probe.test"],
     ["--reporter=dot probe.test", "vitest", "run --reporter=dot probe.test"],
+    ["--coverage probe.test", "vitest", "run --coverage probe.test"],
     ["-t refutes", "vitest", "run -t refutes"],
     ["probe.test -- -t refutes", "vitest", "run probe.test -t refutes"],
     ["--watch", "vitest", "watch --watch"],
