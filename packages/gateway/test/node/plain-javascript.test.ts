@@ -66,10 +66,10 @@ async function run(call: () => unknown): Promise<void> {
   await (Object(await call()) as { close?(): unknown }).close?.();
 }
 
-async function startRpc(token: string | undefined): Promise<void> {
+async function startRpc(token: string | undefined, options?: unknown): Promise<void> {
   const agent = await Agent.start({ config, log });
   onTestFinished(() => agent.close());
-  await agent.startRpc(js(token));
+  await agent.startRpc(js(token), js(options));
 }
 
 describe("a key that is not bytes", () => {
@@ -217,11 +217,17 @@ describe("an option whose loss widens the call", () => {
       "ignores a string: did you mean drain({ id })",
       () => node.agent.services.drain(js("web")),
     ],
+    [
+      "a Map",
+      "startSwim expects an object and ignores a Map",
+      () => startSwim(js(Object.assign(new Map([["encryptKey", KEY]]), { bind }))),
+    ],
     ["drain({ name })", "drain({ id })", () => client.services.drain(js({ name: "web" }))],
     ["endDrain({ name })", "{ id }", () => node.agent.services.endDrain(js({ name: "web" }))],
     ['startDrain("web")', "startDrain({ service })", () => startDrain(js("web"))],
     ["startDrain({ id })", "startDrain({ service })", () => startDrain(js({ id: "web" }))],
     ["endDrain({ service })", "endDrain(service)", () => endDrain(js({ service: "web" }))],
+    ["unparsed RPC options", "ignores a buffer", () => startRpc("token", Buffer.from("{}"))],
     ["a numeric label", "must be a string", () => startSwim({ bind, label: js(7) })],
   ])("causes one warning: %s", async (_, advice, call) => {
     await run(call);
@@ -344,6 +350,7 @@ describe("a call that works", () => {
     ],
     ["one of two keys", () => startSerf({ bind, encryptKey: KEY, keyringPath: js(undefined) })],
     ['startRpc("")', () => startRpc("")],
+    ["an index as cluster options", () => createTestNetwork().startCluster([], js(1))],
     ["null as cluster options", () => createTestNetwork().startCluster([], js(null))],
     ["an unrelated promise", () => startSwimThread(js({ bind, database: pending({}) }))],
     ["shared event options", () => node.serf.userEvent("deploy", "", js(shared))],

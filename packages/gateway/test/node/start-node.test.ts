@@ -97,7 +97,10 @@ describe("startNode", () => {
   it.each([
     ["tags", { tags: [undefined] }],
     ["header", { check: { http: "/", header: { Authorization: [undefined] } } }],
-  ])("rejects undefined in %s, although JSON would turn it into null", async (key, fields) => {
+    ["tags", { tags: [Number.NaN] }],
+    ["meta", { meta: { weight: Number.NaN } }],
+    ["meta", { meta: { built: new Date("never") } }],
+  ])("rejects a value in %s that JSON would turn into null", async (key, fields) => {
     await using node = await start(WEB);
     await using client = await connectRpc({ address: node.rpcAddress ?? "" });
 
