@@ -130,9 +130,12 @@ export async function awaitConfirmations(
       ),
     );
     const limitMs = namesWhere(isSilent).length > 0 ? SILENCE_TIMEOUT_MS : CONVERGENCE_TIMEOUT_MS;
-    if (namesWhere(isPending).length === 0 || nowMs() - startMs >= limitMs) break;
+    const remainingMs = startMs + limitMs - nowMs();
+    if (namesWhere(isPending).length === 0 || remainingMs <= 0) break;
     if (silentCounts.some((count) => count > 0))
       timeoutMs = Math.min(2 * timeoutMs, MAX_TIMEOUT_MS);
+    // Shorten the last query, so that it does not run far beyond the limit.
+    timeoutMs = Math.min(timeoutMs, Math.max(FIRST_TIMEOUT_MS, Math.ceil(remainingMs)));
     await ports.pause(Math.max(0, sentMs + roundMs - nowMs()));
   }
   return {

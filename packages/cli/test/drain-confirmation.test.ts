@@ -10,9 +10,10 @@ const APPLIED = { hasList: true, showsDrain: true, emptyServices: [] };
 
 /**
  * A simulated load balancer, which decides how to react to a confirmation query sent at `nowMs`. If
- * it returns an object, it sends an ack and then that object as its response.
+ * it returns an object, it sends an ack and then that object as its response. If it `fails`,
+ * the agent ends the query at once.
  */
-type Balancer = (nowMs: number) => "silent" | "ack" | object;
+type Balancer = (nowMs: number) => "silent" | "fails" | "ack" | object;
 
 interface Outcome extends Confirmation {
   readonly tookMs: number;
@@ -29,6 +30,7 @@ async function confirmDrain(
   async function* answers(query: RpcQuery, sentMs: number): AsyncGenerator<RpcAnswer> {
     for (const from of query.filterNodes ?? Object.keys(balancers)) {
       const reply = balancers[from]?.(sentMs) ?? "silent";
+      if (reply === "fails") return;
       if (reply !== "silent") yield { kind: "ack", from };
       if (typeof reply === "object")
         yield { kind: "response", from, payload: Buffer.from(JSON.stringify(reply)) };
@@ -91,6 +93,15 @@ describe("awaitConfirmations", () => {
     expect(faults).toEqual([expect.stringMatching(/^no response from dead \(failed\)\. /)]);
     expect(tookMs).toBeLessThan(20_000);
     expect(queries.filter(({ filterNodes }) => filterNodes?.includes("a"))).toHaveLength(1);
+  });
+
+  it("gives up after 15 s even if a member's failure has cut one query short", async () => {
+    const { faults, tookMs } = await confirmDrain({
+      lb: (nowMs) => (nowMs === 3_000 ? "fails" : "silent"),
+    });
+
+    expect(faults).toEqual([expect.stringContaining("no response from lb")]);
+    expect(tookMs).toBeLessThanOrEqual(16_000);
   });
 
   it("counts a member as acknowledged if it only acks or sends unrelated handler output", async () => {
