@@ -17,6 +17,19 @@ async function withRunningHandler() {
   return { machine, agent };
 }
 
+/** Starts an agent whose `member-leave` handler is running `script` for a peer that has left. */
+async function afterPeerLeft(script: string) {
+  const event_handlers = [`member-leave=cut -f1 >>left; ${script}`];
+  const machine = new Machine({ event_handlers, coalesce_delay: "50ms" });
+  const agent = await machine.start();
+  const start_join = (await agent.client.members()).map((each) => `${each.address}:${each.port}`);
+  const peer = await new Machine({ start_join }).start("-node=peer");
+  await agent.prints("EventMemberJoin: peer");
+  await peer.client.leave();
+  await until("the handler runs", () => machine.read("left") !== "");
+  return { machine, agent };
+}
+
 describe("stopping the agent", () => {
   it("after a leave waits for its member-leave handler with RPC open, despite a first signal", async () => {
     const machine = new Machine({ event_handlers: [`member-leave=cut -f1 >left; ${WAIT}`] });
@@ -82,6 +95,25 @@ describe("stopping the agent", () => {
     await Promise.all([left, second.leave()]);
 
     expect(machine.read("steps")).toBe("end\n");
+  });
+
+  it("on SIGINT handles its own leave after a slow run for a peer's leave", async () => {
+    const { machine, agent } = await afterPeerLeft("grep -q foo left || sleep 4");
+
+    agent.child.kill("SIGINT");
+
+    expect(await agent.ended).toBe(0);
+    expect(machine.read("left")).toBe("peer\nfoo\n");
+  });
+
+  it("responds to a leave while a run for a peer's leave, which may have sent it, continues", async () => {
+    const { machine, agent } = await afterPeerLeft(WAIT);
+
+    await agent.client.leave();
+    machine.write("go", "");
+
+    expect(await agent.ended).toBe(0);
+    expect(agent.output()).not.toContain("is still running");
   });
 
   it("has closed its ports when it responds to a leave", async () => {

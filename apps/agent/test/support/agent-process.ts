@@ -39,8 +39,8 @@ export class Machine {
     return existsSync(path) ? readFileSync(path, "utf8") : "";
   }
 
-  spawn() {
-    const args = ["--import", FAULTS, PROGRAM, ...FLAGS, "-config-file=agent.json"];
+  spawn(...flags: string[]) {
+    const args = ["--import", FAULTS, PROGRAM, ...FLAGS, ...flags, "-config-file=agent.json"];
     const child = spawn(process.execPath, args, { cwd: this.directory });
     let output = "";
     for (const stream of [child.stdout, child.stderr])
@@ -60,8 +60,8 @@ export class Machine {
     return { child, ended, stop, prints, output: () => output };
   }
 
-  async start() {
-    const agent = this.spawn();
+  async start(...flags: string[]) {
+    const agent = this.spawn(...flags);
     await agent.prints("Log data will now stream");
     const address = /RPC addr: '(.*?)'/.exec(agent.output())?.[1] ?? "";
     const [http, consul] = agent.output().match(/http:\/\/[\d.:]+\//g) ?? [];
