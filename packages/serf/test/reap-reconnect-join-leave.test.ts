@@ -420,7 +420,7 @@ describe("LeaveCoordinator (Serf specification §5.4, §6.3)", () => {
     parts.advance(1);
     expect(parts.swim.leaves).toHaveLength(1);
     parts.departed("self", "left");
-    parts.advance(49);
+    parts.advance(499);
     expect(isDone()).toBe(false);
     parts.advance(1);
 
