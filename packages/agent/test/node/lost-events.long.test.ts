@@ -3,7 +3,7 @@ import { until } from "@x/test-support";
 import { expect, it, onTestFinished } from "vitest";
 import { Agent } from "../../src/agent.ts";
 import { defaultAgentConfig } from "../../src/config/config-keys.ts";
-import { HANDLER_QUEUE_LIMIT } from "../../src/handler/handler-runner.ts";
+import { HANDLER_QUEUE_LIMIT } from "../../src/handler/handler-queues.ts";
 import { AgentLog } from "../../src/log/agent-log.ts";
 import { Metrics } from "../../src/telemetry/metrics.ts";
 import { RawRpcClient } from "../support/raw-rpc-client.ts";
