@@ -1,10 +1,16 @@
-/** Tests agent startup on IPv6-only hosts, and before the network link or DNS is available. */
+/** Tests agent startup on IPv6-only and container hosts, and before the network link or DNS is available. */
 import { readFileSync, writeFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import { canRunPods, type PodProcess, PodNetwork } from "../../src/pod-network.ts";
 import { ourProgram } from "../../src/programs.ts";
 
 const KEY = "-encrypt=5K9OtfP7efFrNKe5WCQvXvnaXJ5cWP0SvXiwe0kkjM4=";
+
+/** Adds an interface like Docker's bridge while a container runs. Its subnet is the largest. */
+const BRIDGE = `ip link add docker0 type veth peer name guest
+  ip addr add 172.17.0.1/12 dev docker0
+  ip link set docker0 up
+  ip link set guest up`;
 
 const canRun = await canRunPods();
 
@@ -53,6 +59,51 @@ describe.skipIf(!canRun)("an agent", () => {
     await link("up");
 
     await waitForOutput(named, "EventMemberJoin: n1 10.77.0.2");
+  });
+
+  it.each(["up", "down"])(
+    "prefers a link that is %s to a running container's bridge",
+    async (state) => {
+      await using network = await PodNetwork.start("IPv4");
+      const pod = await network.addPod(1);
+      await pod.shell(`${BRIDGE}\nip route flush exact 0.0.0.0/0`);
+      await network.switch.shell(`ip link set pod${pod.pid} ${state}`);
+      await expect.poll(() => pod.shell("ip link show docker0")).toContain("state UP");
+      await expect
+        .poll(() => pod.shell("ip link show eth0"))
+        .toMatch(state === "up" ? /state UP/ : /DOWN/);
+
+      await waitForOutput(
+        pod.start(ourProgram(), ["agent", "-node=a"]),
+        "EventMemberJoin: a 10.77.0.1",
+      );
+    },
+  );
+
+  it("runs health checks against the bridge if it has to advertise the bridge", async () => {
+    await using network = await PodNetwork.start("IPv6");
+    const pod = await network.addPod(1);
+    await pod.shell(BRIDGE);
+    await expect.poll(() => pod.shell("ip link show docker0")).toContain("state UP");
+
+    const agent = pod.start(ourProgram(), ["agent", "-node=a", "-service=web:8080:/health"]);
+
+    await waitForOutput(agent, "EventMemberJoin: a 172.17.0.1");
+    await waitForOutput(agent, "http://172.17.0.1:8080/health");
+  });
+
+  it.each([
+    [["-bind=192.168.130.7"], "192.168.130.7"],
+    [[], "10.77.0.1"],
+  ])("with an alias, -iface=eth0 and %j, uses %s", async (flags, address) => {
+    await using network = await PodNetwork.start("IPv4");
+    const pod = await network.addPod(1);
+    await pod.shell("ip addr add 192.168.130.7/17 dev eth0 label eth0:1");
+    await expect.poll(() => pod.shell("ip link show eth0")).toContain("state UP");
+
+    const agent = pod.start(ourProgram(), ["agent", "-node=a", "-iface=eth0", ...flags]);
+
+    await waitForOutput(agent, `EventMemberJoin: a ${address}`);
   });
 
   it("resolves an SRV name with search domains that were added to resolv.conf after startup", async () => {

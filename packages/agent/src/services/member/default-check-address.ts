@@ -37,16 +37,21 @@ function urlHost(address: string): string {
   return new URL(`http://[${address}]`).hostname;
 }
 
-/** Predicts the advertised address, which health checks need before the member has started. */
-export function predictAdvertiseAddress({ bind, advertise }: AgentNetwork): string {
+/**
+ * Predicts the advertised address, which health checks need before the member has started.
+ *
+ * @param isEncrypted - whether the member will reject unencrypted messages.
+ */
+export function predictAdvertiseAddress(
+  { bind, advertise }: AgentNetwork,
+  isEncrypted: boolean,
+): string {
   try {
     return advertisedAddress({
       bindAddress: bind.address,
       boundPort: bind.port,
       advertiseAddress: advertise?.address ?? "",
-      // Pretend that encryption is on, so that a public address is accepted here. If encryption is
-      // off, member startup rejects that address later.
-      isEncrypted: true,
+      isEncrypted,
     }).address;
   } catch (error) {
     if (!(error instanceof SwimError)) throw error;
