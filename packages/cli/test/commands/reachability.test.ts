@@ -85,10 +85,28 @@ describe("serf reachability (CLI specification §5.7)", () => {
         "Total members: 2, live members: 2\nStarting reachability test...\n" +
         "Duplicate response from 'a'\n" +
         "Duplicate responses means there is a misconfiguration. Verify that node names are unique.\n" +
-        "Successfully contacted all live nodes\n",
+        "Missing acks from:\n\tb\n" +
+        "This could mean Serf gossip packets are being lost due to a misconfiguration or network issue.\n" +
+        tips,
       stderr: "",
     });
   });
+
+  it.each([[["held"]], [["held", "held-too"]]])(
+    "names a silent member although the failed members %j ack",
+    async (held) => {
+      const failed = held.map((name) => member(name, { status: "failed" }));
+      agent.memberList = [member("a"), member("silent"), ...failed];
+      agent.answers = ["a", ...held].map(ack);
+
+      const { exitCode, stdout } = await agent.serf(["reachability"]);
+
+      expect(exitCode).toBe(1);
+      expect(stdout).toContain("Missing acks from:\n\tsilent\n");
+      expect(stdout).toContain("Acks from non-live nodes:\n\theld\n");
+      expect(stdout).not.toMatch(/Successfully|less acks/);
+    },
+  );
 
   it("reports a failed or interrupted query", async () => {
     agent.failure = new Error("no");
