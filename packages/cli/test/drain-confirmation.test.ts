@@ -104,6 +104,16 @@ describe("awaitConfirmations", () => {
     expect(tookMs).toBeLessThanOrEqual(16_000);
   });
 
+  it("gives even the last query a second, however little time remains", async () => {
+    for (let failsAtMs = 0; failsAtMs <= 15_000; failsAtMs += 250) {
+      const { queries } = await confirmDrain({
+        lb: (nowMs) => (nowMs >= failsAtMs ? "fails" : "silent"),
+      });
+
+      expect(Math.min(...queries.map(({ timeoutMs = 0 }) => timeoutMs))).toBeGreaterThan(999);
+    }
+  });
+
   it("counts a member as acknowledged if it only acks or sends unrelated handler output", async () => {
     const outcome = await confirmDrain({ old: () => "ack", handler: () => ({ load: 3 }) });
 
