@@ -9,6 +9,7 @@ class KeyCluster implements Pick<ClusterSource, "changeKey" | "listKeys"> {
   /** How many of the next key operations will get responses from only two of the three members. */
   lostCount = 0;
   refusal: string | undefined;
+  primaryKeys: KeyResult["primaryKeys"];
 
   changeKey(change: "install" | "use" | "remove", key: string): Promise<KeyResult> {
     this.calls.push(`${change} ${key}`);
@@ -28,7 +29,7 @@ class KeyCluster implements Pick<ClusterSource, "changeKey" | "listKeys"> {
     const keys = Object.fromEntries(
       this.rings.flat().map((key) => [key, this.rings.filter((ring) => ring.includes(key)).length]),
     );
-    return this.#result({ keys });
+    return this.#result({ keys, primaryKeys: this.primaryKeys });
   }
 
   #result(more: Partial<KeyResult>): Promise<KeyResult> {
@@ -79,6 +80,18 @@ describe("rotateKey", () => {
 
     cluster.refusal = undefined;
     expect(states(await rotate(cluster, stopped))).toEqual(["done", "done", "done"]);
+  });
+
+  it.each([
+    [{ new: 2, old: 1 }, "1 member does not encrypt with the new key yet."],
+    // The third member is too old to report its primary key.
+    [{ new: 2 }, undefined],
+  ])("with the primary keys %j after `use`, reports %j", async (primaryKeys, fault) => {
+    const cluster = new KeyCluster();
+    cluster.primaryKeys = primaryKeys;
+
+    expect((await rotate(cluster)).fault).toBe(fault);
+    expect(cluster.calls.includes("remove old")).toBe(fault === undefined);
   });
 
   it("retries after a lost response and stops if a member never responds", async () => {

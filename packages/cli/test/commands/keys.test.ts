@@ -51,6 +51,37 @@ describe("serf keys (CLI specification §5.11)", () => {
     );
   });
 
+  it("marks the primary keys on a terminal and in JSON, but not in piped text", async () => {
+    const other = "AAAAAAAAAAAAAAAAAAAAAA==";
+    agent.keyOutcome = {
+      keys: new Map(Object.entries({ [key]: 2, [other]: 2 })),
+      // The second member is too old to report its primary key.
+      primaryKeys: new Map(Object.entries({ [key]: 1, "": 1 })),
+    };
+
+    const shown = await agent.serf(["keys", "-list"], { isInteractive: true });
+    const piped = await agent.serf(["keys", "-list"]);
+    const json = await agent.serf(["keys", "-list", "-format=json"]);
+
+    expect(shown.stdout).toContain(`\n${other}  [2/2]\n${key}  [2/2]  primary on 1\n`);
+    expect(piped.stdout).toContain(`\n${other}  [2/2]\n${key}  [2/2]\n`);
+    expect(piped.stderr).toBe("");
+    expect(JSON.parse(json.stdout).primaryKeys).toEqual({ [key]: 1 });
+  });
+
+  it.each([
+    ["one member encrypts with it", key, 2, "still the primary key of 1 of 2 members"],
+    ["it is typed with a line break", `${key}\r\n`, 2, "still the primary key of 1 of 2 members"],
+    ["a member does not list its keys", "AAAA", 1, "only 1 of 2 members listed their keys"],
+  ])("-strict -remove changes nothing if %s", async (_title, typed, responseCount, warning) => {
+    agent.keyOutcome = { primaryKeys: new Map([[key, 1]]), responseCount };
+
+    const { exitCode, stderr } = await agent.serf(["keys", "-strict", `-remove=${typed}`]);
+
+    expect([exitCode, stderr]).toEqual([1, expect.stringContaining(warning)]);
+    expect(agent.asked.filter(([, action]) => action === "remove")).toEqual([]);
+  });
+
   it("warns on standard error if a member truncated its key list", async () => {
     const notice = "truncated key list response, showing first 17 of 60 keys";
     agent.keyOutcome = { keys: new Map([[key, 1]]), messages: new Map([["foo", notice]]) };

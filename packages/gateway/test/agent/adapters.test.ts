@@ -117,8 +117,12 @@ describe.each(["of this process", "over RPC"])("the agent %s", (name) => {
     await adapter().updateTags({ set: { by: name }, deleted: [] });
     expect((await adapter().members())[0]?.tags).toEqual({ role: "web", by: name });
 
-    expect(await adapter().listKeys()).toMatchObject({ keys: { [key]: 1 }, errorCount: 0 });
-    expect((await adapter().changeKey("remove", key)).error).toContain("1/1");
+    const listed = await adapter().listKeys();
+    const removal = await adapter().changeKey("remove", key);
+    expect(listed).toMatchObject({ keys: { [key]: 1 }, errorCount: 0 });
+    expect(listed.primaryKeys).toEqual({ [key]: 1 });
+    expect(removal.error).toContain("1/1");
+    expect(removal).not.toHaveProperty("primaryKeys");
     await expect(adapter().join("127.0.0.1:1", { replay: false })).rejects.toMatchObject({
       code: "remote",
       message: expect.stringContaining("127.0.0.1:1"),
