@@ -78,7 +78,7 @@ export class TestReports {
 }
 
 /** Parses a JSON report, or returns `undefined` if the file is missing or only partly written. */
-function readReport(path) {
+export function readReport(path) {
   try {
     return JSON.parse(readFileSync(path, "utf8"));
   } catch (error) {
