@@ -29,7 +29,7 @@ const OPTIONS = {
   "no-skip": { type: "boolean" },
 };
 /** Variables that change what a test covers. Jobs do not inherit them from the user's shell. */
-const TEST_VARIABLE = /^(SIM_SEEDS?|HISTORY_SEED|HISTORIES|PROPERTY_SEED|SERF_OURS|TEST_BUILT)$/;
+const TEST_VARIABLE = /^(SIM_SEEDS?|HISTORY_SEED|HISTORIES|PROPERTY_SEED|SERF_OURS)$/;
 const CHECK_TIMEOUT_MS = 60_000;
 /** How long a job's processes have to exit after SIGTERM. */
 const GRACE_PERIOD_MS = 5_000;
@@ -51,6 +51,8 @@ export async function nightly(args, { jobs, directory, common, revisionOf }) {
   const env = {
     ...Object.fromEntries(inherited),
     TEST_FULL: "1",
+    // Every job builds first, and simulations run faster from the build output.
+    TEST_BUILT: "1",
     TEST_ALL_RELEASES: "1",
     SEED: seed,
   };
