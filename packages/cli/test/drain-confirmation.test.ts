@@ -105,9 +105,11 @@ describe("awaitConfirmations", () => {
   });
 
   it("gives even the last query a second, however little time remains", async () => {
-    for (let failsAtMs = 0; failsAtMs <= 15_000; failsAtMs += 250) {
+    // Each bit says whether one query is cut short, which shifts the later queries.
+    for (let bits = 0; bits < 256; bits += 1) {
+      let round = 0;
       const { queries } = await confirmDrain({
-        lb: (nowMs) => (nowMs >= failsAtMs ? "fails" : "silent"),
+        lb: () => ((bits >> round++) % 2 === 1 ? "fails" : "silent"),
       });
 
       expect(Math.min(...queries.map(({ timeoutMs = 0 }) => timeoutMs))).toBeGreaterThan(999);

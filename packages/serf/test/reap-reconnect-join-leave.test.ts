@@ -428,6 +428,23 @@ describe("LeaveCoordinator (Serf specification §5.4, §6.3)", () => {
     expect(parts.context.state).toBe("left");
   });
 
+  it.each([
+    ["has no peer", []],
+    ["loses its last peer during the leave", ["bar"]],
+  ])("does not stay to forward other leaves if it %s", (_title, peers) => {
+    const parts = new SerfParts();
+    for (const peer of peers) parts.joined(peer);
+    const { isDone } = leaving(parts);
+    for (const peer of peers) parts.departed(peer, "left");
+
+    // A member without peers needs no head start for its intent either.
+    parts.advance(peers.length === 0 ? 0 : 450);
+    expect(parts.swim.leaves).toHaveLength(1);
+    parts.departed("self", "left");
+    parts.advance(parts.context.options.leavePropagateDelayMs);
+    expect(isDone()).toBe(true);
+  });
+
   it("waits after its intent and leaves once, even if the intent spreads at once", () => {
     const parts = new SerfParts().joined("bar");
     leaving(parts);
