@@ -211,12 +211,12 @@ describe("a reload that changes a command", () => {
 describe("a pause", () => {
   it("starts no script until it ends, and then keeps the order", async () => {
     const { queues, deploy, started, finish } = setUp("user=a");
-    const resume = queues.pause();
+    queues.pause();
     deploy(1, 2);
     await vi.advanceTimersByTimeAsync(1_000);
     expect(started).toEqual([]);
 
-    resume();
+    queues.resume();
     deploy(3);
     await vi.advanceTimersByTimeAsync(0);
 
