@@ -79,6 +79,14 @@ describe("a reload that removes a handler", () => {
     expect(await finish()).toBe("old1 audit1 audit2 audit3");
   });
 
+  it("does not mistake another handler's new command for a replacement", async () => {
+    const { reload, finish } = busy("user=audit");
+
+    reload("user=log");
+
+    expect(await finish()).toBe("old1 audit1 log2 log3");
+  });
+
   it("loses nothing if the next reload adds the handler back", async () => {
     const { reload, deploy, finish, warnings } = busy();
 
@@ -168,6 +176,25 @@ describe("a reload that changes a command", () => {
 
     expect(started).toEqual(["old1"]);
     expect(await finish()).toBe("old1 old2 old3");
+  });
+
+  it("gives no command an event that its filter does not match", async () => {
+    const { reload, finish } = busy();
+
+    reload("user:deploy=new", "user:restart=old");
+    reload("user:deploy=new", "user:restart=restart");
+
+    expect(await finish()).toBe("old1 old2 old3");
+  });
+
+  it("gives no command an event that it has already handled", async () => {
+    const { reload, end, finish } = busy("user:deploy=twin");
+    for (const name of ["twin1", "twin2", "twin3"]) await end(name);
+
+    reload("user:deploy=old");
+    reload("user:deploy=twin");
+
+    expect(await finish()).toBe("old1 twin1 twin2 twin3");
   });
 
   it("starts nothing, and leaves no timer, once the queues are closed", async () => {

@@ -26,7 +26,7 @@ async function busyAgent(program: Program, { onTestFinished }: TestContext) {
   const configure = (names: readonly string[], tags = {}): void => {
     const handlers = names.map(
       (name) =>
-        `user:deploy=printf '${name}%s ' $(cat) >> ${runs}; while [ -e ${busy} ]; do sleep 0.1; done`,
+        `user:deploy=printf '${name}%s ' $(cat) >> ${runs}; while [ ${name} = old -a -e ${busy} ]; do sleep 0.1; done`,
     );
     writeFileSync(config, JSON.stringify({ event_handlers: handlers, tags }));
   };
@@ -63,6 +63,18 @@ describe.concurrent("a reload during a backlog", () => {
       release();
 
       await test.expect.poll(runs).toBe("old1 new2 new3 new4");
+    },
+  );
+
+  it.for(["SIGINT", "SIGTERM"] as const)(
+    "lets the new command catch up after %s, although the old one hangs",
+    async (signal, test) => {
+      const { agent, reload, runs } = await busyAgent(ours, test);
+      await reload("new");
+
+      await agent.kill(signal);
+
+      test.expect(runs()).toBe("old1 new2 new3");
     },
   );
 
