@@ -5,6 +5,7 @@
  *
  * - `--list` prints the jobs and their requirements. `--matrix` prints the workflow's matrix.
  * - `--resume` omits the jobs that have passed at this commit, with the same uncommitted changes.
+ *   Other jobs keep their last seed, so that a failure cannot disappear with a new day's seed.
  * - `--seed N` sets the seed of the random searches. The default is the number of days since 1970.
  * - `--no-skip` makes a missing requirement a failure.
  */
@@ -46,7 +47,7 @@ export async function nightly(args, { jobs, directory, common, revisionOf }) {
     console.log(values.list ? selected.map(describe).join("\n") : matrixOf(selected));
     return 0;
   }
-  const seed = values.seed ?? String(Math.floor(Date.now() / 86_400_000));
+  const newSeed = values.seed ?? String(Math.floor(Date.now() / 86_400_000));
   const inherited = Object.entries(process.env).filter(([name]) => !TEST_VARIABLE.test(name));
   const env = {
     ...Object.fromEntries(inherited),
@@ -54,7 +55,6 @@ export async function nightly(args, { jobs, directory, common, revisionOf }) {
     // Every job builds first, and simulations run faster from the build output.
     TEST_BUILT: "1",
     TEST_ALL_RELEASES: "1",
-    SEED: seed,
   };
   const interruption = new AbortController();
   const { signal } = interruption;
@@ -62,12 +62,14 @@ export async function nightly(args, { jobs, directory, common, revisionOf }) {
     process.on(name, () => interruption.abort(name));
 
   mkdirSync(directory, { recursive: true });
-  console.log(`Seed ${seed}. Logs are in ${relative(root, directory)}.`);
+  console.log(`Seed ${newSeed}. Logs are in ${relative(root, directory)}.`);
   const totals = { passed: 0, failed: 0, skipped: 0 };
   for (const job of selected) {
     const path = join(directory, job.name);
     const revision = revisionOf();
     let result = readReport(`${path}.json`);
+    const isRetry = values.resume && values.seed === undefined && result?.status !== "passed";
+    const seed = (isRetry && result?.seed) || newSeed;
     const isReusable =
       result?.status === "passed" &&
       revision !== undefined &&
@@ -80,7 +82,8 @@ export async function nightly(args, { jobs, directory, common, revisionOf }) {
       const replay = `npm run nightly -- ${job.name} --seed ${seed}`;
       writeFileSync(`${path}.log`, `${replay}\nRevision: ${revision ?? "unknown"}\n`);
       const startMs = Date.now();
-      const outcome = await runJob(job, [...common, ...(job.needs ?? [])], path, env, signal);
+      const needs = [...common, ...(job.needs ?? [])];
+      const outcome = await runJob(job, needs, path, { ...env, SEED: seed }, signal);
       if (values["no-skip"] && outcome.status === "skipped") outcome.status = "failed";
       result = { ...outcome, seconds: Math.round((Date.now() - startMs) / 1000), revision, seed };
       writeFileSync(`${path}.json`, `${JSON.stringify(result)}\n`);

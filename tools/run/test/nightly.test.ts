@@ -145,6 +145,14 @@ describe.skipIf(process.platform === "win32")("npm run nightly", () => {
     expect(await isReused(["--resume"], "")).toBe(false);
   });
 
+  it("retries a failed job with the seed that made it fail", async () => {
+    const unlucky = job("unlucky", { run: "test $SEED != 1" });
+    await run([unlucky], ["--seed=1"]);
+
+    expect((await run([unlucky], ["--resume"])).lines[1]).toBe("unlucky failed exited with 1");
+    expect((await run([unlucky])).lines[1]).toBe("unlucky passed");
+  });
+
   it("keeps the results of concurrent runs", async () => {
     const waiting = job("waiting", { run: 'mkfifo "$DIR/pipe"\ncat "$DIR/pipe"' });
     const releasing = job("releasing", { run: 'echo >"$DIR/pipe"' });
