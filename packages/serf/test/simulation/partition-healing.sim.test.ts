@@ -71,10 +71,13 @@ describe("the two sides of a healed partition", () => {
     });
   });
 
-  it.runIf(campaign.runsAllSeeds)("were tested with many different splits, and with leaves", () => {
-    expect(campaign.counted("partitions")).toBeGreaterThan(15);
-    // Each seed yields at least 8 leave events, because the four remaining members each see both
-    // leaves. The two leaving members add one or two events each.
-    expect(campaign.counted("departures")).toBeGreaterThanOrEqual(8 * campaign.seedCount);
-  });
+  it.runIf(campaign.runsAllSeeds)(
+    "cover over 15 different splits in the campaign, with leaves on both sides",
+    () => {
+      expect(campaign.counted("partitions")).toBeGreaterThan(15);
+      // Each seed yields at least 8 leave events, because the four remaining members each see both
+      // leaves. The two leaving members add one or two events each.
+      expect(campaign.counted("departures")).toBeGreaterThanOrEqual(8 * campaign.seedCount);
+    },
+  );
 });

@@ -15,7 +15,7 @@ describe("UdpSocket", () => {
 });
 
 describe("requestBufferSize", () => {
-  it("halves the requested size until the system accepts it (§14)", () => {
+  it("halves the requested size until the system accepts it (behaviour specification §14)", () => {
     const requestedSizes: number[] = [];
     requestBufferSize(2_097_152, (bytes) => {
       requestedSizes.push(bytes);
