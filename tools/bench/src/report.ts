@@ -181,20 +181,18 @@ function headlineTables(all: AllResults): string {
     `${serfTable}\n\n` +
     `Tuned with [\`-coalesce-delay=${TUNED_DELAY}\`](docs/guides/events-and-queries.md#coalescing), \`serf event\` reaches all handlers in ${tuned}.\n\n` +
     `${consulTable}\n\n` +
-    `Results are medians. ${machinesText(all)} Parentheses show the minimum and maximum over at least ` +
-    `${Math.min(runCount(detection), runCount(faults))} runs. In the tables, all programs use their default settings, ` +
-    "and health checks run every second. We remove a service after two failed checks, and Consul after one. Our results are for the npm package, except in the row for the standalone binary. The Debian package and the container image contain the binary. " +
+    `Results are medians, with the range of at least ${Math.min(runCount(detection), runCount(faults))} runs in parentheses. ` +
+    `In the tables, all programs use their default settings, and share one machine with ${coreCounts(all)} cores. ` +
+    "We remove a service after two failed checks, and Consul after one. " +
     "The [cluster benchmark](docs/internals/benchmarks/cluster.md) and the " +
-    "[fault-injection benchmark](docs/internals/benchmarks/fault-injection.md) give the methods, conditions and full results."
+    "[fault-injection benchmark](docs/internals/benchmarks/fault-injection.md) give the hardware, methods and full results."
   );
 }
 
-/** Describes the cluster benchmark's machine, and that of each suite that ran on another. */
-function machinesText({ cluster, ...others }: AllResults): string {
-  const exceptions = Object.entries(others)
-    .filter(([, { machine }]) => machine !== cluster.machine)
-    .map(([suite, { machine }]) => `; for the ${suite} benchmark, ${machine}`);
-  return `All agents share the CPU of one machine (${cluster.machine}${exceptions.join("")}).`;
+/** Lists the distinct core counts of the suites' machines, whose descriptions start with the count. */
+function coreCounts(all: AllResults): string {
+  const counts = Object.values(all).map(({ machine }) => Number.parseInt(machine, 10));
+  return [...new Set(counts)].join(" or ");
 }
 
 /**

@@ -44,14 +44,15 @@ describe("the benchmark documentation", () => {
     expect(blocks?.["headline"]).toContain("HashiCorp Serf 9.8.7");
   });
 
-  it("names a suite's machine in the README only if it differs", () => {
+  it("gives the number of cores of every suite's machine in the README", () => {
     const on = (machine: string) => ({ ...saved.cluster, machine });
-    const all = { cluster: on("A"), detection: on("A"), "fault-injection": on("A") };
+    const small = on("2 cores (A)");
+    const all = { cluster: small, detection: small, "fault-injection": small };
     const text = (machine: string) =>
       pagesOf({ ...all, handlers: on(machine) })["README.md"]?.["headline"];
 
-    expect(text("A")).toContain("one machine (A).");
-    expect(text("B")).toContain("one machine (A; for the handlers benchmark, B).");
+    expect(text("2 cores (B)")).toContain("one machine with 2 cores.");
+    expect(text("16 cores (B)")).toContain("one machine with 2 or 16 cores.");
   });
 
   it("keeps the tuned result out of the README's table", () => {
