@@ -1,8 +1,9 @@
-/** Browser test that injects and undoes faults in the lab using only the keyboard. */
+/** Browser tests that inject and undo faults in the lab. */
 import { pathToFileURL } from "node:url";
 import type { Page } from "playwright-core";
-import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
 import { chromiumPath, headline, TestBrowser } from "../../dashboard/test/support/browser.ts";
+import { takeScreenshot } from "../../dashboard/test/support/screenshots.ts";
 import { buildLab } from "../build.mjs";
 
 /** An upper bound on the number of tab stops on the page. */
@@ -117,6 +118,29 @@ describe.skipIf(chromiumPath === undefined)("the lab by keyboard alone", () => {
   });
 
   it("logs no browser errors", () => {
+    expect(browser.faults).toEqual([]);
+  });
+});
+
+describe.skipIf(chromiumPath === undefined)("the lab's default cluster", () => {
+  it("detects a failed data centre, and names it", async () => {
+    const [path, browser] = await Promise.all([buildLab(), TestBrowser.start()]);
+    onTestFinished(() => browser.close());
+    // At this height, the screenshot ends below the map.
+    const page = await browser.open(pathToFileURL(path).href, { width: 1440, height: 790 });
+    await headline(page, "All 100 members are alive.");
+
+    await page.keyboard.press("/");
+    await page.keyboard.type("dc:virginia");
+    await page.getByRole("button", { name: "Kill" }).click();
+    await page.getByLabel("Speed").selectOption("20");
+    await page.getByRole("searchbox").clear();
+
+    await headline(page, /33 of 100 members have failed/);
+    await page.getByText("All affected members have the tag dc=virginia").waitFor();
+    await page.getByLabel("Speed").selectOption("1");
+    await page.evaluate("scrollTo(0, 0)");
+    await takeScreenshot(page, "lab.png");
     expect(browser.faults).toEqual([]);
   });
 });
