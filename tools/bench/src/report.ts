@@ -148,17 +148,13 @@ export function runCount({ values }: Results): number {
   return Math.min(...samples.map(({ length }) => length));
 }
 
+/** Lists the results that are worse than HashiCorp Serf's. */
 function summary(values: Values): string {
-  const lists = { better: "Better", same: "About the same", worse: "Worse" };
-  return Object.entries(lists)
-    .flatMap(([kind, heading]) => {
-      const names = figureNames.filter(
-        (name) => figures[name].section !== "services" && verdictOf(values, name)?.kind === kind,
-      );
-      const items = names.map((name) => `- ${figures[name].title}`);
-      return names.length === 0 ? [] : [`**${heading}:**`, items.join("\n")];
-    })
-    .join("\n\n");
+  return figureNames
+    .filter((name) => figures[name].section !== "services")
+    .filter((name) => verdictOf(values, name)?.kind === "worse")
+    .map((name) => `- ${figures[name].title}`)
+    .join("\n");
 }
 
 function headlineTables(all: AllResults): string {

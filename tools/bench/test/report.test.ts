@@ -110,15 +110,13 @@ describe("verdictOf", () => {
 });
 
 describe("the cluster benchmark page", () => {
-  it("groups the metrics into better and worse", () => {
+  it("summarises the metrics that are worse", () => {
     const { summary } = blocksOf({
       event: { ours: [10], reference: [400] },
       start: { ours: [150], reference: [20] },
     });
 
-    expect(summary).toBe(
-      "**Better:**\n\n- Event latency, 16 members\n\n**Worse:**\n\n- Agent startup time",
-    );
+    expect(summary).toBe("- Agent startup time");
   });
 
   it("distinguishes timeouts and missing values from measured times", () => {
