@@ -33,19 +33,30 @@ export function httpBlocks(): readonly string[] {
   const { paths } = openApiDocument(apiRoutes, { needsToken: false }) as {
     readonly paths: Readonly<Record<string, Readonly<Record<string, Operation>>>>;
   };
-  return Object.entries(paths)
+  const endpoints = Object.entries(paths)
     .filter(([path]) => !path.startsWith("/v1/dashboard/"))
     .flatMap(([path, methods]) =>
-      Object.entries(methods).flatMap(([method, operation]) => [
-        `### ${method.toUpperCase()} ${path}`,
-        `${operation.summary}.`,
-        inputItems(operation).join("\n"),
-        Object.entries(operation.responses)
-          .filter(([status]) => status !== "default")
-          .map(([status, { description = "" }]) => `**${status}** ${description}.`)
-          .join("<br>\n"),
-      ]),
+      Object.entries(methods).map(([method, operation]) => ({
+        title: `${method.toUpperCase()} ${path}`,
+        summary: operation.summary,
+        inputs: inputItems(operation).join("\n"),
+        responses: responseLines(operation).join("<br>\n"),
+      })),
     );
+  return endpoints.flatMap(({ title, summary, inputs, responses }) => {
+    const first = endpoints.find((each) => each.inputs === inputs && each.responses === responses);
+    const isRepeat = inputs !== "" && first !== undefined && first.title !== title;
+    const details = isRepeat
+      ? [`Parameters and responses are those of ${code(first.title)}.`]
+      : [inputs, responses];
+    return [`### ${title}`, `${summary}.`, ...details];
+  });
+}
+
+function responseLines({ responses }: Operation): readonly string[] {
+  return Object.entries(responses)
+    .filter(([status]) => status !== "default")
+    .map(([status, { description = "" }]) => `**${status}** ${description}.`);
 }
 
 function inputItems({ parameters = [], requestBody }: Operation): readonly string[] {
