@@ -13,14 +13,9 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { expect, it, onTestFinished } from "vitest";
+import { writeTarball } from "./support/write-tarball.ts";
 
 const script = fileURLToPath(new URL("../pack.mjs", import.meta.url));
-
-function writeTarball(directory: string, file: string, name: string, version: string): void {
-  mkdirSync(join(directory, "package"), { recursive: true });
-  writeFileSync(join(directory, "package/package.json"), JSON.stringify({ name, version }));
-  execFileSync("tar", ["-czf", file, "package"], { cwd: directory });
-}
 
 it("packs tarballs with third-party notices, and removes only our own older tarballs", () => {
   const directory = mkdtempSync(join(tmpdir(), "serf-pack-test-"));
@@ -109,4 +104,13 @@ it("keeps ordinary dependencies only for the registry, and publishes no other ta
   expect(() =>
     execFileSync(process.execPath, [publish, directory], { env, stdio: "pipe" }),
   ).toThrow("packed for vendoring");
+}, 300_000);
+
+it("packs only the package that the command names", () => {
+  const directory = mkdtempSync(join(tmpdir(), "serf-pack-test-"));
+  onTestFinished(() => rmSync(directory, { recursive: true }));
+
+  execFileSync(process.execPath, [script, directory, "vivaldi"], { stdio: "pipe" });
+
+  expect(readdirSync(directory)).toEqual([expect.stringMatching(/^x-vivaldi-/)]);
 }, 300_000);
