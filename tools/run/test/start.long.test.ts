@@ -2,6 +2,8 @@
  * Runs `npm start` and the commands that it suggests. The test uses a network namespace because the
  * demo cluster binds the default ports.
  */
+import { mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { programOnPath, until } from "@x/test-support";
 import { expect, it, onTestFinished } from "vitest";
@@ -12,13 +14,27 @@ import { pastedIntoZsh, quickStart } from "./support/quick-start.ts";
 
 /** Variables that the user has exported for another agent. */
 const EXPORTED = { SERF_RPC_ADDR: "127.0.0.1:1", SERF_RPC_AUTH: "other" };
+const IN_NAMESPACE = ["--net", "sh", "-c", 'ip link set lo up && exec "$@"', "sh"];
+
+function temporaryDirectory(): string {
+  const directory = mkdtempSync(join(tmpdir(), "serf-start-test-"));
+  onTestFinished(() => rmSync(directory, { recursive: true }));
+  return directory;
+}
+
+function stateDirectoriesIn(directory: string): string[] {
+  return readdirSync(directory).filter((name) => name.startsWith("serf-demo-"));
+}
 
 it.skipIf(!canCreateNamespaces() || programOnPath("zsh") === undefined)(
   "prints instructions that work in zsh, then logs only the effects of the suggested commands",
   async () => {
-    const inside = ["--net", "sh", "-c", 'ip link set lo up && exec "$@"', "sh"];
+    const temporary = temporaryDirectory();
     const script = join(root, "tools/run/start.mjs");
-    const start = new RunningProgram("unshare", [...inside, process.execPath, script], EXPORTED);
+    const start = new RunningProgram("unshare", [...IN_NAMESPACE, process.execPath, script], {
+      ...EXPORTED,
+      TMPDIR: temporary,
+    });
     onTestFinished(async () => void (await start.kill("SIGINT")));
     const unset = await start.sees(/unset .*\n/, 150_000);
     const paste = (lines: string): Promise<string> => {
@@ -29,7 +45,7 @@ it.skipIf(!canCreateNamespaces() || programOnPath("zsh") === undefined)(
         ...variables,
         "sh",
         "-c",
-        pastedIntoZsh(unset + lines),
+        `exec 2>&1; ${pastedIntoZsh(unset + lines)}`,
       ]);
     };
     const type = async (printed: RegExp): Promise<string> =>
@@ -59,10 +75,29 @@ it.skipIf(!canCreateNamespaces() || programOnPath("zsh") === undefined)(
     expect(output.match(/ alive\b/g)).toHaveLength(3);
     expect(output).toContain("Total Responses: 3");
     expect(output).not.toMatch(/\bdb\b/);
+    expect(output).not.toContain("Warning");
+    expect(stateDirectoriesIn(temporary)).toHaveLength(1);
 
     await start.kill("SIGINT");
 
     expect(start.output).toContain("All nodes have left");
+    expect(stateDirectoriesIn(temporary)).toEqual([]);
   },
   240_000,
 );
+
+it.skipIf(!canCreateNamespaces())("removes its state directory after a failed start", async () => {
+  const temporary = temporaryDirectory();
+  const agent = join(temporary, "failing-agent.cjs");
+  writeFileSync(agent, 'console.log(process.argv.join(" ")); process.exitCode = 1;');
+  const module = JSON.stringify(new URL("../local-cluster.mjs", import.meta.url));
+  const script = `import(${module}).then((demo) => demo.runCluster(${JSON.stringify(agent)}))`;
+  const words = [...IN_NAMESPACE, process.execPath, "--eval", script];
+  const start = new RunningProgram("unshare", words, { TMPDIR: temporary });
+  onTestFinished(async () => void (await start.kill()));
+
+  expect(await start.ends()).toBe(1);
+
+  expect(start.output).toContain(`-snapshot=${join(temporary, "serf-demo-")}`);
+  expect(stateDirectoriesIn(temporary)).toEqual([]);
+});
