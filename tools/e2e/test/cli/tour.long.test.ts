@@ -16,8 +16,10 @@ const endMark = "--- end of command ---";
 
 /** A persistent shell that runs one command at a time. */
 class Shell {
-  readonly #process: ChildProcessByStdio<Writable, Readable, null>;
+  readonly #process: ChildProcessByStdio<Writable, Readable, Readable>;
   #output = "";
+  /** The standard error of all commands so far. */
+  errors = "";
 
   constructor(serf: string, directory: string) {
     this.#process = spawn("bash", ["--norc"], {
@@ -26,10 +28,14 @@ class Shell {
         ...process.env,
         ...(traefik && { PATH: process.env["PATH"] + delimiter + dirname(traefik) }),
       },
-      stdio: ["pipe", "pipe", "inherit"],
+      stdio: ["pipe", "pipe", "pipe"],
       detached: true,
     });
     this.#process.stdout.on("data", (chunk: Buffer) => (this.#output += chunk.toString()));
+    this.#process.stderr.on("data", (chunk: Buffer) => {
+      this.errors += chunk.toString();
+      process.stderr.write(chunk);
+    });
     // Enable job control for `kill %3`, and define `serf` as if it were installed.
     this.#process.stdin.write(`set -m\nserf() { ${serf} "$@"; }\n`);
   }
@@ -139,6 +145,7 @@ describe.each([
         }
         if (output !== undefined) expect(`${commands}${shown}`).toBe(`${commands}${output}`);
       }
+      if (page === "docs/tour.md") expect(shell.errors).not.toContain("Warning");
     },
     PAGE_LIMIT_MS,
   );
