@@ -77,6 +77,24 @@ describe("With arbitrary input from peers", () => {
     );
   });
 
+  it("each of a new client's first two steps is limited by the RTT or its own distance from the origin", () => {
+    const seconds = fc.double({ min: 0.0001, max: 1, noNaN: true });
+    fc.assert(
+      fc.property(plausibleLie, seconds, seconds, (lie, x, rttSeconds) => {
+        const client = new CoordinateClient(defaultVivaldiOptions, () => 0.3);
+        const height = 0.00001;
+        client.restore({ vector: [x, 0, 0, 0, 0, 0, 0, 0], error: 1.5, adjustment: 0, height });
+
+        // The sample is applied once and replayed once.
+        client.observe("liar", lie, rttSeconds);
+
+        const [first = 0, ...rest] = client.coordinate.vector;
+        expect(Math.hypot(first - x, ...rest)).toBeLessThan(2 * Math.max(rttSeconds, x + height));
+      }),
+      { numRuns: runCount(300) },
+    );
+  });
+
   it("one forged sample moves a member on a 0.5 ms network by less than 1 ms", () => {
     fc.assert(
       fc.property(plausibleLie, fc.double({ min: 0, max: 10, noNaN: true }), (lie, rttSeconds) => {

@@ -1,4 +1,5 @@
 /** Tests the README's way to choose a server. `bench/accuracy-table.ts` prints the full results. */
+import { readFileSync } from "node:fs";
 import { SeededRandom } from "@x/simulator";
 import { afterEach, expect, it, vi } from "vitest";
 import { choicesOf } from "./support/nearest-server.ts";
@@ -9,9 +10,17 @@ it("finds the nearest server in the example, although it is not among the first 
   const log = vi.spyOn(console, "log").mockReturnValue();
   vi.spyOn(Math, "random").mockImplementation(new SeededRandom(1).toFunction());
 
-  await import(new URL("../examples/nearest-member.ts", import.meta.url).href);
+  await import(new URL("../examples/nearest-member.mjs", import.meta.url).href);
 
   expect(log.mock.calls).toEqual([["stockholm 5 ms"]]);
+});
+
+it("has the whole .mjs example as the README's first example", () => {
+  const read = (path: string): string => readFileSync(new URL(path, import.meta.url), "utf8");
+
+  const [, first] = /```[jt]s\r?\n([^]*?)```/.exec(read("../README.md")) ?? [];
+
+  expect(first).toBe(read("../examples/nearest-member.mjs"));
 });
 
 it("chooses better on real RTTs after also pinging the three best estimates", () => {
