@@ -39,12 +39,12 @@ function setUp(...specs: string[]) {
     running,
     counts,
     end,
-    deploy(...versions: number[]): void {
+    deploy: (...versions: number[]): void => {
       for (const version of versions) queues.add(userEvent("deploy", String(version)));
     },
     reload: (...next: string[]): void => queues.setHandlers(next.flatMap(parseHandlerSpec)),
     /** Ends every run, also those that start meanwhile, and returns the names of all runs. */
-    async finish(): Promise<string> {
+    finish: async (): Promise<string> => {
       for (const name of running.keys()) await end(name);
       return started.join(" ");
     },

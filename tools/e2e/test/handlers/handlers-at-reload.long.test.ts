@@ -40,7 +40,7 @@ async function busyAgent(program: Program, { onTestFinished }: TestContext) {
   return {
     agent,
     deploy,
-    async reload(...names: string[]): Promise<void> {
+    reload: async (...names: string[]): Promise<void> => {
       configure(names, { reloaded: "yes" });
       agent.signal("SIGHUP");
       await until("the reload is complete", async () =>
