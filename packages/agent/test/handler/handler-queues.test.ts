@@ -71,6 +71,16 @@ describe("a reload that removes a handler", () => {
     },
   );
 
+  it("gives a shutdown no events to wait for, although the handler hangs", async () => {
+    const { queues, reload, finish, warnings } = busy();
+    reload();
+
+    await queues.prepareStop(1_000);
+
+    expect([queues.work("queued"), warnings.length]).toEqual([[], 1]);
+    expect([await finish(), warnings.length]).toEqual(["old1", 1]);
+  });
+
   it("does not mistake an unchanged handler for a replacement", async () => {
     const { reload, finish } = busy("user=audit");
 
