@@ -29,6 +29,7 @@ describe("serf keys (CLI specification §5.11)", () => {
     ["install", /^$/],
   ])("-strict -%s succeeds although a member has left, and prints %s", async (action, warning) => {
     agent.memberList = [member("running"), member("stopped", { status: "left" })];
+    agent.keyOutcome = { primaryKeys: new Map([["AAAA", 2]]) };
 
     const { exitCode, stderr } = await agent.serf(["keys", "-strict", `-${action}`, key]);
 
@@ -80,6 +81,12 @@ describe("serf keys (CLI specification §5.11)", () => {
 
     expect([exitCode, stderr]).toEqual([1, expect.stringContaining(warning)]);
     expect(agent.asked.filter(([, action]) => action === "remove")).toEqual([]);
+  });
+
+  it("-strict -remove warns, but still works, if the agent reports no primary keys", async () => {
+    const { exitCode, stderr } = await agent.serf(["keys", "-strict", `-remove=${key}`]);
+
+    expect([exitCode, stderr]).toEqual([0, expect.stringContaining("cannot check whether 2 of 2")]);
   });
 
   it("warns on standard error if a member truncated its key list", async () => {
