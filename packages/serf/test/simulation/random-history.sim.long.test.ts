@@ -7,12 +7,14 @@ import { afterEach, expect, it, vi } from "vitest";
 import { EventRepair } from "../../src/events/event-repair.ts";
 import { EventRateLimiter } from "../../src/events/event-rate-limiter.ts";
 import { LocalSession } from "../../src/events/local-session.ts";
+import { JoinTimes } from "../../src/events/start-offset/join-times.ts";
+import { SerfContext } from "../../src/serf-context.ts";
 import { runRandomHistory } from "./random-history.ts";
 
 const campaign = new Campaign({
   file: "packages/serf/test/simulation/random-history.sim.nightly.test.ts",
   seedCount: 20,
-  keptSeeds: [23, 43, 150, 165, 470, 474],
+  keptSeeds: [23, 43, 111, 150, 165, 261, 306, 368, 470, 474],
 });
 
 function runAllSeeds(): void {
@@ -56,4 +58,25 @@ it("the checker fails if the handoff on leave is disabled", { timeout: 300_000 }
   vi.spyOn(EventRateLimiter.prototype, "waitingCount", "get").mockReturnValue(0);
 
   expect(runAllSeeds).toThrow(/ leaves with /);
+});
+
+it.each([
+  { seed: 111, cause: "a sender crashes just after its join" },
+  { seed: 261, cause: "a join through a standard-gossip peer is taken for a merge" },
+  { seed: 306, cause: "two members that missed a merge meet after the partition" },
+])("the checker fails if the loss is not reported when $cause", ({ seed }) => {
+  vi.spyOn(SerfContext.prototype, "reportLostEvents").mockReturnValue();
+
+  expect(() => runRandomHistory(seed)).toThrow(/ lacks /);
+});
+
+it("the checker fails if a restart without a cluster ID drops one event too many", () => {
+  // oxlint-disable-next-line typescript/unbound-method -- The mock calls it with its own `this`.
+  const { savedTimeFor } = JoinTimes.prototype;
+  vi.spyOn(JoinTimes.prototype, "savedTimeFor").mockImplementation(function (this: JoinTimes, ms) {
+    const time = savedTimeFor.call(this, ms);
+    return time === undefined ? undefined : time + 1n;
+  });
+
+  expect(() => runRandomHistory(368)).toThrow(/ has lost 1 or more/);
 });

@@ -275,6 +275,7 @@ class History {
       (previous && this.#snapshots.get(name)) ?? new MemorySnapshot({ rejoinAfterLeave: true });
     this.#snapshots.set(name, snapshot);
     const setup = { recovered: snapshot.recover(), environment: { snapshot: snapshot.open() } };
+    if (setup.recovered.cluster === undefined) life.savedJoinTime = setup.recovered.arrivalTime;
     if (isRestart) cluster.restart(name, setup);
     else cluster.add(name, setup);
     if (!isRestart && this.#partition?.outage.isOver === false)
@@ -296,6 +297,10 @@ class History {
       core.join([target], { ignoreOldEvents: true }, nowMs, ({ joinedCount }) => {
         if (joinedCount === 0 || life.endMs < Infinity) return again();
         life.joinedMs = this.#nowMs;
+        if (isThroughStandardPeer)
+          life.cutOffFromSeed = cluster.names.filter(
+            (one) => cluster.status(seed, one) !== "alive",
+          );
         this.#note(`${life.title} has joined ${seed}`);
         joined?.();
       }),

@@ -1,6 +1,7 @@
 /**
  * Checks a simulation run against the delivery guarantees in docs/guides/events-and-queries.md.
- * This is a black-box checker: it sees only API calls, events, reports and member lists.
+ * This is a black-box checker: it sees only API calls, events, reports, member lists and the
+ * snapshots that members start from.
  */
 import type { SerfEvent, SerfReport } from "@x/serf";
 import type { SwimReport } from "@x/swim";
@@ -22,6 +23,11 @@ const EXCHANGE_MS = 8_000;
  * member has the same limit for handing its events off to a peer.
  */
 const WAIT_MS = 5_000;
+/**
+ * How long a new member may run before it has saved the cluster ID: 30 s to settle, and 30 s until
+ * the next push/pull.
+ */
+const UNSETTLED_MS = 60_000;
 
 /** A group of members that formed a separate cluster before merging with the main cluster. */
 export interface Island {
@@ -49,6 +55,10 @@ export interface Life {
   leaveMs: number;
   endMs: number;
   unsentCount: number;
+  /** After a join through a standard-gossip peer, the members that it did not list as alive. */
+  cutOffFromSeed?: readonly string[];
+  /** After a start from a snapshot without a cluster ID, the saved Lamport time of the join. */
+  savedJoinTime?: bigint | undefined;
   readonly sent: Sent[];
   /** The intervals during which this process was connected to each other process. */
   readonly links: Map<Life, { fromMs: number; untilMs: number }[]>;
@@ -73,6 +83,8 @@ interface Sent {
   readonly sender: Life;
   readonly index: number;
   readonly acceptedMs: number;
+  /** Unknown for an `EQUAL` event, and until some process has delivered the event. */
+  lamportTime?: bigint;
   /** The processes that delivered the event, with their delivery times. */
   readonly holders: Map<Life, number>;
 }
@@ -178,6 +190,7 @@ export class DeliveryGuaranteeChecker {
       Math.max(sent.index, receiver.lastIndex.get(sent.sender) ?? 0),
     );
     sent.holders.set(life, nowMs);
+    sent.lamportTime = event.lamportTime;
   }
 
   report({ receiver, title }: Life, report: SerfReport | SwimReport): void {
@@ -284,7 +297,9 @@ export class DeliveryGuaranteeChecker {
         (other) =>
           index <= (other.receiver.lastIndex.get(sender) ?? -1) && !isLateReturn(other, sender),
       );
-    const least = all.filter((sent) => isMeantFor(receiver, sent) && isKnown(sent));
+    const least = all.filter(
+      (sent) => isMeantFor(receiver, sent) && isKnown(sent) && !isBelowSavedJoin(receiver, sent),
+    );
     const most = all.filter((sent) => !this.#isOldFor(receiver, sent));
     const equalCount = (some: readonly Sent[]): number =>
       some.filter(({ name }) => name === EQUAL).length;
@@ -309,17 +324,22 @@ export class DeliveryGuaranteeChecker {
   }
 
   /**
-   * Returns whether the guarantees allow the receiver to miss this event. They do in two cases,
-   * provided that the receiver reported a loss:
+   * Returns whether the guarantees allow the receiver to miss this event. They do if
+   * `isBelowSavedJoin` applies, and in these cases provided that the receiver reported a loss:
    *
    * - The receiver had the wrong time for a cluster merge.
+   * - Only the sender knew the start offset, and it crashed before the receiver could ask.
    * - The peers within reach may have held only a copy from a standard-gossip peer. Such a copy has
    *   no event ID by which to request it, and is forwarded for only 512 Lamport times.
    */
   #isAllowedLoss(receiver: Receiver, sent: Sent): boolean {
+    if (isBelowSavedJoin(receiver, sent)) return true;
     const hasWrongMergeTime =
-      this.#hasMissedMerge(receiver, sent) || this.#hasMergedAgain(receiver, sent);
-    if (receiver.mayHaveLostMore && hasWrongMergeTime) return true;
+      this.#hasMissedMerge(receiver, sent) ||
+      this.#hasMergedAgain(receiver, sent) ||
+      hasTakenJoinForMerge(receiver, sent);
+    if (receiver.mayHaveLostMore && (hasWrongMergeTime || hasCrashedAtJoin(receiver, sent)))
+      return true;
     const holders = new Map([...sent.holders].filter(([holder]) => holder === sent.sender));
     const mayLackEventId =
       this.hasStandardPeer && !isWithinReach(receiver, { ...sent, holders }, this.exchangeMs);
@@ -342,7 +362,8 @@ export class DeliveryGuaranteeChecker {
   /**
    * Returns whether the receiver may have dated a cluster merge too late because of a partition.
    * This is the case if the partition hid both the merge and the event from the receiver, and the
-   * receiver first met the other cluster before the partition healed.
+   * receiver first met the other cluster before the partition healed, or before it had reconnected
+   * to any member that was running at the merge.
    */
   #hasMergedAgain({ lives }: Receiver, sent: Sent): boolean {
     const { island } = sent.sender;
@@ -353,11 +374,20 @@ export class DeliveryGuaranteeChecker {
     );
     const metMs = Math.min(...meetingsMs);
     const mergesMs = [island, lives[0]?.island].flatMap((one) => one?.mergedMs ?? []);
+    const isCutOffSince = (mergeMs: number): boolean =>
+      lives
+        .flatMap(({ links }) => [...links])
+        .filter(([other]) => other.startMs < mergeMs)
+        .every(([, links]) => links.every((one) => one.untilMs < mergeMs || one.fromMs >= metMs));
     return (
       sentMs(sent) < metMs &&
-      this.#disturbances.some(
-        ({ fromMs, untilMs }) =>
-          metMs < untilMs && mergesMs.some((ms) => fromMs < ms && ms <= sentMs(sent)),
+      this.#disturbances.some(({ fromMs, untilMs }) =>
+        mergesMs.some(
+          (ms) =>
+            fromMs < ms &&
+            ms <= sentMs(sent) &&
+            (metMs < untilMs || (ms < untilMs && isCutOffSince(ms))),
+        ),
       )
     );
   }
@@ -436,6 +466,68 @@ function isLateReturn({ receiver }: Life, sender: Life): boolean {
   return (
     receiver === sender.receiver && next !== undefined && next.startMs - sender.endMs > 3_600_000
   );
+}
+
+/**
+ * Returns whether the receiver may have taken the sender's join for a later cluster merge. This is
+ * the case if the sender joined through a standard-gossip peer that was cut off from the receiver,
+ * and came to share another cluster ID with a third member before the receiver met either of them.
+ * Only the events from before that meeting are affected.
+ */
+function hasTakenJoinForMerge({ lives }: Receiver, sent: Sent): boolean {
+  const { sender } = sent;
+  if (!lives.some(({ name }) => sender.cutOffFromSeed?.includes(name))) return false;
+  const metMs = (other: Life): number => Math.min(...lives.map((one) => firstLinkMs(one, other)));
+  return [...sender.links.keys()].some(
+    (third) =>
+      third.receiver.lives !== lives &&
+      Math.max(sentMs(sent), firstLinkMs(sender, third)) < Math.min(metMs(sender), metMs(third)),
+  );
+}
+
+function firstLinkMs(a: Life, b: Life): number {
+  return a.links.get(b)?.[0]?.fromMs ?? Infinity;
+}
+
+/**
+ * Returns whether the sender crashed just after it had joined the receiver's cluster, with events
+ * that count as sent at that join. The peers that it had before the join hold those events, but
+ * leave it to the sender to choose their start offset.
+ */
+function hasCrashedAtJoin({ lives }: Receiver, { sender }: Sent): boolean {
+  const { endMs, island, leaveMs, sent } = sender;
+  if (island?.head !== sender || lives[0]?.island === island) return false;
+  return (
+    leaveMs === Infinity &&
+    endMs < island.mergedMs + EXCHANGE_MS &&
+    sent.some((one) => one.acceptedMs < island.mergedMs && sentMs(one) === island.mergedMs)
+  );
+}
+
+/**
+ * Returns whether the receiver takes the event for one from before its first join, and drops it
+ * **without a report**. This is the case if the receiver restarted before it had saved the cluster
+ * ID or heard from the sender, and the event's Lamport time is not above that of the join.
+ */
+function isBelowSavedJoin({ got, lives }: Receiver, sent: Sent): boolean {
+  const { sender } = sent;
+  return (
+    !got.has(sent) &&
+    lives.some(({ savedJoinTime, startMs }, index) => {
+      if (savedJoinTime === undefined || leastLamportTime(sent) > savedJoinTime) return false;
+      const isUnaware = (life: Life): boolean =>
+        life.endMs - life.joinedMs < UNSETTLED_MS &&
+        !sender.sent.some(({ holders }) => holders.has(life));
+      const hasBegun = sender.sent.some(({ acceptedMs }) => acceptedMs < startMs);
+      return hasBegun && lives.slice(0, index).every(isUnaware);
+    })
+  );
+}
+
+/** Returns the event's Lamport time or, if that is unknown, the lowest that it can be. */
+function leastLamportTime({ index, lamportTime, sender }: Sent): bigint {
+  const previous = sender.sent[index - 1];
+  return lamportTime ?? (previous === undefined ? 0n : leastLamportTime(previous)) + 1n;
 }
 
 /** Whether the event was sent after its sender had joined or merged with the main cluster. */
