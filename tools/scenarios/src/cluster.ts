@@ -236,14 +236,14 @@ export class Cluster {
 
   /**
    * Crashes member `name`, and starts a new member called `to` at the same address. The new member
-   * joins through member `via`.
+   * joins through member `via`. The old name keeps its address, so a pending join through it
+   * reaches the new member.
    */
   rename(name: string, to: string, via: string): void {
     if (!this.simulation.isRunning(name)) return;
     const endpoint = this.endpoint(name);
     this.simulation.removeMember(name);
     this.views.setUp(name, false);
-    this.#endpoints.delete(name);
     this.#addAt(to, endpoint);
     this.join(to, via);
   }

@@ -5,6 +5,8 @@ import { FAULT_KINDS, runSeed, scenarioOf } from "../src/explore/random-scenario
 const campaign = new Campaign({
   file: "tools/scenarios/test/every-fault.sim.test.ts",
   seedCount: 100,
+  // A member moves, and the member that it will rejoin through is renamed in the meantime.
+  keptSeeds: [62457160],
   environment: process.env,
 });
 
