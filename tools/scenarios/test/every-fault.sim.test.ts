@@ -1,12 +1,17 @@
 import { Campaign } from "@x/simulator";
 import { describe, expect, it } from "vitest";
 import { FAULT_KINDS, runSeed, scenarioOf } from "../src/explore/random-scenario.ts";
+import { runScenario } from "../src/run-scenario.ts";
+
+/** A member moves, and the member that it will rejoin through is renamed in the meantime. */
+const RENAMED_SEED = 62457160;
+/** UDP is blocked, and a member needs five push/pull rounds to learn of the last join. */
+const SLOW_FORMATION = 62458726;
 
 const campaign = new Campaign({
   file: "tools/scenarios/test/every-fault.sim.test.ts",
   seedCount: 100,
-  // A member moves, and the member that it will rejoin through is renamed in the meantime.
-  keptSeeds: [62457160],
+  keptSeeds: [RENAMED_SEED, SLOW_FORMATION],
   environment: process.env,
 });
 
@@ -39,6 +44,13 @@ describe("random scenarios with every kind of fault and mixed protocol versions"
     },
     300_000,
   );
+
+  it("fail if UDP is blocked and periodic push/pull is disabled", () => {
+    const options = { pushPullIntervalMs: 0 };
+    const scenario = { ...scenarioOf(SLOW_FORMATION), options, faults: [], durationMs: 1_000 };
+
+    expect(runScenario(scenario).failures.join()).toContain("expect.formedWithinMs: never");
+  });
 
   it("are the same for the same seed", () => {
     const [first, again, other] = [3, 3, 4].map((seed) => scenarioOf(seed));

@@ -42,6 +42,9 @@ export function scenarioOf(seed: number): Scenario {
   const members = 4 + random.below(4);
   const names = Array.from({ length: members }, (_, index) => `m${index}`);
   const faults = Array.from({ length: 2 + random.below(6) }, () => randomFault(random, names));
+  const udpBlocked = random.chance(0.1);
+  // Without UDP, a join spreads only by push/pull with random peers, which can take many rounds.
+  const formedWithinMs = udpBlocked ? CONVERGENCE_TIMEOUT_MS : 60_000;
   const scenario = {
     seed,
     members,
@@ -49,6 +52,7 @@ export function scenarioOf(seed: number): Scenario {
     profile: "local",
     serfOptions: { reconnectIntervalMs: 10_000 },
     durationMs: FAULT_WINDOW_MS * 2 + CONVERGENCE_TIMEOUT_MS,
+    settleWithinMs: formedWithinMs,
     sampleEveryMs: 500,
     network: {
       latency: { kind: "log-normal", medianMs: 5, sigma: 0.8 },
@@ -57,12 +61,12 @@ export function scenarioOf(seed: number): Scenario {
       // Never combine blocked UDP with packet loss, because false positives would keep occurring.
       // Packet loss causes TCP retransmissions that outlast the ping timeout, so healthy members
       // become suspect. Without UDP, they can refute the suspicion only in a push/pull.
-      ...(random.chance(0.1) ? { udpBlocked: true } : { lossRatio: 0.01 }),
+      ...(udpBlocked ? { udpBlocked } : { lossRatio: 0.01 }),
     },
     oldVersionMembers: random.chance(0.3) ? [random.pick(names)] : [],
     faults: oneRestartPerMember(faults).toSorted((first, second) => first.atMs - second.atMs),
     workload: Array.from({ length: 6 }, () => randomWork(random, names)),
-    expect: { formedWithinMs: 60_000, agreeWithinMs: CONVERGENCE_TIMEOUT_MS - 10_000 },
+    expect: { formedWithinMs, agreeWithinMs: CONVERGENCE_TIMEOUT_MS - 10_000 },
   };
   return checkScenario(scenario, `seed ${seed}`);
 }
