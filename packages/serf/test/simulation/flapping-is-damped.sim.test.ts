@@ -1,5 +1,6 @@
 import { SeededRandom } from "@x/simulator";
-import { describe, expect, it } from "vitest";
+import { describe, expect, it, onTestFinished, vi } from "vitest";
+import { FlapDamping } from "../../src/members/flap-damping.ts";
 import { converged, simulateCluster, type WatchedCluster } from "../support/simulate-cluster.ts";
 import { campaignOf } from "./scenario-campaign.ts";
 
@@ -32,6 +33,27 @@ function flap(cluster: WatchedCluster, name: string, times: number): void {
   for (let time = 0; time < times; time += 1) {
     cluster.impair({ from: "all", to: [name], lossRatio: 1 }).forMs(25_000);
     cluster.runFor(45_000);
+  }
+}
+
+/**
+ * Crashes and restarts m6 `times` times. It must be listed as alive within 5 s of each restart,
+ * unless it rejoins through a peer that missed its previous join intent. It crashes too soon to
+ * save its Lamport clock, so its next intent can then repeat that intent's time.
+ */
+function crashLoop(seed: number, times: number): void {
+  const random = new SeededRandom(seed).fork("lives");
+  const cluster = formed(seed);
+  const clockOf = (name: string): bigint => cluster.core(name).lamportTimes.member;
+  for (let life = 0; life < times; life += 1) {
+    cluster.crash("m6", random.pick(["process", "machine"]));
+    cluster.runUntil(() => OTHERS.every((name) => cluster.status(name, "m6") === "failed"));
+    cluster.runFor(random.between(0, 5_000));
+    cluster.restart("m6");
+    const rejoin = cluster.reports.findLast(({ report }) => report.kind === "rejoin-attempted");
+    const peer = rejoin?.report.kind === "rejoin-attempted" ? rejoin.report.name : "";
+    const hasMissedIntent = OTHERS.some((name) => clockOf(name) > clockOf(peer));
+    cluster.runUntil(converged, { withinMs: 5_000 + (hasMissedIntent ? STABLE_MS : 0) });
   }
 }
 
@@ -91,21 +113,18 @@ describe("a flapping member", () => {
     "is listed as alive immediately after a crash and restart ($title)",
     (batch) => {
       campaign.run(batch, (seed) => {
-        const random = new SeededRandom(seed).fork("lives");
-        const cluster = formed(seed);
-        for (let life = 0; life < 3; life += 1) {
-          cluster.crash("m6", random.pick(["process", "machine"]));
-          const isFailed = (): boolean =>
-            OTHERS.every((name) => cluster.status(name, "m6") === "failed");
-          cluster.runUntil(isFailed);
-          cluster.runFor(random.between(0, 5_000));
-          cluster.restart("m6");
-          cluster.runUntil(converged, { withinMs: 5_000 });
-          campaign.count("lives");
-        }
+        crashLoop(seed, 3);
+        campaign.count("lives", 3);
       });
     },
   );
+
+  it("fails that scenario if a join intent does not end the hold", () => {
+    const noteJoin = vi.spyOn(FlapDamping.prototype, "noteJoin").mockReturnValue();
+    onTestFinished(() => noteJoin.mockRestore());
+
+    expect(() => crashLoop(210, 3)).toThrow("not reached within 5000 ms");
+  });
 
   it.each(campaign.batches)("is not confused with a repeated partition ($title)", (batch) => {
     campaign.run(batch, (seed) => {
@@ -121,6 +140,6 @@ describe("a flapping member", () => {
   it.runIf(campaign.runsAllSeeds)("was covered by all three scenarios", () => {
     expect(campaign.counted("flaps")).toBe(3 * campaign.seedCount);
     expect(campaign.counted("lives")).toBe(3 * campaign.seedCount);
-    expect(campaign.counted("healings")).toBe(campaign.seedCount / 4);
+    expect(campaign.counted("healings")).toBe(Math.floor(campaign.seedCount / 4));
   });
 });

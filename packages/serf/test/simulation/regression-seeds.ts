@@ -7,8 +7,10 @@ export const regressionSeeds = {
   "a restart from a snapshot": [],
   "two halves": [],
   "a name conflict": [],
-  "a change of keys": [],
+  // Packet loss defeats three join attempts in a row while the cluster forms.
+  "a change of keys": [149, 829],
   "disks that fail": [],
-  "a flapping member": [],
+  // A restarted member rejoins through a peer that missed its previous join intent.
+  "a flapping member": [210],
   "faults of every kind": [],
 } as const satisfies Readonly<Record<string, readonly number[]>>;
