@@ -4,14 +4,14 @@ import { FAULT_KINDS, runSeed, scenarioOf } from "../src/explore/random-scenario
 import { runScenario } from "../src/run-scenario.ts";
 
 /** A member moves, and the member that it will rejoin through is renamed in the meantime. */
-const RENAMED_SEED = 62457160;
+const RENAME_DURING_MOVE = 62457160;
 /** UDP is blocked, and a member needs five push/pull rounds to learn of the last join. */
 const SLOW_FORMATION = 62458726;
 
 const campaign = new Campaign({
   file: "tools/scenarios/test/every-fault.sim.test.ts",
   seedCount: 100,
-  keptSeeds: [RENAMED_SEED, SLOW_FORMATION],
+  keptSeeds: [RENAME_DURING_MOVE, SLOW_FORMATION],
   environment: process.env,
 });
 
