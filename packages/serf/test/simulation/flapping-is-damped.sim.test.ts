@@ -50,8 +50,8 @@ function crashLoop(seed: number, times: number): void {
     cluster.runUntil(() => OTHERS.every((name) => cluster.status(name, "m6") === "failed"));
     cluster.runFor(random.between(0, 5_000));
     cluster.restart("m6");
-    const rejoin = cluster.reports.findLast(({ report }) => report.kind === "rejoin-attempted");
-    const peer = rejoin?.report.kind === "rejoin-attempted" ? rejoin.report.name : "";
+    const reports = cluster.reports.map(({ report }) => report);
+    const peer = reports.findLast((report) => report.kind === "rejoin-attempted")?.name ?? "";
     const hasMissedIntent = OTHERS.some((name) => clockOf(name) > clockOf(peer));
     cluster.runUntil(converged, { withinMs: 5_000 + (hasMissedIntent ? STABLE_MS : 0) });
   }
