@@ -13,8 +13,9 @@
  * Standard-gossip peers, such as memberlist, do not forward along the tree, so their parent sends
  * to their children as well.
  *
- * Members can briefly disagree about the ring. Periodic gossip rounds cover any members that the
- * tree misses as a result.
+ * Members can briefly disagree about the ring, and a subtree that wraps around the ring can overtake
+ * the subtrees that it overlaps. Periodic gossip rounds cover any members that the tree misses as a
+ * result.
  *
  * Source: the finger tables of Chord (Stoica et al. 2001 §4.3), used for one-to-all as by El-Ansary
  * et al. (2003), "Efficient Broadcast in Structured P2P Networks".

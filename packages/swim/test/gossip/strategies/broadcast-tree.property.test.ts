@@ -115,6 +115,15 @@ describe("BroadcastTree", () => {
   ): BroadcastTree {
     return new BroadcastTree(table, name, (row) => standardPeers.includes(table.record(row).name));
   }
+  /** Follows each member's first target, until a member repeats. */
+  function ringFrom(table: MemberTable, first: string): string[] {
+    const ring = new Set([first]);
+    for (const name of ring) {
+      const [row = -1] = treeOf(table, name).targets(8, 0);
+      ring.add(table.record(row).name);
+    }
+    return [...ring];
+  }
   const none = new Uint8Array(0);
   const names = Array.from({ length: 20 }, (_, index) => `m${index}`);
 
@@ -132,16 +141,7 @@ describe("BroadcastTree", () => {
   });
 
   it("always targets the ring successor first, so that every member is reachable", () => {
-    const table = tableOf(names);
-    const nextOf = (name: string): string => {
-      const [row = -1] = treeOf(table, name).targets(8, 0);
-      return table.record(row).name;
-    };
-
-    const visited = new Set<string>();
-    for (let name = "m0"; !visited.has(name); name = nextOf(name)) visited.add(name);
-
-    expect(visited).toEqual(new Set(names));
+    expect(ringFrom(tableOf(names), "m0").toSorted()).toEqual(names.toSorted());
   });
 
   it("gains a target when the cluster size passes a power of two", () => {
@@ -206,39 +206,42 @@ describe("BroadcastTree", () => {
   });
 
   /**
-   * Simulates a broadcast from m3 and returns the recipient of every packet, including duplicates.
-   * Each member forwards the broadcast to its subtree, except for those in `standardPeers`, which
-   * use standard gossip and do not forward along the tree.
+   * Simulates a broadcast from m3 and returns the recipient of every packet. Each member forwards
+   * the broadcast to its subtree, except for those in `standardPeers`, which use standard gossip and
+   * do not forward along the tree.
+   *
+   * A subtree can wrap around the ring, past m3. Those packets are returned as `wrapped`, and arrive
+   * last, as duplicates. One that arrived first could make the tree miss members.
    */
-  function receivers(memberCount: number, standardPeers: readonly string[] = []): string[] {
+  function broadcast(memberCount: number, standardPeers: readonly string[] = []) {
     const all = Array.from({ length: memberCount }, (_, index) => `m${index}`);
     const table = tableOf(all);
     for (const [index, name] of all.entries()) {
       const address = Uint8Array.of(10, 0, 0, index);
       table.setDescription(table.find(name) ?? 0, { address, port: 1, meta: none, versions: none });
     }
+    const ring = ringFrom(table, "m3");
     const recipients: string[] = [];
+    const wrapped: string[] = [];
     const relay = (name: string, reach: number): void => {
       for (const row of treeOf(table, name, standardPeers).targets(64, 0, reach, memberCount)) {
         const target = table.record(row).name;
-        const isNew = !recipients.includes(target);
-        recipients.push(target);
+        const wraps = ring.indexOf(target) < ring.indexOf(name);
+        (wraps ? wrapped : recipients).push(target);
         const source = table.record(table.find(name) ?? 0).endpoint;
         const subtreeSize = treeOf(table, target, standardPeers).subtreeSizeFrom(source, 64, 0);
         expect(subtreeSize).toBeLessThan(Infinity);
-        if (isNew && !standardPeers.includes(target)) relay(target, subtreeSize);
+        if (!wraps && !standardPeers.includes(target)) relay(target, subtreeSize);
       }
     };
     relay("m3", Infinity);
-    return recipients;
+    return { others: all.filter((name) => name !== "m3"), recipients, wrapped };
   }
 
-  it("reaches each member exactly once if each forwards only to its subtree", () => {
-    expect(receivers(16).toSorted()).toEqual(
-      Array.from({ length: 16 }, (_, index) => `m${index}`)
-        .filter((name) => name !== "m3")
-        .toSorted(),
-    );
+  it("reaches each member exactly once if the cluster size is a power of two", () => {
+    const { others, recipients, wrapped } = broadcast(16);
+
+    expect([...recipients, ...wrapped].toSorted()).toEqual(others.toSorted());
   });
 
   it("reaches every member with few duplicates for any set of standard-gossip peers", () => {
@@ -251,14 +254,14 @@ describe("BroadcastTree", () => {
             .filter((number) => number !== 3)
             .map((number) => `m${number}`);
 
-          const recipients = receivers(memberCount, standardPeers);
+          const { others, recipients, wrapped } = broadcast(memberCount, standardPeers);
 
-          const others = new Set(recipients);
-          others.delete("m3");
-          expect(others.size).toBe(memberCount - 1);
-          expect(recipients.length).toBeLessThan(1.5 * memberCount);
+          expect(recipients.toSorted()).toEqual(others.toSorted());
+          expect(recipients.length + wrapped.length).toBeLessThan(1.5 * memberCount);
         },
       ),
+      // A subtree that wraps around overlaps that of a standard-gossip peer.
+      { examples: [[81, [49, 5]]] },
     );
   });
 
