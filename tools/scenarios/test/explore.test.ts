@@ -8,7 +8,7 @@ const budget: Budget = { drops: 2, duplicates: 1, crashes: 1, incarnation: 4, in
 
 describe("the model checker", () => {
   it.runIf(isFullSuite())(
-    "explores 1,500 states, including suspicions, without finding a violation",
+    "explores 1,500 states, including refuted suspicions, without finding a violation",
     () => {
       const result = exploreAll(
         { ...budget, duplicates: 0 },
@@ -19,6 +19,7 @@ describe("the model checker", () => {
       expect(result.stateCount).toBe(1_500);
       expect(result.completeDepth).toBeGreaterThan(10);
       expect(result.sightings.suspicions).toBeGreaterThan(0);
+      expect(result.sightings.refutations).toBeGreaterThan(0);
     },
   );
 

@@ -51,6 +51,8 @@ function optionsOf(index: number): SwimOptions {
     advertiseEndpoint: endpointOf(index),
     probeIntervalMs: 1_000,
     probeTimeoutMs: 400,
+    // With retransmitted pings, suspecting a live member takes more drops than a search can afford.
+    repeatedPingCount: 0,
     indirectPingCount: 1,
     gossipIntervalMs: 1_000,
     gossipFanout: 2,
