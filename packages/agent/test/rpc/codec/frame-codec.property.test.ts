@@ -46,11 +46,21 @@ describe("FrameSplitter properties", () => {
     const garbage = fc
       .uint8Array({ maxLength: 200 })
       .chain((bytes) => fc.record({ bytes: fc.constant(bytes), segments: inSegments(bytes) }));
+    const hugeMap = Uint8Array.of(0xdf, 0, 8, 0, 0);
+    const twoErrors = {
+      bytes: Uint8Array.of(...hugeMap, 0xc1),
+      segments: [hugeMap, Uint8Array.of(0xc1)],
+    };
     fc.assert(
       fc.property(garbage, ({ bytes, segments }) => {
-        expect(outcomeOf(segments)).toEqual(outcomeOf([bytes]));
+        // A value that is too large is rejected before a later segment shows a second error.
+        const isRejectedEarly = segments.some(
+          (_, count) => outcomeOf([Buffer.concat(segments.slice(0, count))]) === "too-large",
+        );
+
+        expect(outcomeOf(segments)).toEqual(isRejectedEarly ? "too-large" : outcomeOf([bytes]));
       }),
-      { numRuns: runCount(500) },
+      { numRuns: runCount(500), examples: [[twoErrors]] },
     );
   });
 
