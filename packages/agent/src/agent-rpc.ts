@@ -22,11 +22,12 @@ export async function openRpc(
   options: Omit<RpcServerOptions, "host" | "port" | "unix">,
   { isEncrypted }: { readonly isEncrypted: boolean },
 ): Promise<RpcServer> {
+  let server: RpcServer | undefined;
   try {
     const unix = parseUnixAddress(rpcAddress);
     const { host, port } = unix ? { host: "", port: "0" } : splitHostPort(rpcAddress);
     const endpoint = { host, port: parsePort(port), ...(unix && { unix }) };
-    const server = await startRpcServer({ ...options, ...endpoint });
+    server = await startRpcServer({ ...options, ...endpoint });
     // Skip the warnings about a missing token, because file permissions protect a Unix socket.
     if (unix) return server;
     const hasToken = Boolean(options.authKey);
@@ -34,6 +35,7 @@ export async function openRpc(
     for (const text of rpcWarnings(exposure)) log.log("WARN", "agent", text);
     return server;
   } catch (error) {
+    await server?.close();
     const text = `Error starting RPC listener: ${listenError(rpcAddress, error)}`;
     throw new AgentError("listener-failed", text, { cause: error, field: "rpcAddress" });
   }
