@@ -16,7 +16,7 @@ const COORDINATE_CALLS = 256;
 const expression = z
   .string()
   .default("")
-  .describe("RE2 expression that must match the complete value");
+  .describe("RE2 expression, anchored with `^` and `$`. Put alternatives in parentheses: `(a|b)`");
 
 const membersRoute = route({
   method: "get",
