@@ -77,3 +77,37 @@ describe("Ownership", () => {
     );
   });
 });
+
+describe("the owner cache", () => {
+  /** Looks a key up. Only a cache miss reads the member list. */
+  function isCacheHit(ownership: Ownership, key: string): boolean {
+    const { members } = ownership;
+    let isHit = true;
+    Object.defineProperty(ownership, "members", {
+      get() {
+        isHit = false;
+        return members;
+      },
+    });
+    ownership.owner(key);
+    return isHit;
+  }
+
+  it("holds a bounded number of keys", () => {
+    const ownership = new Ownership(["web-1", "web-2"]);
+
+    for (let index = 0; index <= 50_000; index += 1) ownership.owner(`user:${index}`);
+
+    expect(isCacheHit(ownership, "user:50000")).toBe(true);
+    expect(isCacheHit(ownership, "user:0")).toBe(false);
+  });
+
+  it("holds no long keys", () => {
+    const ownership = new Ownership(["web-1", "web-2"]);
+    const key = "x".repeat(10_000);
+
+    ownership.owner(key);
+
+    expect(isCacheHit(ownership, key)).toBe(false);
+  });
+});

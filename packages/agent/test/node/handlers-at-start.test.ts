@@ -3,11 +3,12 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { startSerf } from "@x/serf/node";
-import { expect, it, onTestFinished } from "vitest";
+import { expect, it, onTestFinished, vi } from "vitest";
 import { Agent } from "../../src/agent.ts";
 import type { AgentConfig } from "../../src/config/agent-config.ts";
 import { HANDLER_QUEUE_LIMIT } from "../../src/handler/handler-queues.ts";
 import { AgentLog } from "../../src/log/agent-log.ts";
+import { MemberDriver } from "../../src/services/member/member-driver.ts";
 import type { OwningNode } from "../../src/start/agent-defaults.ts";
 
 /** Starts the agent of a full node, up to the point at which the node would open RPC. */
@@ -100,6 +101,26 @@ it.each([[["a"]], [["a", "b", "c"]]])(
     expect(runs().map((run) => run.split("@")[0])).toEqual(names);
   },
 );
+
+it("runs the handlers while startup still waits for the script checks to rerun", async () => {
+  const { agent, send, runs } = await start();
+  // The wait for a real check times out, which would race with the handler on a busy machine.
+  let finishChecks = (): void => undefined;
+  const checked = new Promise<void>((resolve) => (finishChecks = resolve));
+  const retry = vi.spyOn(MemberDriver.prototype, "retryScripts").mockReturnValue(checked);
+  await send("a");
+
+  const started = agent.startRpc("");
+  onTestFinished(() => {
+    retry.mockRestore();
+    finishChecks();
+    return started;
+  });
+
+  await expect.poll(runs).toHaveLength(1);
+  expect(runs()).toEqual([`a@${agent.rpcAddress}`]);
+  expect(retry).toHaveBeenCalledOnce();
+});
 
 it("runs the handlers at once if RPC is disabled", async () => {
   const { send, runs } = await start({ disableRpc: true });

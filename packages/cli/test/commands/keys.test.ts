@@ -83,6 +83,15 @@ describe("serf keys (CLI specification §5.11)", () => {
     expect(agent.asked.filter(([, action]) => action === "remove")).toEqual([]);
   });
 
+  it("-strict -remove changes nothing if a member responds with an error instead of its keys", async () => {
+    agent.keyOutcome = { responseCount: 2, errorCount: 1, error: "1/2 nodes reported failure" };
+
+    const { exitCode, stderr } = await agent.serf(["keys", "-strict", `-remove=${key}`]);
+
+    expect([exitCode, stderr]).toEqual([1, expect.stringContaining("only 1 of 2 members listed")]);
+    expect(agent.asked.filter(([, action]) => action === "remove")).toEqual([]);
+  });
+
   it("-strict -remove warns, but still works, if the agent reports no primary keys", async () => {
     const { exitCode, stderr } = await agent.serf(["keys", "-strict", `-remove=${key}`]);
 
