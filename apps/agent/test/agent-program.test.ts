@@ -32,6 +32,25 @@ async function runExpectingFailure(...more: string[]): Promise<FakeWorld> {
 }
 
 describe("runAgentProgram", () => {
+  it("warns if an empty variable turns -encrypt into a value, without printing the key", async () => {
+    const key = "BsR2BNqtUt1BRwYVNnc6fw==";
+    const world = new FakeWorld();
+    const running = runAgentProgram([...words, "-role", `-encrypt=${key}`], world);
+    await world.prints("EventMemberJoin: foo");
+
+    world.send("SIGINT");
+
+    expect(await running).toBe(0);
+    expect(world.stderr).toMatch(/^Warning: -role takes the following -encrypt as its value.*\n$/);
+    expect(world.stdout + world.stderr).not.toContain(key);
+  });
+
+  it.each(["-protocol", "-tag"])("names the missing value of %s if startup fails", async (flag) => {
+    const { stderr } = await runExpectingFailure(flag, "-rejoin");
+
+    expect(stderr).toContain(`Warning: ${flag} takes the following -rejoin as its value`);
+  });
+
   it("exits with 0 after a leave on a full disk, so that a supervisor does not restart it", async () => {
     const close = Reflect.get(Agent.prototype, "close") as (this: Agent) => Promise<void>;
     const spy = vi.spyOn(Agent.prototype, "close").mockImplementation(async function (

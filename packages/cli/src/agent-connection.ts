@@ -23,6 +23,9 @@ const HASHICORP_COMMANDS: ReadonlySet<string> = new Set(
 const TOKEN_HINT =
   "The agent requires an RPC token. Pass -rpc-auth-file=PATH, or set SERF_RPC_AUTH_FILE or SERF_RPC_AUTH.";
 
+const EVENT_SIZE_HINT =
+  "Send a smaller event, or raise user_event_size_limit (at most 9216) in the agent's configuration file and restart the agent.";
+
 /** The flags of every command that connects to an agent. */
 export const connectionFlags: readonly FlagSpec[] = [
   valueFlag(
@@ -62,7 +65,8 @@ export function fail(terminal: Terminal, text: string): number {
 }
 
 /**
- * Like `fail`, but adds a hint if the agent rejected the request for lack of a token.
+ * Like `fail`, but adds a hint if the agent rejected the request for lack of a token, or
+ * because an event is too large.
  *
  * Deviation: HashiCorp Serf prints no hint. To keep scripts working, commands that also exist in
  * HashiCorp Serf print the hint only if standard error is a terminal.
@@ -70,8 +74,15 @@ export function fail(terminal: Terminal, text: string): number {
 export function failRequest({ command, terminal }: Invocation, text: string): number {
   fail(terminal, text);
   const showsHint = terminal.isErrInteractive === true || !HASHICORP_COMMANDS.has(command.name);
-  if (showsHint && text.endsWith(AUTHENTICATION_REQUIRED)) writeLog(terminal, "ERR", TOKEN_HINT);
+  const hint = requestHint(text);
+  if (showsHint && hint !== undefined) writeLog(terminal, "ERR", hint);
   return exitFailure;
+}
+
+/** Selects a hint by the error's text, because the RPC protocol has no error codes. */
+function requestHint(text: string): string | undefined {
+  if (text.endsWith(AUTHENTICATION_REQUIRED)) return TOKEN_HINT;
+  return text.includes("user event exceeds configured limit") ? EVENT_SIZE_HINT : undefined;
 }
 
 /**

@@ -8,7 +8,6 @@ import { encodeName as encodeText, messageOf } from "@x/swim/support/internal";
 import { type Command, type Invocation, textFlag } from "./command.ts";
 import { readInput } from "./terminal.ts";
 import { usage } from "./usage.ts";
-import { warn } from "./warnings.ts";
 
 /** The `-payload-file` flag of `serf event` and `serf query`. */
 export const payloadFlag: FlagSpec = valueFlag(
@@ -50,7 +49,6 @@ export async function readNamedPayload(
   if (argument !== undefined) {
     if (path !== "")
       return withUsage("Pass the payload as an argument or with -payload-file, not both.");
-    if (terminal.isErrInteractive) warn(terminal, misplacedFlagWarnings(command, argument));
     return { name, payload: encodeText(argument) };
   }
   if (path === "") return { name };
@@ -59,18 +57,4 @@ export async function readNamedPayload(
   } catch (error) {
     return { fault: `Error reading the payload: ${messageOf(error)}` };
   }
-}
-
-/**
- * Returns a warning if the payload looks like one of the command's flags. The flag's value is
- * omitted, because it may be a token.
- *
- * Deviation: HashiCorp Serf sends such a payload too, but without a warning.
- */
-function misplacedFlagWarnings(command: Command, payload: string): string[] {
-  const given = /^--?([^=]+)/.exec(payload)?.[1];
-  if (!command.flags.some(({ name }) => name === given)) return [];
-  return [
-    `-${given} is sent as the payload. To use it as a flag, put it before the ${command.name} name.`,
-  ];
 }

@@ -7,6 +7,7 @@ import { findUnreachableQuickly, unreachableWarnings, warn } from "../warnings.t
 export const eventCommand: Command = {
   name: "event",
   usageWords: "[options] name payload",
+  lateFlags: "payload",
   description: "Sends a user event to every member of the cluster.",
   flags: [
     {

@@ -170,6 +170,18 @@ describe("serf event (CLI specification §5.5)", () => {
       ),
     );
   });
+
+  it.each([
+    "user event exceeds configured limit of 512 bytes before encoding",
+    "encoded user event exceeds configured limit of 512 bytes after encoding",
+  ])("names the setting on a terminal after: %s", async (message) => {
+    agent.failure = new Error(message);
+
+    const { stdout, stderr } = await agent.serf(["event", "x"], { isErrInteractive: true });
+
+    expect(stdout).toBe(`Error sending event: ${message}\n`);
+    expect(stderr).toContain("user_event_size_limit");
+  });
 });
 
 describe("payloads of serf event and serf query", () => {

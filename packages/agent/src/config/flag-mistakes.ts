@@ -1,0 +1,43 @@
+/**
+ * Finds flags that the parser does not read as flags. Only the names of known flags are reported,
+ * because any other text may be a key or token.
+ *
+ * Deviation: HashiCorp Serf parses these command lines in the same way, but without a warning.
+ */
+import type { FlagSpec } from "./flag-syntax.ts";
+
+/** Returns the flags that the words look like, in order. */
+export function flagsIn(words: readonly string[], specs: readonly FlagSpec[]): FlagSpec[] {
+  return words.flatMap((word) => {
+    const given = /^--?([^=]+)/.exec(word)?.[1];
+    return specs.filter(({ name }) => name === given);
+  });
+}
+
+/**
+ * Returns a warning for each flag that takes the next flag as its value, as `-role $ROLE -encrypt=KEY`
+ * does if the variable is empty. The command line need not be valid.
+ *
+ * @param options - `hasTrailingFlags` continues past positional arguments.
+ */
+export function missingValueWarnings(
+  words: readonly string[],
+  specs: readonly FlagSpec[],
+  { hasTrailingFlags = false }: { readonly hasTrailingFlags?: boolean } = {},
+): string[] {
+  const warnings = new Set<string>();
+  for (let index = 0; index < words.length; index += 1) {
+    const word = words[index] ?? "";
+    const [flag] = flagsIn([word], specs);
+    if (word === "--" || (flag === undefined && !hasTrailingFlags)) break;
+    if (flag === undefined || flag.kind === "boolean" || word.includes("=")) continue;
+    index += 1;
+    const [taken] = flagsIn([words[index] ?? ""], specs);
+    if (taken === undefined) continue;
+    warnings.add(
+      `-${flag.name} takes the following -${taken.name} as its value, not as a flag. ` +
+        `Check for an empty variable after -${flag.name}, or write -${flag.name}=VALUE.`,
+    );
+  }
+  return [...warnings];
+}

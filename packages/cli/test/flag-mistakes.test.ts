@@ -1,0 +1,83 @@
+import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { FakeAgent } from "./support/fake-agent.ts";
+
+let agent: FakeAgent;
+beforeEach(async () => {
+  agent = await FakeAgent.start();
+});
+afterEach(() => agent.close());
+
+describe("a flag that takes another flag as its value", () => {
+  it.each([
+    ["members -name -rpc-auth=secret", "-name"],
+    ["members -name -rpc-auth secret", "-name"],
+    ["tags -set --rpc-auth=secret", "-set"],
+    ["services web -format -rpc-auth=secret", "-format"],
+  ])("is named without the value: %s", async (line, flag) => {
+    const { stderr } = await agent.serf(line.split(" "), { isInteractive: true });
+
+    expect(stderr).toContain(`Warning: ${flag} takes the following -rpc-auth as its value`);
+    expect(stderr).not.toContain("secret");
+  });
+
+  it("changes neither standard output nor the exit code", async () => {
+    const deliberate = await agent.serf(["members", "-name=-detailed"]);
+
+    const mistaken = await agent.serf(["members", "-name", "-detailed"]);
+
+    expect(mistaken.stderr).toContain("-name takes the following -detailed");
+    expect({ ...mistaken, stderr: "" }).toEqual(deliberate);
+  });
+
+  it("is also named if the value is then rejected", async () => {
+    const { exitCode, stderr } = await agent.serf(["query", "-timeout", "-no-ack", "load"]);
+
+    expect([exitCode, stderr]).toEqual([
+      1,
+      expect.stringContaining("-timeout takes the following -no-ack"),
+    ]);
+  });
+});
+
+describe("a flag that follows an argument", () => {
+  const warning =
+    "Warning: -rpc-auth is not read as a flag, because it follows an argument. Put flags first.\n";
+
+  it.each([
+    "force-leave web-1",
+    "rtt web-1",
+    "members alive",
+    "tags role=web",
+    "drain web",
+    "event deploy v1",
+    "query load 5m",
+  ])("is named without its value: %s", async (line) => {
+    const { stderr } = await agent.serf([...line.split(" "), "-rpc-auth=secret"]);
+
+    expect(stderr).toBe(warning);
+  });
+
+  it("is still an address for join, which does not blame the seeds", async () => {
+    const addresses = ["127.0.0.1:7947", "-rpc-auth", "secret"];
+    agent.joinedCount = 1;
+
+    expect(await agent.serf(["join", ...addresses])).toEqual({
+      exitCode: 0,
+      stdout: "Successfully joined cluster by contacting 1 nodes.\n",
+      stderr: warning,
+    });
+    expect(agent.asked[0]?.slice(0, 2)).toEqual(["join", addresses]);
+  });
+
+  it.each([
+    "services web",
+    "register web.json",
+    "deregister web",
+    "heartbeat web",
+    "force-leave --",
+  ])("is no mistake after %s", async (line) => {
+    const { stderr } = await agent.serf([...line.split(" "), `-rpc-addr=${agent.address}`]);
+
+    expect(stderr).not.toContain("-rpc-addr");
+  });
+});
