@@ -55,6 +55,20 @@ describe("MemberCoalescer", () => {
     ).toEqual(["member-failed a"]);
   });
 
+  it.each(["member-leave", "member-failed", "member-reap"] as const)(
+    "delivers a %s before the join of a member that takes over the address",
+    (kind) => {
+      const unrelated = member("c", { address: "10.0.0.3" });
+      const events = [
+        memberEvent("member-join", unrelated),
+        memberEvent(kind, a),
+        memberEvent("member-join", b),
+      ];
+
+      expect(coalesce(new MemberCoalescer(), ...events)).toEqual([`${kind} a`, "member-join c b"]);
+    },
+  );
+
   it("delivers joins before updates", () => {
     const coalescer = new MemberCoalescer();
     coalesce(coalescer, memberEvent("member-join", b));
