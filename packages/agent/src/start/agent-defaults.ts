@@ -1,10 +1,11 @@
 /** Supplies defaults for the options omitted from `Agent.start`. */
 import { hostname } from "node:os";
-import { argumentKinds, checkOptions } from "@x/swim/support/internal";
+import { argumentKinds, checkOptions, shownValue } from "@x/swim/support/internal";
 import { resolveNetwork } from "../config/agent-network.ts";
 import type { AgentParts, CompleteAgentParts } from "./agent-parts.ts";
 import type { AgentConfig, CompleteAgentConfig } from "../config/agent-config.ts";
 import { completeConfig } from "../config/complete-config.ts";
+import { handlerOrders } from "../config/settings/member.ts";
 import type { AgentLog } from "../log/agent-log.ts";
 import { type Logger, logKind, toAgentLog } from "./logger-adapter.ts";
 import { Metrics } from "../telemetry/metrics.ts";
@@ -39,6 +40,8 @@ export interface OwningNode {
   readonly tokens?: readonly string[];
   /** Whether the caller of `reload` itself reports the settings that need a restart. */
   readonly reportsRestarts: boolean;
+  /** Whether a leave lasts until the peers' handlers have started. See `LeaveDelay`. */
+  readonly delaysLeave?: boolean;
   /** Cancels the startup. */
   readonly signal: AbortSignal | undefined;
   /**
@@ -88,8 +91,14 @@ export async function completeParts(
  * Gives each missing field its default. An empty node name becomes the host name.
  *
  * @throws {TypeError} if a field has the wrong type.
+ * @throws {RangeError} if `handlerOrder` is unknown.
  */
 export function startConfig(given: Partial<AgentConfig>): CompleteAgentConfig {
   const complete = completeConfig(given as AgentConfig);
+  if (!handlerOrders.includes(complete.handlerOrder)) {
+    throw new RangeError(
+      `config.handlerOrder must be one of ${handlerOrders.join(", ")}, got ${shownValue(complete.handlerOrder)}`,
+    );
+  }
   return { ...complete, nodeName: complete.nodeName || hostname() };
 }

@@ -69,6 +69,7 @@ describe("loadConfig (agent specification §1, §2)", () => {
       const fixed: Record<string, string> = {
         logLevel: "DEBUG",
         logFormat: "json",
+        handlerOrder: "strict",
         profile: "wan",
         encryptKey: "AAAA",
         syslogFacility: "USER",

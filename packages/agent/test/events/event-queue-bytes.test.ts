@@ -11,6 +11,7 @@ const large = userEvent("n", "x".repeat(65_000));
 it("queues at most 8 MiB of events for a slow script", () => {
   const lines: string[] = [];
   const runner = new HandlerRunner([parseHandlerSpec("user=true")].flat(), {
+    order: "members",
     self: () => member({ name: "s" }),
     log: (_level, text) => void lines.push(text),
     scriptContext: () => ({ environment: {}, secrets: [] }),

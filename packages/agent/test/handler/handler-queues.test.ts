@@ -1,12 +1,8 @@
 import fc from "fast-check";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
-import {
-  HANDLER_QUEUE_LIMIT,
-  HandlerQueues,
-  PAUSED_QUEUE_LIMIT,
-  REPLACED_RUN_TIMEOUT_MS,
-} from "../../src/handler/handler-queues.ts";
+import { HandlerQueues, REPLACED_RUN_TIMEOUT_MS } from "../../src/handler/handler-queues.ts";
 import { parseHandlerSpec } from "../../src/handler/handler-spec.ts";
+import { HANDLER_QUEUE_LIMIT } from "../../src/handler/script-queue.ts";
 import { query, userEvent } from "../support/members.ts";
 
 beforeEach(() => void vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout"] }));
@@ -19,6 +15,8 @@ function setUp(...specs: string[]) {
   const running = new Map<string, () => void>();
   const counts = { dropped: 0 };
   const queues = new HandlerQueues(specs.flatMap(parseHandlerSpec), {
+    order: "members",
+    nowMs: () => 0,
     start(script, { event }) {
       const name = script + ("payload" in event ? new TextDecoder().decode(event.payload) : "");
       started.push(name);
@@ -111,6 +109,8 @@ describe("a reload that removes a handler", () => {
     const turns: Promise<void>[] = [];
     const { promise, resolve } = deferred();
     const queues = new HandlerQueues(["query=old", "query=other"].flatMap(parseHandlerSpec), {
+      order: "members",
+      nowMs: () => 0,
       start(script, { turn }) {
         if (script === "other" && turn) turns.push(turn.comes(1_000));
         return { script, ended: (script === "old" ? promise : Promise.resolve()).then(turn?.end) };
@@ -260,13 +260,13 @@ describe("a pause", () => {
     expect(await finish()).toBe("a1 a2 a3");
   });
 
-  it("holds a larger backlog than usual, and reports what exceeds it", () => {
+  it("holds a full queue, and reports what exceeds it", () => {
     const { queues, deploy, counts, warnings } = setUp("user=a");
     queues.pause();
 
-    for (let version = 0; version < PAUSED_QUEUE_LIMIT + 5; version += 1) deploy(version);
+    for (let version = 0; version < HANDLER_QUEUE_LIMIT + 5; version += 1) deploy(version);
 
-    expect(queues.queuedCount).toBeGreaterThan(HANDLER_QUEUE_LIMIT);
+    expect(queues.queuedCount).toBe(16_384);
     expect([counts.dropped, warnings]).toEqual([5, [expect.stringContaining("dropping events")]]);
   });
 });

@@ -17,6 +17,7 @@ it("sends the user events that were accepted after the leave before it stops the
     onEvent: (event) => void (event.kind === "user" && received.push(event.name)),
   });
   const handlers = new HandlerRunner([], {
+    order: "members",
     self: () => serf.localMember,
     log: () => undefined,
     scriptContext: () => ({ environment: {}, secrets: [] }),

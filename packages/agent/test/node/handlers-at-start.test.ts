@@ -6,7 +6,6 @@ import { startSerf } from "@x/serf/node";
 import { expect, it, onTestFinished, vi } from "vitest";
 import { Agent } from "../../src/agent.ts";
 import type { AgentConfig } from "../../src/config/agent-config.ts";
-import { HANDLER_QUEUE_LIMIT } from "../../src/handler/handler-queues.ts";
 import { AgentLog } from "../../src/log/agent-log.ts";
 import { MemberDriver } from "../../src/services/member/member-driver.ts";
 import type { OwningNode } from "../../src/start/agent-defaults.ts";
@@ -73,7 +72,7 @@ it("answers built-in queries before RPC is open, and runs the handlers afterward
   await expect.poll(runs).toEqual([`a@${agent.rpcAddress}`, `b@${agent.rpcAddress}`]);
 });
 
-it("drops nothing if a full replay and later events exceed a handler's usual queue", async () => {
+it("drops nothing if a full replay and later events arrive before RPC is open", async () => {
   await using seed = await startSerf({ name: "seed", bind: "127.0.0.1:0", profile: "local" });
   // The seed replays its latest 512 events.
   for (let index = 0; index < 600; index += 1) seed.userEvent(`e${index}`);
@@ -81,7 +80,7 @@ it("drops nothing if a full replay and later events exceed a handler's usual que
   const { agent, send, received, runs, warnings } = await start({ startJoin, replayOnJoin: true });
   await agent.startJoin();
   await expect.poll(() => received.length).toBe(512);
-  await send(...Array.from({ length: HANDLER_QUEUE_LIMIT }, () => "later"));
+  await send(...Array.from({ length: 1_024 }, () => "later"));
 
   await agent.startRpc("");
 

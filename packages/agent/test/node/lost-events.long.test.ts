@@ -3,7 +3,7 @@ import { until } from "@x/test-support";
 import { expect, it, onTestFinished } from "vitest";
 import { Agent } from "../../src/agent.ts";
 import { defaultAgentConfig } from "../../src/config/config-keys.ts";
-import { HANDLER_QUEUE_LIMIT } from "../../src/handler/handler-queues.ts";
+import { HANDLER_QUEUE_LIMIT } from "../../src/handler/script-queue.ts";
 import { AgentLog } from "../../src/log/agent-log.ts";
 import { Metrics } from "../../src/telemetry/metrics.ts";
 import { RawRpcClient } from "../support/raw-rpc-client.ts";
@@ -26,7 +26,10 @@ async function start(eventHandlers: readonly string[]) {
     metrics,
     onShutdownRequest: () => {},
   });
-  onTestFinished(() => agent.close());
+  onTestFinished(() => {
+    agent.abandonHandlers();
+    return agent.close();
+  });
   const lostCount = (): number =>
     metrics.snapshot().counters.find(({ name }) => name.endsWith("serf.lost_events"))?.sum ?? 0;
   const send = (count: number, bytes: number): void => {
@@ -36,7 +39,7 @@ async function start(eventHandlers: readonly string[]) {
 }
 
 it("counts the events that are dropped for a slow script", async () => {
-  const { log, lostCount, send } = await start(["user=sleep 5"]);
+  const { log, lostCount, send } = await start(["user=sleep 20"]);
 
   // The first event starts the script and the next events fill its queue, so the last 7 are
   // dropped.

@@ -205,6 +205,22 @@ const shortCoalescing: Scenario = {
   },
 };
 
+const strictOrder: Scenario = {
+  title: "handlers in strict order",
+  referenceForms: [],
+  expected: { "key handler_order": ["slow", "quick"] },
+  async play(harness) {
+    const agent = await harness.start({
+      handler_order: "strict",
+      log_level: "debug",
+      event_handlers: ["user=sleep 0.3; echo slow", "user=echo quick"],
+    });
+    await (await harness.client(agent)).userEvent("deploy", "", { coalesce: false });
+    await agent.sees("script output: quick");
+    return { "key handler_order": agent.output.match(/(?<=script output: )\w+/g) };
+  },
+};
+
 /** The scenarios of this file, slowest first. */
 export const timingScenarios: readonly Scenario[] = [
   reaping,
@@ -213,4 +229,5 @@ export const timingScenarios: readonly Scenario[] = [
   shortTimeouts,
   unreachableSeed,
   shortCoalescing,
+  strictOrder,
 ];
