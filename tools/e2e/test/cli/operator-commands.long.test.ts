@@ -63,6 +63,20 @@ describe("an operator", () => {
     });
   });
 
+  it("learns from serf validate that an empty variable turns -encrypt into a value", async () => {
+    const key = Buffer.alloc(32, 7).toString("base64");
+
+    const { exitCode, stdout, stderr } = await runCommand(ours, [
+      "validate",
+      "-role",
+      `-encrypt=${key}`,
+    ]);
+
+    expect(exitCode).toBe(0);
+    expect(stderr).toMatch(/^Warning: -role takes the following -encrypt as its value.*\n$/);
+    expect(stdout + stderr).not.toContain(key);
+  });
+
   it("learns from serf doctor that an agent is alone, and gets a working fix", async () => {
     const agent = await group.start(ours, { node });
     const other = await group.start(ours, { node: "other" });
