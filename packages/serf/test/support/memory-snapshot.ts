@@ -78,4 +78,19 @@ export class MemorySnapshot {
       },
     };
   }
+
+  /** Opens the snapshot like HashiCorp Serf, which records neither positions nor skipped events. */
+  openAsHashiCorp(): SnapshotRecorder {
+    const recorder = this.open();
+    return {
+      ...NO_DISK,
+      record: (event, memberTime) => {
+        recorder.record(event, memberTime);
+        const text = Buffer.from(this.#bytes).toString();
+        this.#bytes = Buffer.from(text.replaceAll(/^#.*\n/gm, ""));
+      },
+      recordClock: (memberTime) => recorder.recordClock(memberTime),
+      recordLeave: (settled) => recorder.recordLeave(settled),
+    };
+  }
 }

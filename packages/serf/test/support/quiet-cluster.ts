@@ -20,6 +20,8 @@ export class QuietCluster extends Cluster {
   readonly snapshots: Map<string, MemorySnapshot> = new Map();
   /** The code that each member runs from its next start. Default: this build. */
   readonly builds: Map<string, Build> = new Map();
+  /** The members that imitate HashiCorp Serf's gossip and snapshots from their next start. */
+  readonly unmigrated: Set<string> = new Set();
 
   constructor(setup: Partial<ClusterSetup> = {}) {
     super({
@@ -47,13 +49,14 @@ export class QuietCluster extends Cluster {
     this.snapshots.set(name, snapshot);
     snapshot.rejoinAfterLeave = rejoinAfterLeave;
     const build = this.builds.get(name) ?? thisBuild;
+    const isUnmigrated = this.unmigrated.has(name);
     const overrides = {
       options: {
         ...(coalesces && { userCoalesce: AGENT_COALESCING }),
-        ...(flags.isStandard && { swim: { eagerGossip: false } }),
+        ...((flags.isStandard || isUnmigrated) && { swim: { eagerGossip: false } }),
       },
       recovered: snapshot.recover(build),
-      environment: { snapshot: snapshot.open(build) },
+      environment: { snapshot: isUnmigrated ? snapshot.openAsHashiCorp() : snapshot.open(build) },
       build,
     };
     if (this.names.includes(name)) this.restart(name, overrides);

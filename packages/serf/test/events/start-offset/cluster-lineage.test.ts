@@ -62,6 +62,26 @@ it("a new merge is recorded at the given merge time, not at the time of the push
   expect(east.sinceMs(2)).toBe(500);
 });
 
+it.each([
+  { togetherMs: 400, mergedMs: 400 },
+  { togetherMs: -Infinity, mergedMs: 1_000 },
+])("only a dated join backdates a known merge: $togetherMs", ({ mergedMs, togetherMs }) => {
+  const [east, west] = [new ClusterLineage(1, "restored"), new ClusterLineage(2, "restored")];
+  pushPull(east, west, 1_000);
+
+  east.merge(west.report("response", 9_000), 9_000, 9_000, togetherMs);
+
+  expect(east.sinceMs(2)).toBe(mergedMs);
+});
+
+it("an undated join shows that an unknown cluster ID belongs to the member's own cluster", () => {
+  const [east, west] = [new ClusterLineage(1, "restored"), new ClusterLineage(2, "restored")];
+
+  east.merge(west.report("response", 9_000), 9_000, 9_000, -Infinity);
+
+  expect(east.sinceMs(2)).toBe(-Infinity);
+});
+
 it("sinceMsOf() treats a cluster as the peer's original cluster if neither lineage lists it", () => {
   const clusters = [
     { cluster: 2, ageMs: Infinity },

@@ -154,6 +154,22 @@ it.each([
   expect(arrival.recogniseSnapshotCluster(state(row.names, row.clusters))).toBe(row.isKnown);
 });
 
+it.each([
+  { has: {}, isNew: true },
+  { has: { alive: new Map([["bar", ""]]) }, isNew: true },
+  { has: { absentForMs: new Map([["bar", 0]]) }, isNew: true },
+  { has: { alive: new Map([["self", ""]]) }, isNew: false },
+  { has: { eventLamportTime: 1n }, isNew: false },
+  { has: { arrivalTime: 0n }, isNew: false },
+  { has: { cluster: 5 }, isNew: false },
+  { has: { runs: [{ id: A, next: 1, lastTime: 0n }] }, isNew: false },
+])("a member is new if its snapshot has peers, but no join or event: %#", ({ has, isNew }) => {
+  const { arrival } = new Member({ eventLamportTime: 0n, ...has });
+
+  expect(arrival.isJoinUnrecorded).toBe(isNew);
+  expect(arrival.recogniseSnapshotCluster(state(["bar", "down"]))).toBe(!isNew);
+});
+
 describe("a member is settled", () => {
   it.each([
     { met: { agesMs: [SETTLE_MS + 1] }, isSettled: true },

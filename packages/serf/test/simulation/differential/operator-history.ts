@@ -13,6 +13,8 @@ export type Step =
   | { readonly kind: "settle" }
   /** The member runs this build from its next start. Until then, it runs the history's release. */
   | { readonly kind: "upgrade"; readonly name: string }
+  /** The member runs this build from its next start. Until then, it imitates HashiCorp Serf. */
+  | { readonly kind: "migrate"; readonly name: string }
   | { readonly kind: "merge" | "rejoin"; readonly name: string; readonly seed: string }
   | { readonly kind: "idle"; readonly minutes: number }
   | {
@@ -27,6 +29,8 @@ export interface History {
   readonly release?: string;
   /** A member that runs without eager gossip, and so relays events without their IDs. */
   readonly standardMember?: string;
+  /** The time between a member's start and the next step. Default: long enough to settle. */
+  readonly secondsAfterStart?: number;
   readonly datagramLossRatio: number;
   /** A small buffer stands for an absence in which the cluster sends more than 512 events. */
   readonly eventBufferSlots: number;
@@ -71,6 +75,23 @@ export function drawUpgradeHistory(seed: number, releases: readonly string[]): H
     steps: operator.steps,
     // Drawn last, so that a new release does not change the steps of a seed.
     release: random.pick(releases),
+  };
+}
+
+/**
+ * Draws a rolling migration from HashiCorp Serf, with early restarts. It has no partitions or
+ * merges, for which `docs/reference/delivery-exceptions.md` lists exceptions.
+ */
+export function drawMigrationHistory(seed: number): History {
+  const random = new SeededRandom(seed);
+  const operator = new Operator(random);
+  operator.migrateAll();
+  operator.deploy();
+  return {
+    secondsAfterStart: random.pick([5, 10, 20, 40]),
+    datagramLossRatio: 0,
+    eventBufferSlots: 512,
+    steps: operator.steps,
   };
 }
 
@@ -224,6 +245,36 @@ class Operator {
       this.restart(undefined, this.#random.pick(rest));
   }
 
+  /** Grows a cluster of HashiCorp Serf members, and then migrates them in random order. */
+  migrateAll(): void {
+    const random = this.#random;
+    this.deploy();
+    for (let left = random.pick([1, 2, 4]); left > 0; left -= 1) this.#add();
+    const rest = new Set(this.#connected);
+    let hasEveryoneSavedEvent = false;
+    while (rest.size > 0) {
+      const name = random.pick([...rest]);
+      rest.delete(name);
+      this.#connected.delete(name);
+      this.steps.push({ kind: "stop", name }, { kind: "migrate", name });
+      // A snapshot without an event counts as a new join, which skips the events of the downtime.
+      if (hasEveryoneSavedEvent && random.chance(0.2)) this.deploy();
+      this.steps.push({ kind: "restart", name, flags: this.#flags() });
+      this.#connected.add(name);
+      if (random.chance(0.7)) this.restart(undefined, name);
+      if (random.chance(0.6)) {
+        this.deploy([name]);
+        hasEveryoneSavedEvent = true;
+      }
+      if (random.chance(0.6)) this.steps.push({ kind: "idle", minutes: 3 });
+      if (random.chance(0.2)) {
+        const added = this.#newMember();
+        this.#add(added);
+        this.restart(undefined, added);
+      }
+    }
+  }
+
   #routine(): void {
     const deploy = (): void => this.deploy();
     const idle = (): void => this.#idle();
@@ -239,8 +290,7 @@ class Operator {
     this.steps.push({ kind: "idle", minutes: this.#random.pick(IDLE_MINUTES) });
   }
 
-  #add(): void {
-    const name = this.#newMember();
+  #add(name = this.#newMember()): void {
     this.steps.push({ kind: "add", name, flags: this.#flags() });
     this.#connected.add(name);
   }

@@ -1,5 +1,7 @@
 import { Campaign } from "@x/simulator";
 import { it } from "vitest";
+import { assertNoDefects } from "./compare-with-standard.ts";
+import { drawMigrationHistory } from "./operator-history.ts";
 import { assertSafeUpgrade } from "./upgrades.ts";
 
 const campaign = new Campaign({
@@ -11,5 +13,11 @@ const campaign = new Campaign({
 it.each(campaign.batches)(
   "an upgraded cluster is no worse off than with standard gossip ($title)",
   (batch) => campaign.runWaiting(batch, assertSafeUpgrade),
+  600_000,
+);
+
+it.each(campaign.batches)(
+  "a migration from HashiCorp Serf neither repeats nor loses events ($title)",
+  (batch) => campaign.run(batch, (seed) => assertNoDefects(drawMigrationHistory(seed), seed)),
   600_000,
 );
