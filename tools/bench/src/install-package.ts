@@ -31,6 +31,7 @@ export function standaloneProgram(): Program {
 export function useNodeDefaults(): void {
   delete process.env["NODE_EXTRA_CA_CERTS"];
   delete process.env["NODE_OPTIONS"];
+  delete process.env["NODE_DISABLE_COMPILE_CACHE"];
 }
 
 /** Creates a directory that is removed when this process exits. */

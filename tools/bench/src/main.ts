@@ -16,7 +16,13 @@ import { parseArgs } from "node:util";
 import { type Program, referenceProgram } from "../../e2e/src/programs.ts";
 import type { Programs } from "./run-interleaved.ts";
 import { currentConditions, requireIdleMachine } from "./run-conditions.ts";
-import { installedProgram, standaloneProgram, useNodeDefaults } from "./install-package.ts";
+import { writeCodeCache } from "./code-cache.ts";
+import {
+  installedProgram,
+  standaloneProgram,
+  temporaryFolder,
+  useNodeDefaults,
+} from "./install-package.ts";
 import { measureIsolated } from "./run-in-namespace.ts";
 import { type Measurement, subjectsOf } from "./measure/measurement.ts";
 import { secondsOf, suites } from "./measurements.ts";
@@ -63,7 +69,7 @@ async function measureAll(): Promise<Results> {
   let all = names.length > 0 && !isShort ? earlierResults() : await newResults(reference);
   const minutes = Math.ceil(chosen.reduce((sum, each) => sum + secondsOf(each), 0) / 60);
   if (!isShort) console.log(`After the build, this takes about ${minutes} minutes.`);
-  const programs = programsFor(chosen, reference);
+  const programs = await programsFor(chosen, reference);
   const failed: string[] = [];
   for (const measurement of chosen) {
     const { name } = measurement;
@@ -140,7 +146,7 @@ function isSourceUnchangedSince(commit: string): boolean {
   );
 }
 
-function programsFor(chosen: readonly Measurement[], reference: Program): Programs {
+async function programsFor(chosen: readonly Measurement[], reference: Program): Promise<Programs> {
   const bareNode = fileURLToPath(new URL("bare-node.cjs", import.meta.url));
   const node = { name: "ours", executable: process.execPath, words: [bareNode] } as const;
   const ours = installedProgram();
@@ -153,6 +159,9 @@ function programsFor(chosen: readonly Measurement[], reference: Program): Progra
     }
   }
   useNodeDefaults();
+  const cache = temporaryFolder();
+  await writeCodeCache(ours, cache);
+  process.env["XDG_CACHE_HOME"] = cache;
   return programs;
 }
 

@@ -6,7 +6,7 @@ import { leave } from "./measure/leave.ts";
 import type { Measurement } from "./measure/measurement.ts";
 import { memberCalls } from "./measure/members-rpc.ts";
 import { restart } from "./measure/restart.ts";
-import { runningCost } from "./measure/running-cost.ts";
+import { randomTraffic, runningCost } from "./measure/running-cost.ts";
 import { spread, spreadOf100 } from "./measure/dissemination-latency.ts";
 import { memory, start } from "./measure/startup.ts";
 import { eventDelivery } from "./measure/event-delivery.ts";
@@ -21,6 +21,7 @@ const clusterMeasurements: readonly Measurement[] = [
   restart,
   memberCalls,
   runningCost,
+  randomTraffic,
   spreadOf100,
 ];
 

@@ -109,7 +109,8 @@ const FIGURES = {
   "datagrams-at-rest": cost("Datagrams per member per minute, idle", ""),
   "datagrams-at-1": cost("Datagrams per member per minute at 1 event/s", ""),
   "datagrams-at-10": cost("Datagrams per member per minute at 10 events/s", ""),
-  "bytes-at-10": cost("Traffic per member per minute at 10 events/s", "kB"),
+  "bytes-at-10": cost("Traffic per member per minute at 10 events/s, repetitive payloads", "kB"),
+  "random-bytes-at-10": cost("Traffic per member per minute at 10 events/s, random payloads", "kB"),
   calls: { ...cost("RPC throughput (`members` calls/s)", ""), isMoreBetter: true },
 
   start: { section: "start", unit: "ms", title: "Agent startup time" },

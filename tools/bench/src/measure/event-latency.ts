@@ -2,11 +2,17 @@
 import { allHeard, type BenchCluster } from "../bench-cluster.ts";
 import { PROPAGATION_TIMEOUT_MS } from "../metric-definitions.ts";
 
-const PAYLOAD = new Uint8Array(32).fill(0x78);
+export const PAYLOAD_BYTES = 32;
+const PAYLOAD = new Uint8Array(PAYLOAD_BYTES).fill(0x78);
 
 /** Sends one event. `index` selects the sender in round-robin order. */
-export function sendEvent(cluster: BenchCluster, index: number, name: string): Promise<void> {
-  return cluster.memberAt(index).client.userEvent(name, PAYLOAD, { coalesce: false });
+export function sendEvent(
+  cluster: BenchCluster,
+  index: number,
+  name: string,
+  payload: Uint8Array = PAYLOAD,
+): Promise<void> {
+  return cluster.memberAt(index).client.userEvent(name, payload, { coalesce: false });
 }
 
 /**

@@ -25,7 +25,7 @@ let directory: string | undefined;
 export const handlerLatency: Measurement = {
   name: "handlers",
   runs: 4,
-  runSeconds: 125,
+  runSeconds: 135,
   subjects: ["ours", "tuned", "reference"],
   measure({ program, scaled, subject }) {
     directory ??= temporaryFolder();

@@ -4,7 +4,7 @@ import type { Measurement } from "./measurement.ts";
 
 export const join: Measurement = {
   name: "join",
-  runs: 4,
+  runs: 20,
   runSeconds: 4,
   measure: ({ program }) =>
     BenchCluster.during({ program, memberCount: 16, isJoinTimed: true }, ({ joinedMs }) =>

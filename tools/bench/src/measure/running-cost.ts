@@ -1,8 +1,9 @@
 /** Measures per-member CPU time, traffic, memory and event latency, when idle and under load. */
+import { randomBytes } from "node:crypto";
 import { BenchCluster } from "../bench-cluster.ts";
 import { cpuMs, networkCounters, residentMib } from "../resource-usage.ts";
 import type { Subject } from "../results.ts";
-import { sendEvent, startEventClock } from "./event-latency.ts";
+import { PAYLOAD_BYTES, sendEvent, startEventClock } from "./event-latency.ts";
 import { wait, type Measurement } from "./measurement.ts";
 
 const SUBJECTS: readonly Subject[] = ["ours", "one-file", "reference"];
@@ -24,6 +25,8 @@ const SLOT_MS = WINDOW_MS + 2_000;
 const SETTLE_MS = (SUBJECTS.length - 1) * SLOT_MS;
 /** How long event latency is measured at each event rate. */
 const TIMED_MS = 6_000;
+/** Long enough at 10 events per second to fill the buffer of 512 events that a push/pull carries. */
+const FILL_MS = 60_000;
 
 export const runningCost: Measurement = {
   name: "running-cost",
@@ -72,6 +75,27 @@ export const runningCost: Measurement = {
         "event-at-10": await callAtFixedRate(10, scaled(TIMED_MS), timeEvent),
         "event-at-50": await callAtFixedRate(50, scaled(TIMED_MS), timeEvent),
       };
+    }),
+};
+
+/** Measures the traffic for incompressible payloads, in clusters that carry no other events. */
+export const randomTraffic: Measurement = {
+  name: "random-traffic",
+  runs: 1,
+  runSeconds: 10 + (FILL_MS + WINDOW_COUNT * WINDOW_MS) / 1_000,
+  subjects: SUBJECTS,
+  isConcurrent: true,
+  measure: ({ program, scaled }) =>
+    BenchCluster.during({ program, memberCount: MEMBER_COUNT }, async (cluster) => {
+      let eventCount = 0;
+      const send = (durationMs: number): Promise<unknown> =>
+        callAtFixedRate(10, scaled(durationMs), (index) =>
+          sendEvent(cluster, index, `event-${(eventCount += 1)}`, randomBytes(PAYLOAD_BYTES)),
+        );
+      await send(FILL_MS);
+      const costs = [];
+      while (costs.length < WINDOW_COUNT) costs.push(await costOf(cluster, () => send(WINDOW_MS)));
+      return { "random-bytes-at-10": costs.map((cost) => cost.octets / 1_000) };
     }),
 };
 

@@ -12,7 +12,6 @@ const subjects = ["ours", "reference", "one-file", "node"] as const;
  * does not compete with the command for CPU.
  */
 const BEFORE_COMMAND_MS = 300;
-const CACHE_SAVED_MS = 1_500;
 /** Idle time before the agent's memory is measured. */
 const IDLE_MS = 5_000;
 
@@ -22,8 +21,8 @@ export const start: Measurement = {
   runSeconds: subjects.length * (0.25 + BEFORE_COMMAND_MS / 1_000),
   subjects,
   async measure(turn) {
-    // The timed agents are killed too soon to save a code cache, so let one agent run for longer.
-    if (turn.run === 0) await withAgent(turn, () => wait(CACHE_SAVED_MS).then(() => ({})));
+    // An untimed start loads the program into the page cache.
+    if (turn.run === 0) await withAgent(turn, () => Promise.resolve({}));
     return withAgent(turn, async (agent, readyMs) => {
       await wait(BEFORE_COMMAND_MS);
       const startMs = performance.now();

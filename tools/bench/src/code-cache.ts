@@ -1,0 +1,31 @@
+/** Prepares the V8 code cache with which the measured agents start. */
+import { readdirSync } from "node:fs";
+import { until } from "@x/test-support";
+import { AgentGroup } from "../../e2e/src/agent-process.ts";
+import type { Program } from "../../e2e/src/programs.ts";
+
+/**
+ * Lets an agent that joins a cluster write the code cache, as the first start on a real machine
+ * does. The cache holds only the functions that its writer has called, and is never extended.
+ *
+ * @param directory - an empty directory. Agents use the cache if it is their `XDG_CACHE_HOME`.
+ */
+export async function writeCodeCache(program: Program, directory: string): Promise<void> {
+  const group = new AgentGroup();
+  try {
+    const seed = await group.start(program, {
+      node: "seed",
+      env: { NODE_DISABLE_COMPILE_CACHE: "1" },
+    });
+    const joiner = await group.start(program, {
+      node: "joiner",
+      flags: [`-join=${seed.bind}`],
+      env: { XDG_CACHE_HOME: directory },
+    });
+    await joiner.members();
+    const files = (): string[] => readdirSync(directory, { recursive: true, encoding: "utf8" });
+    await until("the code cache is saved", () => files().some((name) => name.endsWith(".code")));
+  } finally {
+    await group.close();
+  }
+}
