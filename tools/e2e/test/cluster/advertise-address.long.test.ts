@@ -80,7 +80,7 @@ describe.skipIf(!canRun)("an agent", () => {
     },
   );
 
-  it("runs health checks against the bridge if it has to advertise the bridge", async () => {
+  it("warns once, and runs health checks against the bridge, if it has to advertise the bridge", async () => {
     await using network = await PodNetwork.start("IPv6");
     const pod = await network.addPod(1);
     await pod.shell(BRIDGE);
@@ -90,6 +90,7 @@ describe.skipIf(!canRun)("an agent", () => {
 
     await waitForOutput(agent, "EventMemberJoin: a 172.17.0.1");
     await waitForOutput(agent, "http://172.17.0.1:8080/health");
+    expect(agent.output().match(/\[WARN\].* the bridge docker0/g)).toHaveLength(1);
   });
 
   it.each([
