@@ -4,7 +4,7 @@ import type { ReloadOutcome } from "../config/config-reload.ts";
 import { type ShownConfig, shownConfig } from "../config/redacted-config.ts";
 import type { InProcessDoctor, ExaminedAgent } from "../doctor/in-process-doctor.ts";
 import type { Diagnosis } from "../doctor/rules/finding.ts";
-import type { AgentParts } from "../start/agent-parts.ts";
+import type { CompleteAgentParts } from "../start/agent-parts.ts";
 
 /** The agent's implementation of `serf reload`, `serf config` and `serf doctor`. */
 export interface OperatorCommands {
@@ -25,7 +25,10 @@ export interface OperatorCommands {
  * @param agent - the agent that the commands act on. It is not accessed until a command runs, so
  *   the agent's constructor can pass `this`.
  */
-export function operatorCommands(agent: ExaminedAgent, parts: AgentParts): OperatorCommands {
+export function operatorCommands(
+  agent: ExaminedAgent,
+  parts: CompleteAgentParts,
+): OperatorCommands {
   let doctor: InProcessDoctor | undefined;
   return {
     async reload() {

@@ -9,7 +9,7 @@ import { handlerOrders } from "../config/settings/member.ts";
 import type { AgentLog } from "../log/agent-log.ts";
 import { type Logger, logKind, toAgentLog } from "./logger-adapter.ts";
 import { Metrics } from "../telemetry/metrics.ts";
-import type { PreparedAgent } from "./prepare-agent.ts";
+import type { OwningNode } from "./agent-owner.ts";
 import { checkMisplacedSettings } from "./misplaced-settings.ts";
 
 /**
@@ -22,34 +22,10 @@ export interface AgentStartOptions extends Partial<Omit<AgentParts, "config" | "
   readonly log?: AgentLog | Logger;
   /** The agent's configuration. Omitted fields get their defaults. */
   readonly config?: Partial<AgentConfig>;
-  /**
-   * Suppresses the warnings about settings that `Agent.start` ignores. `startNode` sets this,
-   * because it applies those settings itself.
-   *
-   * @internal
-   */
+  /** See `AgentOwner.appliesAllSettings`. @internal */
   readonly isFullNode?: boolean;
   /** Set by `startNode` and `serf agent`. @internal */
   readonly fullNode?: OwningNode;
-}
-
-/** The full node that an agent is a part of. @internal */
-export interface OwningNode {
-  readonly prepared: PreparedAgent;
-  /** The tokens that the node starts with, which it may have read from files. */
-  readonly tokens?: readonly string[];
-  /** Whether the caller of `reload` itself reports the settings that need a restart. */
-  readonly reportsRestarts: boolean;
-  /** Whether a leave lasts until the peers' handlers have started. See `LeaveDelay`. */
-  readonly delaysLeave?: boolean;
-  /** Cancels the startup. */
-  readonly signal: AbortSignal | undefined;
-  /**
-   * Reads and checks what the node's servers need for a reload, without changing anything.
-   *
-   * @returns the function that applies the result, and that cannot fail.
-   */
-  readonly prepareReload: (next: CompleteAgentConfig) => Promise<(() => void) | undefined>;
 }
 
 const { callback, flag, record } = argumentKinds;
@@ -66,14 +42,10 @@ const KINDS = {
 /**
  * Validates the options of `Agent.start` and fills in their defaults.
  *
- * @param close - closes the agent. It is the default for `onShutdownRequest`.
  * @throws {TypeError} if an option or a configuration field has the wrong type.
  * @throws {NetworkError} if a configured address cannot be used.
  */
-export async function completeParts(
-  given: AgentStartOptions,
-  close: () => void,
-): Promise<CompleteAgentParts> {
+export async function completeParts(given: AgentStartOptions): Promise<CompleteAgentParts> {
   checkOptions("Agent.start", given, KINDS);
   checkMisplacedSettings("Agent.start", given);
   const config = startConfig(given.config ?? {});
@@ -83,7 +55,7 @@ export async function completeParts(
     network: given.network ?? (await resolveNetwork(config)),
     log: toAgentLog(config, given.log),
     metrics: given.metrics ?? new Metrics(() => Date.now(), ""),
-    onShutdownRequest: given.onShutdownRequest ?? close,
+    onShutdownRequest: given.onShutdownRequest,
   };
 }
 

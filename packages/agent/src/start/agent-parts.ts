@@ -26,7 +26,8 @@ export interface AgentParts {
   readonly onReloaded?: (config: CompleteAgentConfig) => Promise<void>;
 }
 
-/** `AgentParts` with defaults applied to the configuration. */
-export interface CompleteAgentParts extends AgentParts {
+/** The options of `Agent.start`, with their defaults. */
+export interface CompleteAgentParts extends Omit<AgentParts, "onShutdownRequest"> {
   readonly config: CompleteAgentConfig;
+  readonly onShutdownRequest: (() => void) | undefined;
 }

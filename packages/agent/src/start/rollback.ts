@@ -3,10 +3,10 @@ import { errnoText } from "@x/swim/node/support/internal";
 import type { AgentLog } from "../log/agent-log.ts";
 
 interface Resource {
-  close(): Promise<void>;
+  close(): Promise<void> | void;
 }
 
-/** Registers a resource that has just been opened. Its `close` must be idempotent. */
+/** Registers a resource that has just been opened. */
 export type CloseOnFailure = (resource: Resource) => void;
 
 /**
@@ -22,10 +22,15 @@ export async function withRollback<Result>(
     return await start((resource) => void opened.push(resource));
   } catch (error) {
     const closeErrors: unknown[] = [];
-    for (const resource of opened.toReversed())
-      await resource.close().catch((each: unknown) => closeErrors.push(each));
+    for (const resource of opened.toReversed()) {
+      try {
+        await resource.close();
+      } catch (closeError) {
+        closeErrors.push(closeError);
+      }
+    }
     // Log last, because the application's log may be what has failed.
-    for (const each of new Set(closeErrors))
+    for (const each of closeErrors)
       log.log("ERR", "agent", `Error shutting down: ${errnoText(each)}`);
     throw error;
   }

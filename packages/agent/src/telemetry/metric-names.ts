@@ -60,3 +60,9 @@ export const quantityMetrics: Readonly<Record<NamedQuantity, Metric>> = {
   "snapshot-append-ms": sample("serf", "snapshot", "appendLine"),
   "snapshot-compaction-ms": sample("serf", "snapshot", "compact"),
 };
+
+/**
+ * The name of the metric that counts lost events. An event is lost if the member never received it,
+ * or if the agent dropped it because an event handler or RPC client was too slow.
+ */
+export const LOST_EVENTS: readonly string[] = quantityMetrics["events-lost"].parts;

@@ -25,7 +25,13 @@ async function startLeave({ delayMs = 1_000, peer = "alive", eagerGossip = true 
     },
   });
   const scripts = virtualScripts("members", ["user=deploy"]);
-  const sequence = new ShutdownSequence(serf, scripts.runner, new LeaveDelay(serf, delayMs));
+  const sequence = new ShutdownSequence({
+    serf,
+    handlers: scripts.runner,
+    log: () => undefined,
+    publicLeave: () => serf.leave(),
+    leaveDelay: new LeaveDelay(serf, delayMs),
+  });
   if (peer === "left") await network.until(balancer.leave());
   await network.advance(5_000);
   void sequence.leave().then(() => (times.returnedMs = performance.now()));

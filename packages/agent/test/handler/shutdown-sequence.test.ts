@@ -28,7 +28,12 @@ it("sends the user events that were accepted after the leave before it stops the
   const names = Array.from({ length: 30 }, (_, index) => `bye-${index}`);
   for (const name of names) serf.userEvent(name, "x".repeat(400));
 
-  const sequence = new ShutdownSequence(serf, handlers);
+  const sequence = new ShutdownSequence({
+    serf,
+    handlers,
+    log: () => undefined,
+    publicLeave: () => serf.leave(),
+  });
   await network.until(sequence.stop(Promise.resolve(), () => Promise.resolve()));
 
   expect(received).toEqual(names);

@@ -8,7 +8,7 @@ import { Agent } from "../../src/agent.ts";
 import type { AgentConfig } from "../../src/config/agent-config.ts";
 import { AgentLog } from "../../src/log/agent-log.ts";
 import { MemberDriver } from "../../src/services/member/member-driver.ts";
-import type { OwningNode } from "../../src/start/agent-defaults.ts";
+import type { OwningNode } from "../../src/start/agent-owner.ts";
 
 /** Starts the agent of a full node, up to the point at which the node would open RPC. */
 async function start(config: Partial<AgentConfig> = {}) {

@@ -2,9 +2,9 @@
 import { hostname } from "node:os";
 import type { Endpoint } from "@x/swim";
 import { messageOf } from "@x/swim/support/internal";
-import { AgentError } from "./agent-error.ts";
-import type { MdnsDiscovery } from "./discovery/mdns.ts";
-import type { CompleteAgentParts } from "./start/agent-parts.ts";
+import { AgentError } from "../agent-error.ts";
+import type { MdnsDiscovery } from "../discovery/mdns.ts";
+import type { CompleteAgentParts } from "./agent-parts.ts";
 
 /**
  * Starts mDNS discovery. Returns `undefined` if `discover` is not set.
@@ -22,7 +22,7 @@ export async function openDiscovery(
     log.log("INFO", "agent", `Starting mDNS listener on interface ${config.mdnsInterface}`);
   }
   try {
-    const mdns = await import("./discovery/mdns.ts");
+    const mdns = await import("../discovery/mdns.ts");
     return await mdns.MdnsDiscovery.start({
       cluster: config.discover,
       memberName: config.nodeName,

@@ -1,15 +1,15 @@
 /** Starts an agent's RPC server. */
-import { AgentError } from "./agent-error.ts";
-import { parsePort, splitHostPort } from "./formats/host-port.ts";
-import { listenError } from "./rpc/server/session/rpc-listener.ts";
+import { AgentError } from "../agent-error.ts";
+import { parsePort, splitHostPort } from "../formats/host-port.ts";
+import { listenError } from "../rpc/server/session/rpc-listener.ts";
 import {
   type RpcServer,
   type RpcServerOptions,
   startRpcServer,
-} from "./rpc/server/session/rpc-server.ts";
-import { parseUnixAddress } from "./rpc/unix-address.ts";
-import type { CompleteAgentParts } from "./start/agent-parts.ts";
-import { rpcWarnings } from "./start/security-warnings.ts";
+} from "../rpc/server/session/rpc-server.ts";
+import { parseUnixAddress } from "../rpc/unix-address.ts";
+import type { CompleteAgentParts } from "./agent-parts.ts";
+import { rpcWarnings } from "./security-warnings.ts";
 
 /**
  * Starts the RPC server on `rpc_addr`. Logs a warning if the lack of a token exposes the server to
