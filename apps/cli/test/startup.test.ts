@@ -43,7 +43,7 @@ describe("serf members", async () => {
     ]);
     expect(
       matching(
-        /^packages\/agent\/src\/(?!config\/|formats\/|rpc\/|log\/(log-(line|level)|\w+-output))/,
+        /^packages\/agent\/src\/(?!config\/|flags\/|formats\/|rpc\/|log\/(log-(line|level)|\w+-output))/,
       ),
     ).toEqual([]);
     expect(matching(/load-config|agent-flags|rpc\/server/)).toEqual([]);

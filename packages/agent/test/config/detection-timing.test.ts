@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
-import { findConfigErrors } from "../../src/config/config-validation.ts";
+import { findConfigErrors } from "../../src/config/loading/config-validation.ts";
 import { defaultAgentConfig } from "../../src/config/config-keys.ts";
 import { detectionTiming } from "../../src/config/detection-timing.ts";
-import { ValueOrigins } from "../../src/config/value-origin.ts";
+import { ValueOrigins } from "../../src/config/loading/value-origin.ts";
 
 function errorsOf(settings: object): readonly string[] {
   return findConfigErrors({ ...defaultAgentConfig, ...settings }, new ValueOrigins({}, []));

@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import { resolveNetwork } from "../../src/config/agent-network.ts";
 import { defaultAgentConfig } from "../../src/config/config-keys.ts";
 import { interfaceAdvice } from "../../src/config/interface-advice.ts";
-import { loadConfig } from "../../src/config/load-config.ts";
+import { loadConfig } from "../../src/config/loading/load-config.ts";
 
 describe("interfaceAdvice", () => {
   const [local = "eth0"] = Object.keys(networkInterfaces());

@@ -1,10 +1,10 @@
 import { expect, it } from "vitest";
-import { decodeConfig } from "../../src/config/config-decode.ts";
+import { decodeConfig } from "../../src/config/loading/config-decode.ts";
 import { defaultAgentConfig } from "../../src/config/config-keys.ts";
-import { findConfigErrors } from "../../src/config/config-validation.ts";
-import { readHclEntries } from "../../src/config/hcl-definitions.ts";
-import { loadConfig } from "../../src/config/load-config.ts";
-import { ValueOrigins } from "../../src/config/value-origin.ts";
+import { findConfigErrors } from "../../src/config/loading/config-validation.ts";
+import { readHclEntries } from "../../src/config/loading/hcl-definitions.ts";
+import { loadConfig } from "../../src/config/loading/load-config.ts";
+import { ValueOrigins } from "../../src/config/loading/value-origin.ts";
 
 it.each([
   ['{"mdns": true}', "'mdns' expected a map, got 'bool'"],

@@ -1,10 +1,10 @@
 import { describe, expect, it } from "vitest";
-import { decodeConfig } from "../../src/config/config-decode.ts";
+import { decodeConfig } from "../../src/config/loading/config-decode.ts";
 import { defaultAgentConfig, fieldKeys } from "../../src/config/config-keys.ts";
 import { configChanges } from "../../src/config/config-reload.ts";
-import { findConfigErrors } from "../../src/config/config-validation.ts";
+import { findConfigErrors } from "../../src/config/loading/config-validation.ts";
 import { detectionErrors, detectionTiming } from "../../src/config/detection-timing.ts";
-import { maskSecrets } from "../../src/config/secret-args.ts";
+import { maskSecrets } from "../../src/flags/secret-args.ts";
 import { shownConfig } from "../../src/config/redacted-config.ts";
 
 describe("shownConfig", () => {

@@ -1,5 +1,5 @@
 import { describe, expect, it, vi } from "vitest";
-import { loadConfig } from "../../src/config/load-config.ts";
+import { loadConfig } from "../../src/config/loading/load-config.ts";
 import { HANDLER_QUEUE_LIMIT } from "../../src/handler/script-queue.ts";
 import { Agent } from "../../src/index.ts";
 import { member } from "../support/members.ts";

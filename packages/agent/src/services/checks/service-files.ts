@@ -2,8 +2,8 @@
  * Reads service definitions from configuration files and flags, for commands that run outside the
  * agent.
  */
-import { readConfigFiles } from "../../config/config-file.ts";
-import type { BrokenFile, EntryRestrictions } from "../../config/hcl-definitions.ts";
+import { readConfigFiles } from "../../config/loading/config-file.ts";
+import type { BrokenFile, EntryRestrictions } from "../../config/loading/hcl-definitions.ts";
 import {
   type InstanceDefinition,
   type LoneCheck,

@@ -3,11 +3,11 @@
  *
  * Deviation: HashiCorp Serf's errors do not say which flag or file set a value.
  */
-import type { AgentConfig } from "./agent-config.ts";
+import type { AgentConfig } from "../agent-config.ts";
 import type { ConfigFiles } from "./config-file.ts";
-import { fieldKeys, settings } from "./config-keys.ts";
+import { fieldKeys, settings } from "../config-keys.ts";
 import type { PartialAgentConfig } from "./config-merge.ts";
-import { flagName, isSet } from "./settings/setting.ts";
+import { flagName, isSet } from "../settings/setting.ts";
 
 /** Looks up which flag or configuration file set a value. */
 export class ValueOrigins {

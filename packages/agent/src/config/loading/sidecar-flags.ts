@@ -1,10 +1,10 @@
 /** Derives the flags that a sidecar shares with the agent from the settings table. */
-import type { AgentConfig, CompleteAgentConfig } from "./agent-config.ts";
+import type { AgentConfig, CompleteAgentConfig } from "../agent-config.ts";
 import { flagOf, readSettings } from "./agent-flags.ts";
-import { defaultAgentConfig, fieldKeys } from "./config-keys.ts";
+import { defaultAgentConfig, fieldKeys } from "../config-keys.ts";
 import { mergeConfig } from "./config-merge.ts";
-import type { FlagSpec, ParsedFlags } from "./flag-syntax.ts";
-import type { Setting } from "./settings/setting.ts";
+import type { FlagSpec, ParsedFlags } from "../../flags/flag-syntax.ts";
+import type { Setting } from "../settings/setting.ts";
 
 /**
  * Returns the flags of the settings whose key matches `keys`.

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { FlagError, type FlagSpec, parseFlags } from "../../src/config/flag-syntax.ts";
+import { FlagError, type FlagSpec, parseFlags } from "../../src/flags/flag-syntax.ts";
 import { goQuote, parseIntegerText } from "../../src/formats/go-literals.ts";
 
 const specs: readonly FlagSpec[] = [

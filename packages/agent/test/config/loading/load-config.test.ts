@@ -2,9 +2,9 @@ import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import type { AgentConfig } from "../../src/config/agent-config.ts";
-import { fieldKeys } from "../../src/config/config-keys.ts";
-import { ConfigError, examineConfig, loadConfig } from "../../src/config/load-config.ts";
+import type { AgentConfig } from "../../../src/config/agent-config.ts";
+import { fieldKeys } from "../../../src/config/config-keys.ts";
+import { ConfigError, examineConfig, loadConfig } from "../../../src/config/loading/load-config.ts";
 
 let tempRoot = "";
 beforeEach(() => {

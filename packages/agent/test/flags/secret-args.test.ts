@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
 import { readSecret } from "../../src/formats/input-file.ts";
-import { hideSecrets, maskSecrets, readEncryptWord } from "../../src/config/secret-args.ts";
+import { hideSecrets, maskSecrets, readEncryptWord } from "../../src/flags/secret-args.ts";
 
 const directory = mkdtempSync(join(tmpdir(), "secret-words-"));
 const keyFile = join(directory, "key");
@@ -67,7 +67,7 @@ describe.skipIf(process.platform !== "linux")("hideSecrets", () => {
   });
 
   it("masks a key in the process list, keeping the other arguments and the short process name", async () => {
-    const source = new URL("../../src/config/secret-args.ts", import.meta.url).href;
+    const source = new URL("../../src/flags/secret-args.ts", import.meta.url).href;
     const code = `import(${JSON.stringify(source)}).then((m) => { m.hideSecrets(); console.log("hidden"); setInterval(() => {}, 1000); });`;
     const script = join(directory, "program.mjs");
     writeFileSync(script, code);

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import { agentFlags } from "../../src/config/agent-flags.ts";
-import { missingValueWarnings } from "../../src/config/flag-mistakes.ts";
+import { agentFlags } from "../../src/config/loading/agent-flags.ts";
+import { missingValueWarnings } from "../../src/flags/flag-mistakes.ts";
 
 it.each([
   ["-role -encrypt=KEY", ["-role -encrypt"]],

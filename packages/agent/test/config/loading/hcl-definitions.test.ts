@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { expect, it } from "vitest";
-import { defaultAgentConfig } from "../../src/config/config-keys.ts";
-import { readHclEntries, rejectedEntries } from "../../src/config/hcl-definitions.ts";
+import { defaultAgentConfig } from "../../../src/config/config-keys.ts";
+import { readHclEntries, rejectedEntries } from "../../../src/config/loading/hcl-definitions.ts";
 
 const INVALID_PORT = 99_999;
 

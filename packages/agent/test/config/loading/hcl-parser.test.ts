@@ -9,8 +9,8 @@ import {
   HCL_LENGTH_LIMIT,
   HclError,
   parseHcl,
-} from "../../src/config/hcl-parser.ts";
-import { examineConfig } from "../../src/config/load-config.ts";
+} from "../../../src/config/loading/hcl-parser.ts";
+import { examineConfig } from "../../../src/config/loading/load-config.ts";
 
 describe("HCL", () => {
   it.each<[string, unknown]>([

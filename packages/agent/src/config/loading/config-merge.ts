@@ -3,9 +3,9 @@
  *
  * Source: agent specification §2 (merge rules).
  */
-import type { CompleteAgentConfig } from "./agent-config.ts";
-import { fieldKeys } from "./config-keys.ts";
-import { isSet } from "./settings/setting.ts";
+import type { CompleteAgentConfig } from "../agent-config.ts";
+import { fieldKeys } from "../config-keys.ts";
+import { isSet } from "../settings/setting.ts";
 
 /** A configuration with only some of the fields. */
 export type PartialAgentConfig = {

@@ -1,5 +1,5 @@
 import { describe, expect, it, vi } from "vitest";
-import { exactWords } from "../../src/config/raw-argv.ts";
+import { exactWords } from "../../src/flags/raw-argv.ts";
 
 const commandLine = (...words: readonly string[]): Uint8Array =>
   Buffer.from(words.map((word) => `${word}\0`).join(""), "latin1");
