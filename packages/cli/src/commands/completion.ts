@@ -2,7 +2,7 @@
  * Implements `serf completion`, which prints a shell completion script. HashiCorp Serf has no such
  * command. It is hidden from the command list in the help text.
  */
-import { connectionFlags, fail, withAgent } from "../agent-connection.ts";
+import { connectionFlags, fail, withAgent } from "../connection/agent-connection.ts";
 import type { Command, CommandEntry, Invocation } from "../command.ts";
 import {
   bashCompletion,

@@ -1,7 +1,7 @@
 /** Implements `serf event`, which sends a user event. Source: CLI specification §5.5. */
-import { connectionFlags, fail, withAgent } from "../agent-connection.ts";
+import { connectionFlags, fail, withAgent } from "../connection/agent-connection.ts";
 import { booleanFlag, type Command } from "../command.ts";
-import { payloadFlag, readNamedPayload } from "../payload.ts";
+import { payloadFlag, readNamedPayload } from "../arguments/payload.ts";
 import { findUnreachableQuickly, unreachableWarnings, warn } from "../warnings.ts";
 
 export const eventCommand: Command = {

@@ -3,9 +3,9 @@
  * parser normally stops at the first positional argument.
  */
 import { FlagError, parseFlags } from "@x/agent/flags";
-import { fail } from "./agent-connection.ts";
-import type { Command } from "./command.ts";
-import { usage } from "./usage.ts";
+import { fail } from "../connection/agent-connection.ts";
+import type { Command } from "../command.ts";
+import { usage } from "../usage.ts";
 
 /** Wraps a command's `run` function to accept flags between and after its positional arguments. */
 export function withTrailingFlags(run: Command["run"]): Command["run"] {

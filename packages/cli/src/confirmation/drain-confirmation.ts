@@ -15,7 +15,7 @@ import {
 } from "@x/agent/internal";
 import type { RpcAnswer, RpcQuery } from "@x/agent/rpc-client";
 import { quoteIfNeeded } from "@x/services/internal";
-import { formatNameList } from "./warnings.ts";
+import { formatNameList } from "../warnings.ts";
 
 /** How long to wait for a member that sends neither an ack nor a response. */
 const SILENCE_TIMEOUT_MS = 15_000;

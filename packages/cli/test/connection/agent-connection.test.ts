@@ -4,9 +4,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { freePort } from "@x/test-support";
 import { afterEach, describe, expect, it, onTestFinished } from "vitest";
-import { runCli } from "../src/main.ts";
-import { FakeAgent, member } from "./support/fake-agent.ts";
-import { FakeTerminal } from "./support/fake-terminal.ts";
+import { runCli } from "../../src/main.ts";
+import { FakeAgent, member } from "../support/fake-agent.ts";
+import { FakeTerminal } from "../support/fake-terminal.ts";
 
 const agents: FakeAgent[] = [];
 afterEach(async () => {

@@ -4,7 +4,7 @@ import {
   type ConfirmerGroup,
   awaitConfirmations,
   type Confirmation,
-} from "../src/drain-confirmation.ts";
+} from "../../src/confirmation/drain-confirmation.ts";
 
 const APPLIED = { hasList: true, showsDrain: true, emptyServices: [] };
 

@@ -3,9 +3,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { freePort, until } from "@x/test-support";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { runCli } from "../src/main.ts";
-import { FakeAgent, member } from "./support/fake-agent.ts";
-import type { FakeTerminal } from "./support/fake-terminal.ts";
+import { runCli } from "../../src/main.ts";
+import { FakeAgent, member } from "../support/fake-agent.ts";
+import type { FakeTerminal } from "../support/fake-terminal.ts";
 
 let agent: FakeAgent;
 let port: number;
