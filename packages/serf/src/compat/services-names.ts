@@ -85,7 +85,7 @@ export {
   /**
    * @deprecated Use `followServices` of `@x/serf/services/node`, which reads tags and documents.
    */
-  type MemberNews,
+  type MemberUpdate as MemberNews,
   /**
    * @deprecated Use `followServices` of `@x/serf/services/node`, which reads tags and documents.
    */

@@ -9,7 +9,7 @@ import {
   type SequenceRange,
   type RepairRequest,
 } from "../wire/repair-codec.ts";
-import { messageOf } from "./event-log.ts";
+import { toEventMessage } from "./event-log.ts";
 import type { SessionReports } from "./session-reports.ts";
 import type { SessionTable } from "./session-table.ts";
 
@@ -56,7 +56,7 @@ export class RepairResponder {
         const event = session?.event(number);
         if (event === undefined) continue;
         bytes += event.bytes;
-        events.push({ message: messageOf(event), ageMs: nowMs - event.receivedMs });
+        events.push({ message: toEventMessage(event), ageMs: nowMs - event.receivedMs });
       }
     }
     return events;

@@ -4,7 +4,7 @@
  */
 import {
   type InitialJoinAttempts,
-  type SearchingMember,
+  type SeedPollerMember,
   startRetryJoin,
 } from "@x/swim/node/internal";
 import type { Transport } from "@x/swim/node";
@@ -16,9 +16,9 @@ import type { StartSerfOptions } from "./start-options.ts";
  * Adapts a member to the interface that the seed poller needs. Joins made through the adapter set
  * `ignoreOldEvents`, so a new member skips the user events sent before it joined.
  */
-export function searchingSerf(
+export function toSeedPollerMember(
   serf: Pick<InProcessSerf, "join" | "liveCount" | "localMember" | "members">,
-): Omit<SearchingMember, "resolve"> {
+): Omit<SeedPollerMember, "resolve"> {
   return {
     endpoint: serf.localMember.endpoint,
     liveCount: () => serf.liveCount,
@@ -45,7 +45,7 @@ export function startSerfRetryJoin(
   const { ignoreOldEvents = true } = options;
   const joinFirst: InitialJoinAttempts["join"] = ({ addresses }, joinOptions) =>
     serf.join(addresses, { ...joinOptions, ignoreOldEvents });
-  const search = startRetryJoin(searchingSerf(serf), joinFirst, transport, {
+  const search = startRetryJoin(toSeedPollerMember(serf), joinFirst, transport, {
     ...options,
     wait: serf,
     memberLog: memberLogs.get(serf),

@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { EVENT_RETENTION_MS } from "../../src/core/event-retention.ts";
-import { loggedEvent, messageOf } from "../../src/events/event-log.ts";
+import { loggedEvent, toEventMessage } from "../../src/events/event-log.ts";
 import type { UserEventMessage } from "../../src/wire/message.ts";
 import { A, Listener, event as numbered, series } from "../support/sequenced-events.ts";
 import { SerfParts } from "../support/serf-parts.ts";
@@ -155,7 +155,7 @@ describe("EventLog", () => {
             eventId: { sessionId: 5, number: 3 },
           };
 
-          expect(messageOf(loggedEvent(message, 0))).toEqual(message);
+          expect(toEventMessage(loggedEvent(message, 0))).toEqual(message);
         },
       ),
     );

@@ -66,11 +66,11 @@ describe("a definition from a Consul client", () => {
   it("may set both ID and CheckID on a check, or only Name", () => {
     const checks = [{ ID: "a", CheckID: "a", Name: "A" }, { Name: "B" }];
 
-    const { loneChecks } = readDeclarations(
+    const { standaloneChecks } = readDeclarations(
       checks.map((check) => ({ check: { ...check, TTL: "1m" } })),
     );
 
-    expect(loneChecks.map(({ check }) => check.id)).toEqual(["a", "B"]);
+    expect(standaloneChecks.map(({ check }) => check.id)).toEqual(["a", "B"]);
   });
 
   it.each([

@@ -6,7 +6,7 @@
 import { PACKET_BYTES } from "../../config/settings/network.ts";
 import { type Examination, isLiving, type Path } from "../facts/examination.ts";
 import { isSendingForbidden } from "../facts/log-parser.ts";
-import { formatNameList, shellWord } from "../facts/quoting.ts";
+import { formatNameList, printableShellWord } from "../facts/quoting.ts";
 import type { Finding } from "./finding.ts";
 import { type Group, groupOf, groupsOf } from "./member-findings.ts";
 import { openFirewall, type FirewallOpening, remedy, restartWith } from "./remedies.ts";
@@ -280,11 +280,11 @@ function mtuRemedy(
   // Do not suggest an MTU that would disable IPv6 on an interface that the members reach over IPv6.
   if (family === 6 && mtu < MIN_IPV6_MTU) {
     return remedy(
-      `ip route get ${shellWord(first?.member.address ?? "ADDRESS")}`,
+      `ip route get ${printableShellWord(first?.member.address ?? "ADDRESS")}`,
       `here, to see the first hop; every link on that path needs an MTU of at least ${MIN_IPV6_MTU} for IPv6. ${aboutFlag}`,
     );
   }
-  const device = shellWord(network?.interfaces.get(self.address) ?? "INTERFACE");
+  const device = printableShellWord(network?.interfaces.get(self.address) ?? "INTERFACE");
   const warning = mtu < MIN_IPV6_MTU ? `. This MTU disables IPv6 on ${device}` : "";
   return remedy(`ip link set dev ${device} mtu ${mtu}`, `${place}. ${aboutFlag}${warning}`);
 }

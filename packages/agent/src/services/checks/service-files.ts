@@ -6,7 +6,7 @@ import { readConfigFiles } from "../../config/loading/config-file.ts";
 import type { BrokenFile, EntryRestrictions } from "../../config/loading/hcl-definitions.ts";
 import {
   type InstanceDefinition,
-  type LoneCheck,
+  type StandaloneCheck,
   readDeclarations,
   type ServiceEntryError,
 } from "@x/services/internal";
@@ -30,7 +30,7 @@ export function readDefinitionFiles(
   more: readonly unknown[],
   user: EntryRestrictions = {},
 ): {
-  readonly definitions: readonly (InstanceDefinition | LoneCheck)[];
+  readonly definitions: readonly (InstanceDefinition | StandaloneCheck)[];
   readonly notices: readonly string[];
   /**
    * The files whose definitions were skipped because of errors. `serf check` tolerates such files
@@ -48,8 +48,8 @@ export function readDefinitionFiles(
     throw new Error([...faults, ...(hasNoServices ? [FORM_ADVICE] : [])].join("\n"));
   }
   try {
-    const { instances, loneChecks } = readDeclarations([...entries, ...more]);
-    return { definitions: [...instances, ...loneChecks], notices, brokenFiles };
+    const { instances, standaloneChecks } = readDeclarations([...entries, ...more]);
+    return { definitions: [...instances, ...standaloneChecks], notices, brokenFiles };
   } catch (error) {
     if (!(error instanceof AggregateError)) throw error;
     const lines = error.errors.map(({ message, entry }: ServiceEntryError) => {

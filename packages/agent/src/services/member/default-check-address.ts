@@ -37,21 +37,17 @@ function urlHost(address: string): string {
   return new URL(`http://[${address}]`).hostname;
 }
 
-/**
- * Predicts the advertised address, which health checks need before the member has started.
- *
- * @param isEncrypted - whether the member will reject unencrypted messages.
- */
+/** Predicts the advertised address, which health checks need before the member has started. */
 export function predictAdvertiseAddress(
   { bind, advertise }: AgentNetwork,
-  isEncrypted: boolean,
+  isEncryptionRequired: boolean,
 ): string {
   try {
     return advertisedAddress({
       bindAddress: bind.address,
       boundPort: bind.port,
       advertiseAddress: advertise?.address ?? "",
-      isEncrypted,
+      isEncrypted: isEncryptionRequired,
     }).address;
   } catch (error) {
     if (!(error instanceof SwimError)) throw error;

@@ -1,7 +1,7 @@
 import { execFileSync } from "node:child_process";
 import { programOnPath } from "@x/test-support";
 import { describe, expect, it } from "vitest";
-import { shellWord, quoteIfNeeded } from "../../../src/doctor/facts/quoting.ts";
+import { printableShellWord, quoteIfNeeded } from "../../../src/doctor/facts/quoting.ts";
 import { agentCommand, forceLeave } from "../../../src/doctor/rules/remedies.ts";
 
 /** Unprintable characters are quoted as `$'…'`, which not every `sh` supports. */
@@ -20,7 +20,7 @@ const NAMES = [
 
 describe("an untrusted string", () => {
   it.runIf(hasBash)("passes through the shell unchanged, as one argument on one line", () => {
-    const line = `printf '%s\\0' ${NAMES.map(shellWord).join(" ")}`;
+    const line = `printf '%s\\0' ${NAMES.map(printableShellWord).join(" ")}`;
 
     expect(line).not.toMatch(/[\p{Cc}\p{Cf}\p{Zl}]/u);
     expect(execFileSync("bash", ["-c", line], { encoding: "utf8" }).split("\0")).toEqual([

@@ -57,8 +57,8 @@ async function replicate(service?: string) {
     local.close();
   });
   await replicator.remote.attempted;
-  const update = async (news: Parameters<typeof source.update>[0]): Promise<void> => {
-    source.update(news);
+  const update = async (change: Parameters<typeof source.update>[0]): Promise<void> => {
+    source.update(change);
     replicator.expire();
     await replicator.read(0);
   };

@@ -1,11 +1,11 @@
 /** The released `searchingSerf`, which accepts any `RunningSerf`. */
-import type { SearchingMember } from "@x/swim/node/internal";
-import { searchingSerf as searchingMember } from "../../node/retry-join.ts";
+import type { SeedPollerMember } from "@x/swim/node/internal";
+import { toSeedPollerMember } from "../../node/retry-join.ts";
 import type { RunningSerf } from "../../node/running-serf.ts";
 
 /** Adapts a member to the interface that the seed poller needs. */
-export function searchingSerf(serf: RunningSerf): Omit<SearchingMember, "resolve"> {
-  return searchingMember({
+export function searchingSerf(serf: RunningSerf): Omit<SeedPollerMember, "resolve"> {
+  return toSeedPollerMember({
     localMember: serf.localMember,
     get members() {
       return serf.members;

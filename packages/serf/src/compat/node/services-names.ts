@@ -15,7 +15,7 @@ export {
 } from "@x/services/node/internal";
 export {
   /** @deprecated Use `followServices`. */
-  MemberNewsFeed,
+  MemberUpdateFeed as MemberNewsFeed,
 } from "../../node/services/member-update-feed.ts";
 export {
   /** @deprecated Use `followServices`. */

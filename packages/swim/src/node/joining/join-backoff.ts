@@ -18,7 +18,7 @@ export type AttemptStep =
   | { readonly kind: "only-itself"; readonly waitMs: number }
   | { readonly kind: "failed"; readonly error: unknown; readonly waitMs: number }
   /** The final attempt allowed by `maxAttempts` has failed. */
-  | { readonly kind: "exhausted"; readonly hasCompany: boolean };
+  | { readonly kind: "exhausted"; readonly hasPeers: boolean };
 
 /** The interval, timer and jitter source of a retry loop. */
 export interface RetryTiming {
@@ -35,8 +35,8 @@ interface JoinAttemptsOptions extends RetryTiming {
    */
   readonly join: () => Promise<number>;
   /** Whether the member has a live peer, including a peer that was found outside this loop. */
-  readonly hasCompany: () => boolean;
-  /** Decides whether to stop after a successful attempt. Default: `hasCompany`. */
+  readonly hasPeers: () => boolean;
+  /** Decides whether to stop after a successful attempt. Default: `hasPeers`. */
   readonly isDone?: () => boolean;
   /**
    * The number of failed retries after which to give up, or 0 for no limit. An attempt that reaches
@@ -106,8 +106,8 @@ export async function joinWithBackoff(
   options: JoinAttemptsOptions,
   backoff: JoinBackoff = new JoinBackoff(options),
 ): Promise<boolean> {
-  const { hasCompany, maxAttempts, onStep, signal } = options;
-  const { isDone = hasCompany } = options;
+  const { hasPeers, maxAttempts, onStep, signal } = options;
+  const { isDone = hasPeers } = options;
   let failureCount = 0;
   while (!signal.aborted) {
     let waitMs: number;
@@ -124,8 +124,8 @@ export async function joinWithBackoff(
       if (signal.aborted) return false;
       failureCount += 1;
       if (maxAttempts > 0 && failureCount > maxAttempts) {
-        onStep?.({ kind: "exhausted", hasCompany: hasCompany() });
-        return hasCompany();
+        onStep?.({ kind: "exhausted", hasPeers: hasPeers() });
+        return hasPeers();
       }
       waitMs = backoff.nextDelayMs();
       onStep?.({ kind: "failed", error, waitMs });

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { retryJoin, type RetryJoinOptions } from "../../src/joining/retry-join.ts";
+import { retryJoin, type RetryJoinOptions } from "../../src/compat/retry-join.ts";
 
 /**
  * Starts `retryJoin` with a join that fails `failures` times. Log lines and retry delays are

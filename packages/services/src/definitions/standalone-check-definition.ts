@@ -5,10 +5,10 @@
 import { type CheckDefinition, type DeclaredCheck, readCheck } from "./check-definition.ts";
 import { rawValue, typeName } from "./field-reader.ts";
 import type { EntryForm } from "./entry-form-defaults.ts";
-import type { LoneCheckEntry } from "./service-entry.ts";
+import type { StandaloneCheckEntry } from "./service-entry.ts";
 
 /** A validated standalone health check. */
-export interface LoneCheck {
+export interface StandaloneCheck {
   /** The ID of the checked instance, or `undefined` for a member-level check. */
   readonly owner: string | undefined;
   readonly check: CheckDefinition;
@@ -16,15 +16,15 @@ export interface LoneCheck {
    * The normalised input. Parsing it again, in the format given by `check.form`, yields the same
    * check.
    */
-  readonly entry: { readonly check: LoneCheckEntry };
+  readonly entry: { readonly check: StandaloneCheckEntry };
 }
 
 /** Parses a check and appends any errors to `errors`. Discard the result if there are errors. */
-export function readLoneCheck(
+export function readStandaloneCheck(
   entry: unknown,
   form: EntryForm,
   errors: string[],
-): LoneCheck | undefined {
+): StandaloneCheck | undefined {
   const declared = readCheck(entry, { id: "", name: "", form }, errors);
   if (declared === undefined) return undefined;
   const { id, name } = declared.check;
@@ -32,7 +32,7 @@ export function readLoneCheck(
   if (id + name === "") errors.push("a standalone check needs a 'name'");
   if (owner === undefined || typeof owner === "string") {
     const check = { ...declared.check, id: id || name, name: name || id };
-    return loneCheck({ ...declared, check }, owner);
+    return standaloneCheck({ ...declared, check }, owner);
   }
   errors.push(`'service_id' must be a string, got ${typeName(owner)}`);
   return undefined;
@@ -44,11 +44,11 @@ export function readLoneCheck(
  * @param owner - the ID of the checked instance, or `undefined` if the check applies to all of the
  *   member's instances.
  */
-export function loneCheck(
-  { check, understood }: DeclaredCheck,
+export function standaloneCheck(
+  { check, normalised }: DeclaredCheck,
   owner: string | undefined,
-): LoneCheck {
+): StandaloneCheck {
   const { id, name } = check;
-  const entry = { ...understood, id, name, ...(owner !== undefined && { service_id: owner }) };
+  const entry = { ...normalised, id, name, ...(owner !== undefined && { service_id: owner }) };
   return { owner, check, entry: { check: entry } };
 }

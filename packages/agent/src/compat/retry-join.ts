@@ -1,8 +1,6 @@
-/**
- * Retries a join, with HashiCorp Serf's log lines for `retry_join`. Source: agent specification §9.
- */
-import { type AttemptStep, joinWithBackoff } from "@x/swim/node/internal";
-import { durationText, messageOf } from "@x/swim/support/internal";
+/** The deprecated `retryJoin` function. The agent itself uses `join-retries.ts`. */
+import { joinWithBackoff } from "@x/swim/node/internal";
+import { attemptLine } from "../joining/join-retries.ts";
 import type { LogLevel } from "../log/log-level.ts";
 
 /** Options for `retryJoin`. */
@@ -52,31 +50,8 @@ export function retryJoin(options: RetryJoinOptions): Promise<boolean> {
   return joinWithBackoff({
     ...options,
     join: () => options.join(options.addresses),
-    hasCompany: () => options.hasCompany?.() === true,
+    hasPeers: () => options.hasCompany?.() === true,
     isDone: () => options.mustFindOthers !== true || options.hasCompany?.() !== false,
     onStep: (step) => options.log(...attemptLine(step, options.isReplaying)),
   });
-}
-
-/** Returns the log level and message for one step of the retry loop. */
-export function attemptLine(step: AttemptStep, isReplaying: boolean): [LogLevel, string] {
-  switch (step.kind) {
-    case "started":
-      return ["INFO", `Joining cluster...(replay: ${isReplaying})`];
-    case "answered":
-      return ["INFO", `Join completed. Synced with ${step.count} initial agents`];
-    case "only-itself": {
-      const reason = "the join reached only this agent itself";
-      const again = `retrying in ${durationText(step.waitMs)}`;
-      return ["INFO", `No other member found yet: ${reason}, ${again}`];
-    }
-    case "failed": {
-      const reason = messageOf(step.error);
-      return ["WARN", `Join failed: ${reason}, retrying in ${durationText(step.waitMs)}`];
-    }
-    case "exhausted":
-      return step.hasCompany
-        ? ["WARN", "maximum retry join attempts made; other members have found this one"]
-        : ["ERR", "maximum retry join attempts made, exiting"];
-  }
 }
