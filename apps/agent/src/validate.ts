@@ -30,18 +30,18 @@ export interface Validation {
 export async function validateConfig(
   words: readonly string[],
   options: {
-    /** Add a notice if no configuration file was read. Default `false`. */
+    /** Add a warning if no configuration file was read. Default `false`. */
     readonly expectsFile?: boolean;
   } = {},
 ): Promise<Validation> {
   const read = await readConfig(words);
-  const { loadErrors, errors, notices } = await prepare(read, "validate");
+  const { loadErrors, errors, warnings } = await prepare(read, "validate");
   // Warn that there is no configuration file only if loading reported no errors. `fileCount` is
   // also 0 if a file was given but could not be read, and that failure has its own error message.
   const lacksFile =
     options.expectsFile === true && read.fileCount === 0 && read.faults.length === 0;
   return {
     faults: [...loadErrors, ...errors],
-    notices: lacksFile ? [...notices, NO_FILE_WARNING] : notices,
+    notices: lacksFile ? [...warnings, NO_FILE_WARNING] : warnings,
   };
 }

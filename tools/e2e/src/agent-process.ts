@@ -155,7 +155,10 @@ export class AgentProcess extends RunningProgram {
 }
 
 /** Waits until every agent's member list contains exactly the expected members and statuses. */
-export async function allList(agents: readonly AgentProcess[], expected: Statuses): Promise<void> {
+export async function waitForMemberLists(
+  agents: readonly AgentProcess[],
+  expected: Statuses,
+): Promise<void> {
   await Promise.all(agents.map((agent) => agent.lists(expected)));
 }
 

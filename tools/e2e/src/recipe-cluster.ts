@@ -6,7 +6,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { freePort } from "@x/test-support";
-import { type AgentGroup, type AgentProcess, allList } from "./agent-process.ts";
+import { type AgentGroup, type AgentProcess, waitForMemberLists } from "./agent-process.ts";
 import { ourProgram, type Program } from "./programs.ts";
 import { RunningProgram } from "./running-program.ts";
 
@@ -83,7 +83,7 @@ export async function startCluster(
       await startMember(group, program, { ...member, flags: [...joining, ...member.flags] }),
     );
   }
-  await allList(agents, Object.fromEntries(members.map(({ node }) => [node, "alive"])));
+  await waitForMemberLists(agents, Object.fromEntries(members.map(({ node }) => [node, "alive"])));
   return agents;
 }
 

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { connectRpc } from "@x/agent/rpc-client";
 import { until } from "@x/test-support";
 import { afterAll, expect, it } from "vitest";
-import { AgentGroup, allList } from "../../e2e/src/agent-process.ts";
+import { AgentGroup, waitForMemberLists } from "../../e2e/src/agent-process.ts";
 import { ourProgram } from "../../e2e/src/programs.ts";
 
 const directory = mkdtempSync(join(tmpdir(), "partition-event-"));
@@ -32,7 +32,12 @@ it("notifies a handler and a stream when a partition starts and when it heals", 
     void (async () => {
       for await (const event of client.events(kinds)) streamed.push(event.kind);
     })();
-    await allList([first, ...others], { a: "alive", b: "alive", c: "alive", d: "alive" });
+    await waitForMemberLists([first, ...others], {
+      a: "alive",
+      b: "alive",
+      c: "alive",
+      d: "alive",
+    });
 
     const killed = others.slice(0, 2);
     await Promise.all(killed.map((agent) => agent.kill()));

@@ -18,8 +18,8 @@ describe("the model checker", () => {
       expect(result.violation).toBeUndefined();
       expect(result.stateCount).toBe(1_500);
       expect(result.completeDepth).toBeGreaterThan(10);
-      expect(result.sightings.suspicions).toBeGreaterThan(0);
-      expect(result.sightings.refutations).toBeGreaterThan(0);
+      expect(result.eventCounts.suspicions).toBeGreaterThan(0);
+      expect(result.eventCounts.refutations).toBeGreaterThan(0);
     },
   );
 
@@ -42,7 +42,7 @@ describe("the model checker", () => {
       {
         stateLimit: 2_000,
         maxDepth: 30,
-        forbid: (world) => (world.sightings.suspicions > 0 ? "a suspicion" : undefined),
+        forbid: (world) => (world.eventCounts.suspicions > 0 ? "a suspicion" : undefined),
       },
     );
 
@@ -54,10 +54,10 @@ describe("the model checker", () => {
 describe("random exploration", () => {
   it("is deterministic for a seed, and the cluster recovers from the faults", () => {
     const [first, again] = [0, 1].map(() => {
-      const sightings = { suspicions: 0, refutations: 0, deaths: 0, faults: 0 };
-      const failures = [11, 12].map((seed) => exploreSwim(seed, sightings));
+      const eventCounts = { suspicions: 0, refutations: 0, deaths: 0, faults: 0 };
+      const failures = [11, 12].map((seed) => exploreSwim(seed, eventCounts));
       expect(failures).toEqual([undefined, undefined]);
-      return sightings;
+      return eventCounts;
     });
 
     expect(again).toEqual(first);

@@ -7,7 +7,7 @@ import { parseJoinAddress } from "@x/swim/internal";
 import { checkRetryJoin, malformedIpv4Advice } from "@x/swim/node/internal";
 import { isMalformedIpv4 } from "@x/swim/support/internal";
 import type { CompleteAgentConfig } from "../config/agent-config.ts";
-import type { Problem } from "./findings.ts";
+import type { Diagnostic } from "./diagnostics.ts";
 
 /**
  * Matches a join entry of the form `file:PATH` or `exec:COMMAND`. It does not match `file:7946`,
@@ -27,7 +27,7 @@ type JoinField = "startJoin" | "retryJoin";
 export function joinAddressErrors(
   config: CompleteAgentConfig,
   field: JoinField,
-): readonly Problem[] {
+): readonly Diagnostic[] {
   return config[field].flatMap((entry) => {
     const advice = SEED_SOURCE.test(entry) ? sourceAdvice(field) : addressAdvice(entry);
     if (advice === undefined) return [];
@@ -54,7 +54,7 @@ function addressAdvice(entry: string): string | undefined {
 }
 
 /** Returns a warning for each event handler whose script does not exist on this machine. */
-export function handlerWarnings(config: CompleteAgentConfig): readonly Problem[] {
+export function handlerWarnings(config: CompleteAgentConfig): readonly Diagnostic[] {
   return config.eventHandlers.flatMap((spec) => {
     const path = SCRIPT_PATH.exec(spec)?.[1];
     if (path === undefined || existsSync(path)) return [];

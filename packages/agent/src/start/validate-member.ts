@@ -5,14 +5,14 @@ import { Keyring, KeyringError } from "@x/swim";
 import { messageOf } from "@x/swim/support/internal";
 import type { CompleteAgentConfig } from "../config/agent-config.ts";
 import { defaultAgentConfig, fieldKeys } from "../config/config-keys.ts";
-import type { Problem } from "./findings.ts";
+import type { Diagnostic } from "./diagnostics.ts";
 import { memberSettings } from "./member-options.ts";
 
 /** A placeholder for the member's address, which is validated separately. */
 const ADVERTISED = { address: "127.0.0.1", port: 7946 };
 
 /** Returns an error for each setting that the member would reject. */
-export function memberErrors(config: CompleteAgentConfig): readonly Problem[] {
+export function memberErrors(config: CompleteAgentConfig): readonly Diagnostic[] {
   if (firstError(config) === undefined) return [];
   // The member stops at its first error. To find them all, add one setting at a time to a valid
   // configuration. The second pass accepts the settings that depend on a later one.

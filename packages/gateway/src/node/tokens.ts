@@ -1,6 +1,6 @@
 /** Reads and validates the RPC and services tokens, which are fixed at startup. */
 import type { CompleteAgentConfig } from "@x/agent";
-import type { Findings } from "@x/agent/internal";
+import type { Diagnostics } from "@x/agent/internal";
 import { type DecodedText, errnoText, readTextFile } from "@x/swim/node/support/internal";
 import { SettingError } from "./start-parts.ts";
 
@@ -16,17 +16,17 @@ type TokenFile = "rpcAuthFile" | "servicesTokenFile";
 
 /**
  * Reads the tokens from the configuration or their files. An unreadable token is reported in
- * `findings` and replaced by a placeholder, so that later checks do not also report it as missing.
+ * `diagnostics` and replaced by a placeholder, so that later checks do not also report it as missing.
  */
 export async function prepareTokens(
   config: CompleteAgentConfig,
-  findings: Findings,
+  diagnostics: Diagnostics,
 ): Promise<NodeTokens> {
   const read = async (field: TokenFile): Promise<string> =>
-    (await findings.check("invalid", field, () => readTokenFile(config, field))) ??
+    (await diagnostics.check("invalid", field, () => readTokenFile(config, field))) ??
     `unreadable ${field}`;
   const authKey = config.rpcAuth || (await read("rpcAuthFile"));
-  await findings.check("notice", config.rpcAuth === "" ? "rpcAuthFile" : "rpcAuth", () => {
+  await diagnostics.check("warning", config.rpcAuth === "" ? "rpcAuthFile" : "rpcAuth", () => {
     if (!/[\r\n]/.test(authKey)) return;
     throw new Error(
       "The RPC token has several lines, and clients must send all of them. Remove any comments, and keep only the token",
@@ -34,7 +34,7 @@ export async function prepareTokens(
   });
   const given = config.servicesToken || (await read("servicesTokenFile"));
   const field = config.servicesToken === "" ? "servicesTokenFile" : "servicesToken";
-  const servicesToken = await findings.check("invalid", field, () => {
+  const servicesToken = await diagnostics.check("invalid", field, () => {
     const problem = given === "" ? undefined : servicesTokenError(given, authKey);
     if (problem === undefined) return given;
     throw new SettingError(`The services token ${problem}`, field);

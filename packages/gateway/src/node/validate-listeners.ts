@@ -9,7 +9,7 @@ import {
   type ResolvedAddress,
   resolveNetwork,
 } from "@x/agent";
-import type { Findings, Problem } from "@x/agent/internal";
+import type { Diagnostics, Diagnostic } from "@x/agent/internal";
 import { errorCode, joinHostPort } from "@x/swim/support/internal";
 import type { GatewaySettings } from "./gateway.ts";
 
@@ -42,10 +42,10 @@ export async function validateListeners(
     readonly bind: ResolvedAddress | undefined;
     readonly servers: GatewaySettings["listen"];
   },
-  findings: Findings,
+  diagnostics: Diagnostics,
 ): Promise<void> {
   const listenersOf = async (field: Field): Promise<Listener[]> => {
-    if (findings.errors.some((each) => each.field === field)) return [];
+    if (diagnostics.errors.some((each) => each.field === field)) return [];
     if (field === "bind") return parsed.bind ? [{ ...parsed.bind, field }] : [];
     if (field === "rpcAddress") {
       const isOff = config.disableRpc || config.rpcAddress.startsWith("unix:");
@@ -55,12 +55,12 @@ export async function validateListeners(
     return listen ? [await resolve(field, joinHostPort(listen.host, listen.port))] : [];
   };
   let listeners: readonly Listener[] = [];
-  await findings.collect("strict", async () => {
+  await diagnostics.collect("strict", async () => {
     listeners = (await Promise.all((Object.keys(KEYS) as Field[]).map(listenersOf))).flat();
     return portConflicts(config, listeners);
   });
   for (const { field, address } of listeners) {
-    await findings.check("foreign", field, async () => {
+    await diagnostics.check("foreign", field, async () => {
       const text = config[field].trim();
       // Without IPv6, the HTTP servers fall back from `::` to `0.0.0.0`.
       if (address === "::" && (field === "httpAddress" || field === "consulAddress")) return;
@@ -82,7 +82,7 @@ async function resolve(field: Field, bind: string): Promise<Listener> {
 }
 
 /** Returns an error for each listener that conflicts with an earlier listener. */
-function portConflicts(config: CompleteAgentConfig, listeners: readonly Listener[]): Problem[] {
+function portConflicts(config: CompleteAgentConfig, listeners: readonly Listener[]): Diagnostic[] {
   return listeners.flatMap((later, index) => {
     const first = listeners.slice(0, index).find((each) => isConflict(each, later));
     if (first === undefined) return [];

@@ -60,7 +60,7 @@ describe("with 10% packet loss", () => {
         expect(acks.toSorted()).toEqual(["m0", "m1", "m2", "m3", "m4", "m5"]);
         expect(responders.toSorted()).toEqual(["m0", "m1", "m2", "m3", "m4", "m5"]);
         expect(cluster.quietProblems()).toEqual([]);
-        campaign.count("deliveries", cluster.sightings.deliveries);
+        campaign.count("deliveries", cluster.eventCounts.deliveries);
         campaign.count("lost packets", cluster.simulation.traffic().dropped.lost);
       });
     },

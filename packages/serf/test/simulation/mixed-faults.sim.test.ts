@@ -122,7 +122,7 @@ describe("mixed faults", () => {
 
         expect(cluster.running()).toHaveLength(NAMES.length);
         expect(cluster.quietProblems()).toEqual([]);
-        campaign.count("deliveries", cluster.sightings.deliveries);
+        campaign.count("deliveries", cluster.eventCounts.deliveries);
         campaign.count(
           "failures told",
           cluster.told.filter(({ event }) => event.kind === "member-failed").length,

@@ -67,7 +67,7 @@ describe("the two sides of a healed partition", () => {
 
       expect(cluster.running()).toHaveLength(4);
       expect(cluster.quietProblems()).toEqual([]);
-      campaign.count("departures", cluster.sightings.departures);
+      campaign.count("departures", cluster.eventCounts.departures);
     });
   });
 

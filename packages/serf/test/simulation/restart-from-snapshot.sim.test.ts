@@ -44,7 +44,7 @@ describe("a restart from a snapshot", () => {
         );
         expect(queries).toHaveLength(1);
         expect(cluster.quietProblems()).toEqual([]);
-        campaign.count("deliveries", cluster.sightings.deliveries);
+        campaign.count("deliveries", cluster.eventCounts.deliveries);
       });
     },
   );

@@ -85,7 +85,7 @@ export class WatchedCluster extends Cluster implements FaultTarget {
   }
 
   /** How many deliveries (of events and queries) and how many leaves the checkers have observed. */
-  get sightings(): { readonly deliveries: number; readonly departures: number } {
+  get eventCounts(): { readonly deliveries: number; readonly departures: number } {
     const { deliveredOnce, leftIsNotFailed } = this.#checkers;
     return { deliveries: deliveredOnce.deliveryCount, departures: leftIsNotFailed.departureCount };
   }

@@ -1,9 +1,9 @@
 /** Helpers for running each simulation scenario as a campaign over many random seeds. */
 import { Campaign } from "@x/simulator";
-import type { SimulatedCluster, Sighting } from "../harness/simulate-cluster.ts";
+import type { SimulatedCluster, CountedEvent } from "../harness/simulate-cluster.ts";
 import { keptSeeds } from "./regression-seeds.ts";
 
-const SIGHTINGS: readonly Sighting[] = [
+const COUNTED_EVENTS: readonly CountedEvent[] = [
   "suspicions",
   "refutations",
   "deaths",
@@ -27,5 +27,5 @@ export function campaignOf(scenario: keyof typeof keptSeeds, file: string): Camp
  * totals.
  */
 export function tally(campaign: Campaign, cluster: SimulatedCluster): void {
-  for (const what of SIGHTINGS) campaign.count(what, cluster.sighted(what));
+  for (const what of COUNTED_EVENTS) campaign.count(what, cluster.eventCount(what));
 }

@@ -29,7 +29,7 @@ function runScenario(seed: number): SimulatedCluster {
   const foundMs = cluster.runUntil(converged, { withinMs: boundMs });
   campaign.count("seconds to detection", foundMs / 1_000);
   campaign.count(`${victims.length} victims`);
-  for (const victim of victims) expect(cluster.heldDead).toContain(victim);
+  for (const victim of victims) expect(cluster.namesDeclaredDead).toContain(victim);
   return cluster;
 }
 

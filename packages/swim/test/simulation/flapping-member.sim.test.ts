@@ -30,7 +30,7 @@ describe("a flapping member", () => {
         const agreed = (): boolean => agreeing(cluster);
         cluster.runUntil(agreed, { withinMs: 60_000 });
 
-        expect([...cluster.heldDead].filter((name) => name !== "m2")).toEqual([]);
+        expect([...cluster.namesDeclaredDead].filter((name) => name !== "m2")).toEqual([]);
         tally(campaign, cluster);
       });
     },

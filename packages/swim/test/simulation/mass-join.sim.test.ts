@@ -32,7 +32,7 @@ describe("a mass join", () => {
         cluster.runUntil(agreed, { withinMs: 15_000 });
 
         expect(cluster.running).toHaveLength(20);
-        expect([...cluster.heldDead]).toEqual([]);
+        expect([...cluster.namesDeclaredDead]).toEqual([]);
         tally(campaign, cluster);
       });
     },

@@ -49,10 +49,10 @@ describe("a slow member", () => {
         else starve(cluster, random, { longestStopMs: 2_000, shortestRunMs: 500 });
         cluster.runFor(FAULT_MS + 5_000);
 
-        expect([...cluster.heldDead]).toEqual([]);
+        expect([...cluster.namesDeclaredDead]).toEqual([]);
         cluster.runUntil(converged);
         tally(campaign, cluster);
-        campaign.count("suspicions survived", cluster.sighted("suspicions"));
+        campaign.count("suspicions survived", cluster.eventCount("suspicions"));
       });
     },
   );
@@ -67,7 +67,7 @@ describe("a slow member", () => {
         starve(cluster, random, { longestStopMs: 6_000, shortestRunMs: 100 });
         cluster.runFor(FAULT_MS + 5_000);
 
-        expect([...cluster.heldDead].filter((name) => name !== "m3")).toEqual([]);
+        expect([...cluster.namesDeclaredDead].filter((name) => name !== "m3")).toEqual([]);
         cluster.runUntil(converged, { withinMs: 120_000 });
         tally(campaign, cluster);
       });

@@ -11,7 +11,7 @@ import { connectRpc, type RpcClient } from "@x/agent/rpc-client";
 import { freePort, until } from "@x/test-support";
 import { afterAll, expect, it } from "vitest";
 import { AgentGroup, AgentProcess } from "../../src/agent-process.ts";
-import { allList } from "../../src/agent-process.ts";
+import { waitForMemberLists } from "../../src/agent-process.ts";
 import { ourProgram } from "../../src/programs.ts";
 
 const ours = ourProgram();
@@ -182,7 +182,7 @@ it(`agents rejoin after each of 200 kills and deliver no event twice (seed ${see
     await Promise.all(victims.map((victim) => victim.start()));
     await Promise.all(victims.map((victim) => victim.waitForRecovery(running, stable)));
     const everybody = [...stable, ...victimNames].map((name) => [name, "alive"] as const);
-    await allList([first, second], Object.fromEntries(everybody));
+    await waitForMemberLists([first, second], Object.fromEntries(everybody));
     await flow.stop();
     for (const victim of victims) {
       expect(victim.killCount).toBe(killsPerVictim);

@@ -111,20 +111,20 @@ async function runLifecycle(group: AgentGroup, mix: ClusterMix): Promise<void> {
   const baz = await group.start(mix.third, third);
   expect(baz.output).toContain("Joining cluster...(replay: false)");
   expect(baz.output).toContain("Join completed. Synced with 1 initial agents");
-  await allList([...pair, baz], "alive", cli);
+  await waitForMemberLists([...pair, baz], "alive", cli);
 
   await leaveByInterrupt(baz, pair, cli);
 
   const ports = { bindPort: baz.bindPort, rpcPort: baz.rpcPort };
   const again = await group.start(mix.third, { ...third, ...ports });
-  await allList(pair, "alive", cli);
+  await waitForMemberLists(pair, "alive", cli);
   await crash(again, pair, cli);
   await group.start(mix.third, { node: "baz", flags, ...ports });
-  await allList(pair, "alive", cli);
+  await waitForMemberLists(pair, "alive", cli);
 }
 
 /** Waits until every agent lists foo and bar as alive, and baz with the given status. */
-async function allList(
+async function waitForMemberLists(
   agents: readonly AgentProcess[],
   baz: "alive" | "left" | "failed",
   cli: Program,
@@ -143,7 +143,7 @@ async function leaveByInterrupt(
   expect(baz.output).toContain("==> Caught signal: interrupt");
   expect(baz.output).toContain("==> Gracefully shutting down agent...");
   for (const agent of others) await agent.sees("EventMemberLeave: baz 127.0.0.1");
-  await allList(others, "left", cli);
+  await waitForMemberLists(others, "left", cli);
 }
 
 async function crash(
@@ -155,7 +155,7 @@ async function crash(
   await baz.ends();
 
   for (const agent of others) await agent.sees("EventMemberFailed: baz 127.0.0.1");
-  await allList(others, "failed", cli);
+  await waitForMemberLists(others, "failed", cli);
   const output = (): string => others.map((agent) => agent.output).join("");
   expect(output()).toContain("Suspect baz has failed, no acks received");
   expect(output()).toMatch(/Marking baz as failed, suspect timeout reached/);

@@ -3,7 +3,7 @@
  */
 import { until } from "@x/test-support";
 import { expect, it, onTestFinished } from "vitest";
-import { type AgentProcess, allList } from "../../src/agent-process.ts";
+import { type AgentProcess, waitForMemberLists } from "../../src/agent-process.ts";
 import { ourProgram, referenceProgram } from "../../src/programs.ts";
 import { ScenarioHarness } from "../feature-coverage/scenario-harness.ts";
 
@@ -35,10 +35,10 @@ it.skipIf(reference === undefined)(
     };
 
     for (const index of [0, 1]) {
-      await allList([seed, ...agents], alive);
+      await waitForMemberLists([seed, ...agents], alive);
       await tune(index);
     }
-    await allList([seed, ...agents], alive);
+    await waitForMemberLists([seed, ...agents], alive);
     // Make the victim fail repeatedly until flap damping holds it on all of our agents. This
     // requires the agent with the default `probe_interval` to count the failures that the faster
     // agents declare. Four failures are normally enough.
@@ -46,7 +46,7 @@ it.skipIf(reference === undefined)(
       /WARN.*serf: .*hashicorp-2 .*failed/.test(output);
     for (let failure = 0; failure < 8 && !agents.every(holdsVictim); failure += 1) {
       victim.signal("SIGSTOP");
-      await allList([seed, ...agents], failed);
+      await waitForMemberLists([seed, ...agents], failed);
       victim.signal("SIGCONT");
       await seed.lists(alive);
       for (const agent of agents) {
@@ -56,12 +56,12 @@ it.skipIf(reference === undefined)(
         );
       }
     }
-    await allList(agents, failed);
+    await waitForMemberLists(agents, failed);
 
     await tune(2);
     await agents[2]?.lists(alive);
     await victim.kill();
-    await allList([seed, ...agents], failed);
+    await waitForMemberLists([seed, ...agents], failed);
     expect(seed.output).not.toMatch(/Failed to decode/);
   },
 );

@@ -2,7 +2,7 @@
 import { readFileSync } from "node:fs";
 import { until } from "@x/test-support";
 import { describe, expect, it } from "vitest";
-import { type AgentProcess, allList } from "../../src/agent-process.ts";
+import { type AgentProcess, waitForMemberLists } from "../../src/agent-process.ts";
 import { ourProgram, type Program, referenceProgram } from "../../src/programs.ts";
 import { EventFleet } from "./event-fleet.ts";
 
@@ -62,7 +62,7 @@ describe.skipIf(reference === undefined)("a migrated agent", { timeout: 300_000 
     const others = [seed, sender, ...migrated.filter((one) => one !== early)];
     const seeds = others.map(({ bind }) => `-join=${bind}`);
     const all = [...others, await fleet.start(ours, early.node, seeds, early.bindPort)];
-    await allList(all, Object.fromEntries(all.map(({ node }) => [node, "alive"])));
+    await waitForMemberLists(all, Object.fromEntries(all.map(({ node }) => [node, "alive"])));
     await fleet.send(sender, "v3", all);
 
     expect(["web", "db", "cache"].map((node) => fleet.ran(node).join(" "))).toEqual([

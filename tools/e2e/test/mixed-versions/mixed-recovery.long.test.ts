@@ -8,7 +8,7 @@ import { join } from "node:path";
 import { waitTimeoutMs, until } from "@x/test-support";
 import { afterAll, describe, expect, it } from "vitest";
 import { AgentGroup, type AgentProcess } from "../../src/agent-process.ts";
-import { allList } from "../../src/agent-process.ts";
+import { waitForMemberLists } from "../../src/agent-process.ts";
 import { ourProgram, type Program, referenceProgram } from "../../src/programs.ts";
 
 const ours = ourProgram();
@@ -75,7 +75,7 @@ describe.skipIf(reference === undefined).concurrent("in a mixed cluster", () => 
       const witness = await group.start(other, { node: "witness", flags: joining });
       const victim = await group.start(program, { node: "victim", flags: joining });
       const bothList = (status?: string): Promise<void> =>
-        allList([boss, witness], {
+        waitForMemberLists([boss, witness], {
           boss: "alive",
           witness: "alive",
           ...(status && { victim: status }),
@@ -136,7 +136,7 @@ describe.skipIf(reference === undefined).concurrent("in a mixed cluster", () => 
             node: "walker",
             flags: [...own(1), `-join=${peer.bind}`],
           });
-          await allList([mate, peer, three], all);
+          await waitForMemberLists([mate, peer, three], all);
           await sendEvent(mate, "first", heard(1));
           await sendEvent(peer, "second", heard(1));
 
@@ -144,11 +144,11 @@ describe.skipIf(reference === undefined).concurrent("in a mixed cluster", () => 
           // exits.
           three.signal("SIGTERM");
           expect(await three.ends()).toBe(1);
-          await allList([mate, peer], { ...all, walker: "failed" });
+          await waitForMemberLists([mate, peer], { ...all, walker: "failed" });
           const ports = { bindPort: three.bindPort, rpcPort: three.rpcPort };
           const back = await group.start(actor, { node: "walker", flags: own(2), ...ports });
 
-          await allList([mate, peer, back], all);
+          await waitForMemberLists([mate, peer, back], all);
           await sendEvent(peer, "third", heard(2));
           await sendEvent(mate, "fourth", heard(2));
           expect(readFileSync(heard(1), "utf8")).toBe("first\nsecond\n");
@@ -168,7 +168,7 @@ describe.skipIf(reference === undefined).concurrent("in a mixed cluster", () => 
           const second = await group.start(actor, { node: "second", flags: joining });
           const twice = await group.start(other, { node: "twice", flags: joining });
           const all = { first: "alive", second: "alive", twice: "alive" };
-          await allList([first, second, twice], all);
+          await waitForMemberLists([first, second, twice], all);
 
           const late = await group.launch(actor, { node: "twice", flags: joining });
 
@@ -176,7 +176,7 @@ describe.skipIf(reference === undefined).concurrent("in a mixed cluster", () => 
           expect(await late.ends()).toBe(actor === ours ? 1 : 0);
           expect(late.output).toMatch(/minority in name conflict resolution, quitt?ing \[0 \/ 2\]/);
           expect(twice.exitCode).toBeUndefined();
-          await allList([first, second, twice], all);
+          await waitForMemberLists([first, second, twice], all);
           for (const agent of [first, second, twice]) {
             const { stdout } = await agent.command(agent.program, ["members", "-name=twice"]);
             expect(stdout).toContain(twice.bind);

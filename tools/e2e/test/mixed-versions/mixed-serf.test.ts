@@ -7,7 +7,7 @@ import { until, waitTimeoutMs, workload } from "@x/test-support";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { AgentGroup, type AgentProcess } from "../../src/agent-process.ts";
 import { EventRecorder, type RecordedEvent } from "../../src/event-recorder.ts";
-import { allList } from "../../src/agent-process.ts";
+import { waitForMemberLists } from "../../src/agent-process.ts";
 import { ourProgram, type Program, referenceProgram } from "../../src/programs.ts";
 
 const ours = ourProgram();
@@ -48,7 +48,7 @@ class MixedCluster {
       cluster.agents.set(name, agent);
     }
     const all = Object.fromEntries(names.map((name) => [name, "alive"]));
-    await allList([...cluster.agents.values()], all);
+    await waitForMemberLists([...cluster.agents.values()], all);
     for (const [name, agent] of cluster.agents) {
       cluster.recorders.set(name, await EventRecorder.listen(agent));
     }
@@ -350,7 +350,7 @@ describe.skipIf(reference === undefined)("keys of a mixed cluster", () => {
           flags: [`-encrypt=${keyTwo}`, `-join=${agent.bind}`],
         });
         const everybody = Object.fromEntries([...names, "late"].map((name) => [name, "alive"]));
-        await allList([late, agent], everybody);
+        await waitForMemberLists([late, agent], everybody);
       } finally {
         await cluster.close();
       }

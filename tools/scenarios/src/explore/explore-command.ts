@@ -33,8 +33,8 @@ function random({ from = 1, seeds = 300 }: Readonly<Record<string, number>>): nu
     );
   }
   line.clear();
-  const text = (sightings: EventCounts): string =>
-    Object.entries(sightings)
+  const text = (eventCounts: EventCounts): string =>
+    Object.entries(eventCounts)
       .map(([what, count]) => `${count} ${what}`)
       .join(", ");
   stdout.write(
@@ -45,14 +45,14 @@ function random({ from = 1, seeds = 300 }: Readonly<Record<string, number>>): nu
   return failureCount === 0 ? 0 : 1;
 }
 
-function exploreSerf(seed: number, sightings: EventCounts): Failure | undefined {
+function exploreSerf(seed: number, eventCounts: EventCounts): Failure | undefined {
   const result = runSeed(seed);
   if ("smallest" in result) return result;
   const { falseDeaths, refutations, suspicions, faultAffectedDeaths } = result.measurements;
-  sightings.faults += result.scenario.faults.length;
-  sightings.suspicions += suspicions;
-  sightings.refutations += refutations;
-  sightings.deaths += falseDeaths + faultAffectedDeaths;
+  eventCounts.faults += result.scenario.faults.length;
+  eventCounts.suspicions += suspicions;
+  eventCounts.refutations += refutations;
+  eventCounts.deaths += falseDeaths + faultAffectedDeaths;
   return undefined;
 }
 
@@ -83,13 +83,13 @@ function exhaust(budget: Budget, stateLimit: number, maxDepth: number): number {
     progress: (stateCount, depth) => line.show(`${stateCount} states, depth ${depth}`, stateCount),
   });
   line.clear();
-  const { completeDepth, sightings, stateCount, transitionCount, violation } = result;
+  const { completeDepth, eventCounts, stateCount, transitionCount, violation } = result;
   const depth = completeDepth === Infinity ? "all there are" : `all within ${completeDepth} steps`;
   stdout.write(
     `up to ${budget.drops} drops, ${budget.duplicates} duplicates, ${budget.crashes} crashes, ` +
       `${budget.inFlight} packets in flight while time passes: ` +
       `${stateCount} states visited (${depth}), ${transitionCount} transitions; ` +
-      `${sightings.suspicions} suspicions, ${sightings.refutations} refutations, ${sightings.deaths} deaths\n`,
+      `${eventCounts.suspicions} suspicions, ${eventCounts.refutations} refutations, ${eventCounts.deaths} deaths\n`,
   );
   if (violation === undefined) return 0;
   stderr.write(`${violation.what}\nafter:\n`);

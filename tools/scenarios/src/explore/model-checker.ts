@@ -11,7 +11,7 @@ interface ExhaustiveResult {
    * transitions was visited. `Infinity` if all reachable states were visited.
    */
   readonly completeDepth: number;
-  readonly sightings: {
+  readonly eventCounts: {
     readonly suspicions: number;
     readonly deaths: number;
     readonly refutations: number;
@@ -55,14 +55,14 @@ export function exploreAll(
 ): ExhaustiveResult {
   const first = new ThreeMemberModel(budget);
   const seen = new Set<string>([first.key()]);
-  const sightings = { suspicions: 0, deaths: 0, refutations: 0 };
+  const eventCounts = { suspicions: 0, deaths: 0, refutations: 0 };
   let level: Visit[] = [{ choice: undefined, before: undefined, world: undefined }];
   let transitionCount = 0;
   const result = (
     completeDepth: number,
     violation?: ExhaustiveResult["violation"],
   ): ExhaustiveResult => {
-    return { stateCount: seen.size, transitionCount, completeDepth, sightings, violation };
+    return { stateCount: seen.size, transitionCount, completeDepth, eventCounts, violation };
   };
   if (first.violation !== undefined) return result(0, { what: first.violation, path: [] });
   for (let depth = 0; depth < maxDepth && level.length > 0; depth += 1) {
@@ -74,11 +74,11 @@ export function exploreAll(
       for (const choice of fresh.choices()) {
         const world = fresh ?? replayPath(budget, path);
         fresh = undefined;
-        const before = { ...world.sightings };
+        const before = { ...world.eventCounts };
         world.apply(choice);
         transitionCount += 1;
         for (const what of ["suspicions", "deaths", "refutations"] as const) {
-          sightings[what] += world.sightings[what] - before[what];
+          eventCounts[what] += world.eventCounts[what] - before[what];
         }
         const what = world.violation ?? forbid?.(world);
         if (what !== undefined) {

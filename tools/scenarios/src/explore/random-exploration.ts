@@ -36,8 +36,8 @@ export interface Failure {
   readonly smallest: readonly unknown[];
 }
 
-/** Runs one seed and adds its event counts to `sightings`. Returns the failure, if any. */
-export function exploreSwim(seed: number, sightings: EventCounts): Failure | undefined {
+/** Runs one seed and adds its event counts to `eventCounts`. Returns the failure, if any. */
+export function exploreSwim(seed: number, eventCounts: EventCounts): Failure | undefined {
   const random = new SeededRandom(seed).fork("exploration");
   const memberCount = 3 + random.below(7);
   const members = Array.from({ length: memberCount }, (_, index) => `m${index}`);
@@ -72,9 +72,9 @@ export function exploreSwim(seed: number, sightings: EventCounts): Failure | und
   };
   try {
     const cluster = play(plan);
-    sightings.faults += plan.length;
+    eventCounts.faults += plan.length;
     for (const what of ["suspicions", "refutations", "deaths"] as const) {
-      sightings[what] += cluster.sighted(what);
+      eventCounts[what] += cluster.eventCount(what);
     }
     return undefined;
   } catch (error) {

@@ -81,7 +81,7 @@ export class ThreeMemberModel {
   nowMs = 0;
   /** The first invariant violation or exception. */
   violation: string | undefined;
-  readonly sightings = { suspicions: 0, deaths: 0, refutations: 0 };
+  readonly eventCounts = { suspicions: 0, deaths: 0, refutations: 0 };
   readonly #budget: Budget;
   readonly #cores: (Swim | undefined)[];
   /**
@@ -263,10 +263,10 @@ export class ThreeMemberModel {
         if (this.#cores[to] === undefined) continue;
         this.#packets.push({ from, to, bytes: directive.bytes, mark: hashOf(directive.bytes) });
       } else if (directive.kind === "emit") {
-        if (directive.event.kind === "member-suspected") this.sightings.suspicions += 1;
-        if (directive.event.kind === "member-left") this.sightings.deaths += 1;
+        if (directive.event.kind === "member-suspected") this.eventCounts.suspicions += 1;
+        if (directive.event.kind === "member-left") this.eventCounts.deaths += 1;
       } else if (directive.kind === "report" && directive.report.kind === "refuting") {
-        this.sightings.refutations += 1;
+        this.eventCounts.refutations += 1;
       } else if (directive.kind === "open-stream") {
         this.violation ??= `${NAMES[from]} opened a stream, which this world does not have`;
       }

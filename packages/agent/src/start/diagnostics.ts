@@ -1,6 +1,6 @@
 /**
- * Collects the problems of a configuration. Startup, `serf validate` and reloads run the same
- * checks, and differ only in the table of severities below.
+ * Collects the errors and warnings of a configuration. Startup, `serf validate` and reloads run the
+ * same checks, and differ only in the table of severities below.
  */
 import { AgentError } from "../agent-error.ts";
 import type { AgentConfig } from "../config/agent-config.ts";
@@ -9,7 +9,7 @@ import type { AgentConfig } from "../config/agent-config.ts";
 export type Purpose = "start" | "validate" | "reload";
 
 type Severity = "error" | "warning";
-type Kind = "invalid" | "strict" | "seed" | "foreign" | "unadvertised" | "advice" | "notice";
+type Kind = "invalid" | "strict" | "seed" | "foreign" | "unadvertised" | "advice" | "warning";
 type Field = keyof AgentConfig | undefined;
 
 /** The severity of each kind of check. A check without a severity is not run. */
@@ -26,38 +26,38 @@ const SEVERITIES: Readonly<Record<Kind, Partial<Record<Purpose, Severity>>>> = {
   unadvertised: { reload: "warning" },
   // Something that a running agent logs when it happens.
   advice: { validate: "warning" },
-  notice: { start: "warning", validate: "warning", reload: "warning" },
+  warning: { start: "warning", validate: "warning", reload: "warning" },
 };
 
-/** A problem, and the setting that caused it. */
-export interface Problem {
+/** An error or warning, and the setting that caused it. */
+export interface Diagnostic {
   readonly message: string;
   readonly field?: Field;
   /** The entry at fault, if the setting is an array. */
   readonly entry?: unknown;
 }
 
-/** A problem with its severity. */
-interface Finding extends Problem {
+/** A diagnostic with its severity. */
+interface RecordedDiagnostic extends Diagnostic {
   readonly severity: Severity;
   /** The error that the check threw, if any. */
   readonly cause?: unknown;
 }
 
-/** The findings of one `prepare` step, in the order of its checks. */
-export class Findings {
-  readonly all: Finding[] = [];
+/** The diagnostics of one `prepare` step, in the order of its checks. */
+export class Diagnostics {
+  readonly all: RecordedDiagnostic[] = [];
   readonly #purpose: Purpose;
 
   constructor(purpose: Purpose) {
     this.#purpose = purpose;
   }
 
-  get errors(): readonly Finding[] {
+  get errors(): readonly RecordedDiagnostic[] {
     return this.all.filter(({ severity }) => severity === "error");
   }
 
-  get warnings(): readonly Finding[] {
+  get warnings(): readonly RecordedDiagnostic[] {
     return this.all.filter(({ severity }) => severity === "warning");
   }
 
@@ -79,24 +79,24 @@ export class Findings {
       return await run();
     } catch (cause) {
       const errors = (cause instanceof AggregateError ? cause.errors : [cause]) as Error[];
-      for (const error of errors) this.all.push({ ...problemOf(error, field), severity, cause });
+      for (const error of errors) this.all.push({ ...toDiagnostic(error, field), severity, cause });
       return undefined;
     }
   }
 
-  /** Like `check`, for a check that returns its problems. */
+  /** Like `check`, for a check that returns its diagnostics. */
   async collect(
     kind: Kind,
-    run: () => readonly Problem[] | Promise<readonly Problem[]>,
+    run: () => readonly Diagnostic[] | Promise<readonly Diagnostic[]>,
   ): Promise<void> {
     const severity = SEVERITIES[kind][this.#purpose];
     if (severity === undefined) return;
-    for (const problem of (await this.check(kind, undefined, run)) ?? [])
-      this.all.push({ ...problem, severity });
+    for (const diagnostic of (await this.check(kind, undefined, run)) ?? [])
+      this.all.push({ ...diagnostic, severity });
   }
 }
 
-function problemOf(error: Error, field: Field): Problem {
+function toDiagnostic(error: Error, field: Field): Diagnostic {
   const { message } = error;
   if ("entry" in error) return { message, field: "services", entry: error.entry };
   return { message, field: (error instanceof AgentError ? error.field : undefined) ?? field };
