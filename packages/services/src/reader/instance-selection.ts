@@ -20,7 +20,7 @@ import { compare, type Service } from "../announcement/instances-from-tags.ts";
  * How long after a member's failure a service must be continuously usable before the failed
  * member's instances count as replaced. Traffic never falls back to a replaced instance.
  */
-export const REPLACED_MS = 30_000;
+const REPLACED_MS = 30_000;
 
 /** The reasons for falling back to unusable instances as a last resort. */
 export const LAST_RESORTS = ["held", "failed-member", "fail-open"] as const;

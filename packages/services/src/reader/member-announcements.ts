@@ -22,7 +22,7 @@ import { isDrainTag, tagsWhere } from "../instance/service-tags.ts";
  * How long to wait for a member's new document before deprioritising the member's previous
  * instances. The time counts from the first request for the document.
  */
-export const DOCUMENT_OVERDUE_MS = 2_000;
+const DOCUMENT_OVERDUE_MS = 2_000;
 /**
  * How long to wait for a member's new document before treating the member's previous instances as
  * failed. The time counts from the first request for the document.
