@@ -53,10 +53,10 @@ export function readDefinitionFiles(
   } catch (error) {
     if (!(error instanceof AggregateError)) throw error;
     const lines = error.errors.map(({ message, entry }: ServiceEntryError) => {
-      const found = configs.findLast(({ config }) =>
+      const source = configs.findLast(({ config }) =>
         config.services?.some((each) => each === entry),
       );
-      return found === undefined ? message : `${message} (in '${found.file}')`;
+      return source === undefined ? message : `${message} (in '${source.file}')`;
     });
     throw new Error(lines.join("\n"), { cause: error });
   }
