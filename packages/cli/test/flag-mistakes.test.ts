@@ -69,6 +69,14 @@ describe("a flag that follows an argument", () => {
     expect(agent.asked[0]?.slice(0, 2)).toEqual(["join", addresses]);
   });
 
+  it("does not hide a seed that is down", async () => {
+    agent.joinedCount = 1;
+
+    const { stderr } = await agent.serf(["join", "127.0.0.1:7947", "-replay", "127.0.0.1:7948"]);
+
+    expect(stderr).toContain("only 1 of the 2 addresses responded");
+  });
+
   it.each([
     "services web",
     "register web.json",
