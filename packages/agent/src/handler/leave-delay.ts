@@ -1,8 +1,12 @@
 /**
- * Keeps an agent that has left running until its peers have started their `member-leave` handlers.
+ * Delays the agent's exit, and its response to `serf leave`, until its peers have started their
+ * `member-leave` handlers.
  *
  * A stop script runs `serf leave` and then stops its service, but load balancers coalesce the leave
  * before they remove that backend. HashiCorp Serf's `LeavePropagateDelay` covers the same time.
+ *
+ * Deviation: the agent waits with its ports closed. Peers no longer gossip to a member that has
+ * left, so it would give stale state to a member that joins through it.
  */
 import type { InProcessSerf } from "@x/serf/node/internal";
 import { settlesWithin } from "../tasks/task-scope.ts";
@@ -28,7 +32,7 @@ export class LeaveDelay {
     });
   }
 
-  /** Resolves when the delay is over or `signal` aborts, and at once if no peer is alive. */
+  /** Waits out the delay, unless `signal` aborts. There is none without a leave or a live peer. */
   async wait(signal: AbortSignal): Promise<void> {
     const hasPeers = this.#serf.members.some(({ status }) => status === "alive");
     if (!hasPeers || this.#endMs === undefined) return;

@@ -78,6 +78,7 @@ it.each(handlerOrders)("starts the same runs at the same times as the model: %s"
           void (each.stop === "leave"
             ? runner.finishLeave(deadlineMs)
             : runner.finish(deadlineMs, "queued"));
+          await setImmediate();
           model.stop();
         } else await endRun(each.end);
         compare();

@@ -86,6 +86,19 @@ describe("under members, a script", () => {
     expect([running(), warnings]).toEqual([["add1", "audit1"], []]);
   });
 
+  it.each([0, 5_000])("gets a brief turn, and no more, in a stop after %i ms", async (waitedMs) => {
+    const { runner, send, running } = virtualScripts("members", SPLIT);
+    send("member-join", 1);
+    send("member-failed", 2);
+    vi.advanceTimersByTime(waitedMs);
+
+    const stoppedMs = runner.finish(waitedMs + 10_000, "queued").then(() => performance.now());
+    await vi.advanceTimersByTimeAsync(10_000);
+
+    expect(running()).toEqual(["add1", "remove2"]);
+    expect(await stoppedMs).toBe(Math.max(waitedMs, 1_000) + 1_000);
+  });
+
   it("does not start once the runner has closed", async () => {
     const { runner, send, started, end } = virtualScripts("members", SPLIT);
     send("member-join", 1);

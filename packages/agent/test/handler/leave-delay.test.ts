@@ -34,14 +34,17 @@ async function startLeave({ delayMs = 1_000, peer = "alive", eagerGossip = true 
   });
   if (peer === "left") await network.until(balancer.leave());
   await network.advance(5_000);
-  void sequence.leave().then(() => (times.returnedMs = performance.now()));
+  void sequence
+    .leave()
+    .then(() => sequence.stop(Promise.resolve(), async () => {}))
+    .then(() => (times.returnedMs = performance.now()));
   const advance = async (durationMs: number): Promise<void> => {
     for (let passedMs = 0; passedMs < durationMs; passedMs += STEP_MS) {
       vi.advanceTimersByTime(STEP_MS);
       await network.advance(STEP_MS);
     }
   };
-  return { ...scripts, times, advance };
+  return { ...scripts, serf, times, advance };
 }
 
 it.each([{}, { delayMs: 50 }, { eagerGossip: false }])(
@@ -74,12 +77,19 @@ it("ends the wait when a second signal closes the handlers", async () => {
   expect(times.returnedMs).toBeLessThan(300);
 });
 
-it("also waits for a script that starts during the delay, and adds nothing to that wait", async () => {
-  const { times, advance, send, end } = await startLeave();
+it("waits with the member closed, so that nobody can join through it", async () => {
+  const { serf, times, advance } = await startLeave();
+
   await advance(500);
+
+  expect([serf.state, times.returnedMs]).toEqual(["shutdown", Infinity]);
+});
+
+it("adds nothing to a longer wait for a script", async () => {
+  const { times, advance, send, end } = await startLeave();
   send("user", 1);
 
-  await advance(1_000);
+  await advance(1_500);
   expect(times.returnedMs).toBe(Infinity);
   await end("deploy1");
   await advance(100);
