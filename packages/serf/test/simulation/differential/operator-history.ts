@@ -258,7 +258,8 @@ class Operator {
       this.#connected.delete(name);
       this.steps.push({ kind: "stop", name }, { kind: "migrate", name });
       // A snapshot without an event counts as a new join, which skips the events of the downtime.
-      if (hasEveryoneSavedEvent && random.chance(0.2)) this.deploy();
+      // They have one sender, because a slow catch-up can reorder the events of several.
+      if (hasEveryoneSavedEvent && random.chance(0.2)) this.deploy([this.#anyone()]);
       this.steps.push({ kind: "restart", name, flags: this.#flags() });
       this.#connected.add(name);
       if (random.chance(0.7)) this.restart(undefined, name);

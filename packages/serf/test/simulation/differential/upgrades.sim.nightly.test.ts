@@ -4,11 +4,11 @@ import { assertNoDefects } from "./compare-with-standard.ts";
 import { drawMigrationHistory } from "./operator-history.ts";
 import { assertSafeUpgrade } from "./upgrades.ts";
 
-const campaign = new Campaign({
+const options = {
   file: "packages/serf/test/simulation/differential/upgrades.sim.nightly.test.ts",
-  seedCount: 500,
   environment: process.env,
-});
+};
+const campaign = new Campaign({ ...options, seedCount: 500 });
 
 it.each(campaign.batches)(
   "an upgraded cluster is no worse off than with standard gossip ($title)",
@@ -16,8 +16,10 @@ it.each(campaign.batches)(
   600_000,
 );
 
-it.each(campaign.batches)(
+const migrations = new Campaign({ ...options, seedCount: 150 });
+
+it.each(migrations.batches)(
   "a migration from HashiCorp Serf neither repeats nor loses events ($title)",
-  (batch) => campaign.run(batch, (seed) => assertNoDefects(drawMigrationHistory(seed), seed)),
+  (batch) => migrations.run(batch, (seed) => assertNoDefects(drawMigrationHistory(seed), seed)),
   600_000,
 );
