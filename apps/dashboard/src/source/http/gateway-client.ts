@@ -3,6 +3,7 @@
  * showing to the user. URLs are relative, so that the dashboard works under any path of a reverse
  * proxy.
  */
+import { sleep } from "./sleep.ts";
 
 /** A gateway request that was rejected or failed. `message` tells the user what to do. */
 export class GatewayError extends Error {
@@ -24,6 +25,11 @@ interface RequestOptions {
   readonly signal?: AbortSignal;
   /** Called if the change was applied, but could not be saved. */
   readonly onWarning?: (text: string) => void;
+}
+
+interface JsonOptions extends RequestOptions {
+  /** The timeout for the whole response, including its body. Default 30 seconds. */
+  readonly timeoutMs?: number;
 }
 
 /** Statuses that a proxy returns when its upstream is unavailable. */
@@ -49,13 +55,20 @@ export class GatewayClient {
   }
 
   /** Sends a request and returns the parsed JSON response, or `undefined` for an empty body. */
-  async json(method: string, path: string, options: RequestOptions = {}): Promise<unknown> {
-    const signal = options.signal ?? AbortSignal.timeout(REQUEST_MS);
-    const response = await this.#request(method, path, "application/json", { ...options, signal });
-    const warning = response.headers.get("x-serf-warning");
-    if (warning !== null) options.onWarning?.(warning);
-    const text = await this.#wrapNetworkError(response.text());
-    return text === "" ? undefined : parsed(text);
+  async json(method: string, path: string, options: JsonOptions = {}): Promise<unknown> {
+    const { signal, timeoutMs = REQUEST_MS } = options;
+    const request = new AbortController();
+    // Aborting is not enough. In Firefox, a request that was in progress when the page entered the
+    // back/forward cache may never settle, even if it is aborted.
+    const expiry = sleep(timeoutMs, request.signal, ...(signal ? [signal] : [])).then(() => {
+      throw this.#unreachableError();
+    });
+    try {
+      const response = this.#readJson(method, path, { ...options, signal: request.signal });
+      return await Promise.race([response, expiry]);
+    } finally {
+      request.abort();
+    }
   }
 
   /** Calls `onRecord` for each record of a stream. Resolves when the stream ends. */
@@ -76,6 +89,14 @@ export class GatewayClient {
       rest = lines.pop() ?? "";
       for (const line of lines) if (line.trim() !== "") onRecord(parsed(line));
     }
+  }
+
+  async #readJson(method: string, path: string, options: RequestOptions): Promise<unknown> {
+    const response = await this.#request(method, path, "application/json", options);
+    const warning = response.headers.get("x-serf-warning");
+    if (warning !== null) options.onWarning?.(warning);
+    const text = await this.#wrapNetworkError(response.text());
+    return text === "" ? undefined : parsed(text);
   }
 
   async #request(

@@ -1,6 +1,6 @@
 import { createServer, type RequestListener, type Server } from "node:http";
 import type { AddressInfo } from "node:net";
-import { afterEach, describe, expect, it } from "vitest";
+import { afterEach, describe, expect, it, onTestFinished, vi } from "vitest";
 import { GatewayClient } from "../../../src/source/http/gateway-client.ts";
 
 let server: Server;
@@ -21,6 +21,16 @@ describe("GatewayClient", () => {
 
     await expect(client.json("GET", "v1/members")).rejects.toMatchObject(error);
     await expect(client.stream("GET", "v1/events", {}, () => {})).rejects.toMatchObject(error);
+  });
+
+  it("times out even if the request ignores being aborted", async () => {
+    const client = await clientOf(() => {});
+    const hung = vi.spyOn(globalThis, "fetch").mockReturnValue(new Promise(() => {}));
+    onTestFinished(() => hung.mockRestore());
+
+    await expect(client.json("GET", "v1/status", { timeoutMs: 1 })).rejects.toThrow(
+      "not responding",
+    );
   });
 
   it("gives a readable error if a proxy responds with HTML", async () => {
