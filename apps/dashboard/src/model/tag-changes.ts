@@ -63,6 +63,11 @@ export function mentionsCritical(detail: string | undefined): boolean {
   return detail?.includes(" is critical") === true;
 }
 
+/** Whether the description of a member-update event reports the result of a health check. */
+export function mentionsHealth(detail: string | undefined): boolean {
+  return / is (?:passing|warning|critical|held|standby)\b/.test(detail ?? "");
+}
+
 /**
  * Describes a change of tags. Returns `undefined` if the tags are equal, or `""` if the change
  * should be left out of the timeline.

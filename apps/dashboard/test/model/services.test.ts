@@ -24,11 +24,14 @@ function modelOf(...members: readonly Partial<SourceMember>[]): ClusterModel {
 describe("services in the dashboard", () => {
   it.each<[string | undefined, Partial<SourceMember>[]]>([
     [undefined, [{}]],
-    ["web is up.", [passing, drained, { ...passing, status: "left" }]],
+    [
+      "Service web is up: 1 of 2 instances usable.",
+      [passing, drained, { ...passing, status: "left" }],
+    ],
     ["Both services are up.", [passing, database]],
     ["web is degraded: 1 of 2 instances usable.", [passing, critical, database]],
     ["web is degraded: 1 of 2 instances usable.", [passing, { ...passing, status: "failed" }]],
-    ["web is up.", [passing, standby, standby]],
+    ["Service web is up: 1 of 3 instances usable.", [passing, standby, standby]],
     ["web is degraded: 1 of 3 instances usable.", [passing, standby, held]],
     ["web has no usable instance.", [standby, standby]],
     ["web has no usable instance, so requests go to flapping instances.", [held, critical]],
@@ -142,7 +145,7 @@ describe("the status summary", () => {
 
   it.each<[string[], Partial<SourceMember>[]]>([
     [
-      ["web is up.", "Both members are alive."],
+      ["Service web is up: 2 of 2 instances usable.", "Both members are alive."],
       [passing, passing],
     ],
     [["web is degraded: 1 of 2 instances usable."], [passing, critical]],
