@@ -1,6 +1,6 @@
 /** The form that asks for the agent's API token. The token is stored until the tab is closed. */
 import type { ComponentChild } from "preact";
-import { useState } from "preact/hooks";
+import { useLayoutEffect, useRef } from "preact/hooks";
 
 interface TokenFormProps {
   readonly wasRefused: boolean;
@@ -8,13 +8,14 @@ interface TokenFormProps {
 }
 
 export function TokenForm({ wasRefused, unlock }: TokenFormProps): ComponentChild {
-  const [key, setKey] = useState("");
+  const field = useRef<HTMLInputElement>(null);
+  useLayoutEffect(() => field.current?.focus(), [wasRefused]);
   return (
     <form
       class="panel unlock"
       onSubmit={(event) => {
         event.preventDefault();
-        unlock(key);
+        unlock(field.current?.value ?? "");
       }}
     >
       <h1>This agent requires a token</h1>
@@ -24,13 +25,7 @@ export function TokenForm({ wasRefused, unlock }: TokenFormProps): ComponentChil
       </p>
       <label>
         Token
-        <input
-          type="password"
-          required
-          value={key}
-          autocomplete="off"
-          onInput={(event) => setKey(event.currentTarget.value)}
-        />
+        <input ref={field} type="password" required autocomplete="off" />
       </label>
       {wasRefused && (
         <p class="note note-failed" role="alert">
