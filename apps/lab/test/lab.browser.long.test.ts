@@ -2,7 +2,12 @@
 import { pathToFileURL } from "node:url";
 import type { Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
-import { chromiumPath, headline, TestBrowser } from "../../dashboard/test/support/browser.ts";
+import {
+  chromiumPath,
+  closePanel,
+  headline,
+  TestBrowser,
+} from "../../dashboard/test/support/browser.ts";
 import { takeScreenshot } from "../../dashboard/test/support/screenshots.ts";
 import { buildLab } from "../build.mjs";
 
@@ -98,6 +103,23 @@ describe.skipIf(chromiumPath === undefined)("the lab by keyboard alone", () => {
     await press("Escape");
   });
 
+  it("restarts a member after a key rotation, and keeps the cluster when the view changes", async () => {
+    await page.evaluate('location.hash = "members=10&panel=keys"');
+    await page.getByRole("button", { name: "List the keys" }).press("Enter");
+    await page.getByRole("button", { name: "Rotate the key on all members" }).press("Enter");
+    await page.getByText("The key was rotated.").waitFor();
+
+    await page.evaluate('location.hash = "members=10&member=web-2"');
+    await page.getByRole("button", { name: "Kill" }).press("Enter");
+    await headline(page, /1 of 10 members has failed: web-2/);
+    await press("Enter");
+
+    await headline(page, "All 10 members are alive.");
+    expect(await page.getByLabel("Speed").inputValue()).toBe("20");
+    await closePanel(page);
+    await page.waitForURL(/#members=10$/);
+  });
+
   it("pauses the timeline and stops the clock", async () => {
     const held = page.getByRole("region", { name: "Timeline" }).locator("[aria-pressed=true]");
     await press("p");
@@ -115,6 +137,13 @@ describe.skipIf(chromiumPath === undefined)("the lab by keyboard alone", () => {
     await tabTo("Reset with 30");
     await press("Enter");
     await headline(page, "All 30 members are alive.");
+  });
+
+  it("applies a size and a seed that are appended to the URL", async () => {
+    await page.evaluate('void setTimeout(() => (location.href += "#members=12&seed=7"))');
+
+    await headline(page, "All 12 members are alive.");
+    await page.waitForURL(/html#members=12&seed=7$/);
   });
 
   it("logs no browser errors", () => {

@@ -14,9 +14,11 @@ const NOTHING: Diagnosis = { findings: [], unchecked: [] };
 interface DoctorDrawerProps {
   readonly source: ClusterSource;
   readonly close: () => void;
+  /** If set, the checks wait for a click, because they probe members. */
+  readonly isFromUrl: boolean;
 }
 
-export function DoctorDrawer({ source, close }: DoctorDrawerProps): ComponentChild {
+export function DoctorDrawer({ source, close, isFromUrl }: DoctorDrawerProps): ComponentChild {
   const [{ findings, unchecked }, setDiagnosis] = useState(NOTHING);
   const [state, run] = useAction();
   const examine = (): void => {
@@ -28,7 +30,9 @@ export function DoctorDrawer({ source, close }: DoctorDrawerProps): ComponentChi
       return found.unchecked.length === 0 ? "No problems found." : "Some checks could not be run.";
     });
   };
-  useEffect(examine, []);
+  useEffect(() => {
+    if (!isFromUrl) examine();
+  }, [isFromUrl]);
   return (
     <Drawer title="Doctor" close={close}>
       <p class="soft">
@@ -53,7 +57,7 @@ export function DoctorDrawer({ source, close }: DoctorDrawerProps): ComponentChi
         </p>
       ))}
       <button type="button" disabled={state.kind === "running"} onClick={examine}>
-        Check again
+        {state.kind === "idle" ? "Run the checks" : "Check again"}
       </button>
     </Drawer>
   );

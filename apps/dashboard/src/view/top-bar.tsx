@@ -3,7 +3,7 @@ import type { ComponentChild } from "preact";
 import type { ClusterModel } from "../model/cluster-model.ts";
 import type { ClusterSource } from "../source/cluster-source.ts";
 import { MemberName } from "./member-name.tsx";
-import type { PanelKind } from "./side-panels.ts";
+import { PANEL_KINDS, type PanelKind } from "./side-panels.ts";
 
 const LABELS: Readonly<Record<PanelKind, string>> = {
   event: "Send event",
@@ -28,7 +28,7 @@ export function usablePanels(model: ClusterModel, source: ClusterSource): readon
     log: isAgent && may.logs,
     help: true,
   };
-  return (Object.keys(LABELS) as PanelKind[]).filter((kind) => isUsable[kind]);
+  return PANEL_KINDS.filter((kind) => isUsable[kind]);
 }
 
 interface TopBarProps {
