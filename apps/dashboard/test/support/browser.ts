@@ -22,7 +22,12 @@ export class TestBrowser {
   }
 
   static async start(): Promise<TestBrowser> {
-    const args = ["--no-sandbox", "--disable-background-networking"];
+    const args = [
+      "--no-sandbox",
+      "--disable-background-networking",
+      "--no-proxy-server",
+      "--host-resolver-rules=MAP serf.test 127.0.0.1",
+    ];
     return new TestBrowser(await chromium.launch({ executablePath: chromiumPath ?? "", args }));
   }
 

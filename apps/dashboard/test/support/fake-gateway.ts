@@ -44,6 +44,8 @@ export class FakeGateway {
    *   gateways, which cache members but not statistics.
    */
   agent: "there" | "away" | "away, its figures too" = "there";
+  /** Whether the agent reports that its gossip is encrypted. */
+  isEncrypted = false;
   readonly #server: Server;
   readonly #numbers: ReadonlyMap<string, number>;
   readonly #catalogue = new Catalogue<ClusterMember>();
@@ -87,6 +89,11 @@ export class FakeGateway {
 
   get url(): string {
     return `http://127.0.0.1:${(this.#server.address() as AddressInfo).port}/ui/`;
+  }
+
+  /** Like `url`, but not a secure context. The test browsers resolve the name to 127.0.0.1. */
+  get insecureUrl(): string {
+    return this.url.replace("127.0.0.1", "serf.test");
   }
 
   /** Emits a user event. */
@@ -152,7 +159,7 @@ export class FakeGateway {
     if (path === "/v1/agent") {
       return {
         agent: { name: this.members[0]?.name },
-        serf: { encrypted: "false", health_score: "0", event_queue: "0" },
+        serf: { encrypted: String(this.isEncrypted), health_score: "0", event_queue: "0" },
       };
     }
     if (path === "/v1/status") return { agent: { answers: this.agent === "there", fault: "gone" } };

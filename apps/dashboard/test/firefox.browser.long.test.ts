@@ -1,0 +1,45 @@
+/** A short tour of the dashboard in Firefox, over plain HTTP. */
+import { describe, expect, it, onTestFinished } from "vitest";
+import { crowd, FakeGateway } from "./support/fake-gateway.ts";
+import { Firefox, firefoxPath } from "./support/firefox.ts";
+
+/** WebDriver's codes for these keys. */
+const [ENTER, CONTROL] = ["\uE007", "\uE009"];
+/** Holds back the response to the next poll until the user leaves the page. */
+const HOLD_POLL = `new Promise((held) => {
+  const original = window.fetch.bind(window);
+  window.fetch = async (url, options) => {
+    const response = await original(url, options);
+    if (!String(url).includes("changes")) return response;
+    window.fetch = original;
+    held();
+    await new Promise((left) => window.addEventListener("pagehide", left));
+    return response;
+  };
+})`;
+
+describe.skipIf(firefoxPath === undefined)("the dashboard in Firefox", () => {
+  it("opens a link, copies a command, and keeps updating after Back", async () => {
+    const server = await FakeGateway.start(crowd(5), "secret");
+    onTestFinished(() => server.close());
+    const firefox = await Firefox.start();
+    const text = () => firefox.evaluate("document.body.innerText");
+
+    await firefox.command("Navigate", { url: `${server.insecureUrl}#member=node-1` });
+    await firefox.type("input:focus", `secret${ENTER}`);
+    await expect.poll(text).toContain("All 5 members are alive.");
+    await expect.poll(text).toContain("Nearest members");
+    await firefox.click(".drawer .close");
+
+    expect(await firefox.evaluate("window.isSecureContext")).toBe(false);
+    await firefox.click(".copy");
+    await firefox.type("[type=search]", `${CONTROL}v`);
+    await expect.poll(text).toContain("No members match serf members.");
+
+    await firefox.evaluate(HOLD_POLL);
+    await firefox.command("Navigate", { url: `${server.insecureUrl}icon.svg` });
+    server.fail(server.members.slice(1, 2));
+    await firefox.command("Back");
+    await expect.poll(text).toContain("1 of 5 members has failed");
+  });
+});
