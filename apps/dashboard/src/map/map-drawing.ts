@@ -223,10 +223,13 @@ function drawOutlinedText(
   context.fillText(text, x, y);
 }
 
-/** Truncates an untrusted string and strips control characters, including bidi overrides. */
+/**
+ * Truncates an untrusted string and strips control characters, including bidi overrides. It keeps
+ * the end, where generated names differ.
+ */
 function labelText(text: string): string {
   const letters = [...text.replaceAll(/[\p{Cc}\p{Cf}]/gu, "")];
   return letters.length <= MAX_LABEL_LENGTH
     ? letters.join("")
-    : `${letters.slice(0, MAX_LABEL_LENGTH - 1).join("")}…`;
+    : `…${letters.slice(1 - MAX_LABEL_LENGTH).join("")}`;
 }
