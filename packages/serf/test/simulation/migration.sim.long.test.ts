@@ -62,6 +62,14 @@ describe.each([
     expect(cluster.wait(5).deploy("a", "v2").ran("web")).toBe("reboot v1 v2");
   });
 
+  it("replays old events before new ones, even if the seed of the replay is slow", () => {
+    const cluster = afterSkippedReboot().stop("web").deploy("a", "v1");
+
+    cluster.migrate("web", { replay: true }).wait(2).deploy("a", "v2");
+
+    expect(cluster.joinSeeds("web", ["b"], true).wait(5).ran("web")).toBe("reboot v1 v2");
+  });
+
   it("does not replay the events that an explicit join has skipped", () => {
     const cluster = afterSkippedReboot().stop("web").migrate("web").wait(1);
 
@@ -105,6 +113,25 @@ describe.each(SEEDS)("an idle sender's old events (seed %i)", (seed) => {
 
     expect(cluster.snapshots.get("new")?.recover().runs).toMatchObject([{ next: 2 }]);
   });
+});
+
+it.each(SEEDS)("members that migrate inside a partition lose no event (seed %i)", (seed) => {
+  const [inside, outside] = [
+    ["web", "db"],
+    ["a", "b"],
+  ];
+  const cluster = new MigratingCluster(inside, seed).startAll(...outside, ...inside);
+  cluster.stop("web").stop("db");
+  const outages = [
+    cluster.simulation.impair({ from: inside, to: outside, lossRatio: 1 }),
+    cluster.simulation.impair({ from: outside, to: inside, lossRatio: 1 }),
+  ];
+  cluster.migrate("db").migrate("web").wait(35).deploy("db", "inner").deploy("a", "outer").wait(20);
+
+  for (const outage of outages) outage.heal();
+
+  cluster.wait(200);
+  expect([cluster.ran("a"), cluster.ran("web")]).toEqual(["outer inner", "inner outer"]);
 });
 
 it.each(SEEDS)("a migration after a cluster merge causes no loss report (seed %i)", (seed) => {

@@ -56,7 +56,10 @@ export class QuietCluster extends Cluster {
         ...((flags.isStandard || isUnmigrated) && { swim: { eagerGossip: false } }),
       },
       recovered: snapshot.recover(build),
-      environment: { snapshot: isUnmigrated ? snapshot.openAsHashiCorp() : snapshot.open(build) },
+      environment: {
+        expectsReplay: replay,
+        snapshot: isUnmigrated ? snapshot.openAsHashiCorp() : snapshot.open(build),
+      },
       build,
     };
     if (this.names.includes(name)) this.restart(name, overrides);

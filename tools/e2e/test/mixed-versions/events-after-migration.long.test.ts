@@ -72,11 +72,13 @@ describe.skipIf(reference === undefined)("a migrated agent", { timeout: 300_000 
     ]);
   });
 
-  it("runs old events with -replay", async () => {
+  it("runs old events with -replay, even while its seed is down", async () => {
     const fleet = new Fleet();
-    const { join, seed, web } = await fleet.skipReboot();
+    const { seed, web } = await fleet.skipReboot();
 
-    await fleet.send(seed, "v1", [await fleet.replace(web, [...join, "-replay"])]);
+    const migrated = await fleet.replace(web, ["-retry-join=127.0.0.1:1", "-replay"]);
+    await fleet.awaitEvent("reboot", [migrated]);
+    await fleet.send(seed, "v1", [migrated]);
 
     expect(fleet.ran("web")).toEqual(["reboot", "v1"]);
   });
