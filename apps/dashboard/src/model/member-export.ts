@@ -13,13 +13,20 @@ export function asJson(members: readonly MemberView[]): string {
  * Builds a `serf members` command that selects these members.
  *
  * Member names are untrusted, so any character that could be special to a shell, terminal or
- * regular expression is replaced with the `.` wildcard.
+ * regular expression is escaped.
  *
  * @example
  * asCommand([web1, db2], 40); // => "serf members -name='(web-1|db-2)'"
  */
 export function asCommand(members: readonly MemberView[], memberCount: number): string {
   if (members.length === memberCount) return "serf members";
-  const names = members.map(({ name }) => name.replace(/[^\w-]/gu, "."));
+  const names = members.map(({ name }) => name.replace(/[^\w-]/gu, escapeCharacter));
   return `serf members -name='(${names.join("|")})'`;
+}
+
+/** Returns an RE2 escape. A byte that was not valid UTF-8 has none, and becomes a wildcard. */
+function escapeCharacter(character: string): string {
+  if (character === ".") return "\\.";
+  if (/[\p{Surrogate}\uFFFD]/u.test(character)) return ".";
+  return `\\x{${character.codePointAt(0)?.toString(16)}}`;
 }

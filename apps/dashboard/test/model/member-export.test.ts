@@ -11,8 +11,10 @@ describe("asCommand", () => {
     0,
   );
 
-  it("filters by name and replaces shell metacharacters", () => {
-    expect(asCommand(model.memberList, 9)).toBe("serf members -name='(...reboot...|.|db.2|web-1)'");
+  it("filters by name and escapes shell metacharacters", () => {
+    expect(asCommand(model.memberList, 9)).toBe(
+      String.raw`serf members -name='(\x{27}\x{3b}\x{20}reboot\x{3b}\x{20}\x{27}|\x{1f600}|db\.2|web-1)'`,
+    );
   });
 
   it("omits the filter when all members are selected", () => {
