@@ -27,9 +27,12 @@ interface RequestOptions {
   readonly onWarning?: (text: string) => void;
 }
 
-interface JsonOptions extends RequestOptions {
+/** The options of a request for a single JSON response. */
+export interface JsonOptions extends RequestOptions {
   /** The timeout for the whole response, including its body. Default 30 seconds. */
   readonly timeoutMs?: number;
+  /** Called when a successful response has arrived in full. */
+  readonly onResponse?: () => void;
 }
 
 /** Statuses that a proxy returns when its upstream is unavailable. */
@@ -91,11 +94,12 @@ export class GatewayClient {
     }
   }
 
-  async #readJson(method: string, path: string, options: RequestOptions): Promise<unknown> {
+  async #readJson(method: string, path: string, options: JsonOptions): Promise<unknown> {
     const response = await this.#request(method, path, "application/json", options);
     const warning = response.headers.get("x-serf-warning");
     if (warning !== null) options.onWarning?.(warning);
     const text = await this.#wrapNetworkError(response.text());
+    options.onResponse?.();
     return text === "" ? undefined : parsed(text);
   }
 

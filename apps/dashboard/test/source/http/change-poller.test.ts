@@ -18,7 +18,7 @@ async function openTab(token = "full") {
   const model = new ClusterModel();
   const poller = new ChangePoller(client, model, AbortSignal.abort());
   const poll = async () => {
-    const pages = await poller.fetch(new AbortController().signal);
+    const pages = await poller.fetch({});
     poller.deliver(pages, model.status);
     return pages;
   };
