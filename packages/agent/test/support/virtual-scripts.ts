@@ -3,7 +3,7 @@ import { afterEach, beforeEach, vi } from "vitest";
 import type { HandlerOrder } from "../../src/handler/handler-order.ts";
 import { HandlerRunner } from "../../src/handler/handler-runner.ts";
 import { parseHandlerSpec } from "../../src/handler/handler-spec.ts";
-import type { EventKind } from "./handler-model.ts";
+import { type EventKind, runNamer } from "./handler-model.ts";
 import { member, query, userEvent } from "./members.ts";
 
 const SUCCESS = {
@@ -28,6 +28,7 @@ export function virtualScripts(order: HandlerOrder, specs: readonly string[]) {
   const started: string[] = [];
   const warnings: string[] = [];
   const running = new Map<string, () => void>();
+  const nameRun = runNamer();
   const runner = new HandlerRunner(specs.flatMap(parseHandlerSpec), {
     order,
     self: () => member({ name: "lb" }),
@@ -38,7 +39,7 @@ export function virtualScripts(order: HandlerOrder, specs: readonly string[]) {
     timeoutMs: 0,
     nowMs: () => performance.now(),
     runScript(script, { input }) {
-      const name = `${script}${Number.parseInt(new TextDecoder().decode(input), 10)}`;
+      const name = nameRun(script, Number.parseInt(new TextDecoder().decode(input), 10));
       started.push(name);
       return new Promise((resolve) => running.set(name, () => resolve(SUCCESS)));
     },
