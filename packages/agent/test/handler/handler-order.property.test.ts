@@ -1,7 +1,7 @@
 /** Compares the handlers with a naive model, through bursts, hangs, reloads and stops. */
 import assert from "node:assert/strict";
 import { setImmediate } from "node:timers/promises";
-import { runCount } from "@x/test-support";
+import { workload } from "@x/test-support";
 import fc from "fast-check";
 import { expect, it, vi } from "vitest";
 import { handlerOrders } from "../../src/config/settings/member.ts";
@@ -90,6 +90,6 @@ it.each(handlerOrders)("starts the same runs at the same times as the model: %s"
   );
   return fc.assert(
     property.afterEach(() => void vi.clearAllTimers()),
-    { numRuns: runCount(1_000) },
+    { numRuns: workload({ local: 30, full: 1_000 }) },
   );
 });

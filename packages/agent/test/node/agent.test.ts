@@ -413,7 +413,8 @@ describe("handlers after a leave", () => {
     const eventHandlers = [blockingScript(), slower].map(
       (script) => `member-join,member-leave=${script}`,
     );
-    const { agent } = await start({ eventHandlers });
+    // Both scripts must be running when the leave starts.
+    const { agent } = await start({ eventHandlers, handlerOrder: "independent" });
     await until("the script runs", () => output("began") !== "");
 
     await agent.leave();
