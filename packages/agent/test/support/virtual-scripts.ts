@@ -39,7 +39,7 @@ export function virtualScripts(order: HandlerOrder, specs: readonly string[]) {
     timeoutMs: 0,
     nowMs: () => performance.now(),
     runScript(script, { input }) {
-      const name = nameRun(script, Number.parseInt(new TextDecoder().decode(input), 10));
+      const name = nameRun(String(script), Number.parseInt(new TextDecoder().decode(input), 10));
       started.push(name);
       return new Promise((resolve) => running.set(name, () => resolve(SUCCESS)));
     },
