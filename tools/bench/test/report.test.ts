@@ -7,7 +7,6 @@ import { latencyPlot, pagesOf, runCount, valuesOf, verdictOf } from "../src/repo
 import { readAllResults, type Values } from "../src/results.ts";
 
 const saved = readAllResults();
-const isOldRun = saved.cluster.commit === "f8764d66"; // It has no random payloads, and four joins.
 const read = (path: string): string => readFileSync(join(root, path), "utf8");
 
 function blocksOf(values: Values) {
@@ -86,11 +85,11 @@ describe("the benchmark documentation", () => {
       return values[name]?.ours === undefined || values[name][peer] === undefined;
     });
 
-    expect(incomplete).toEqual(isOldRun ? ["random-bytes-at-10"] : []);
+    expect(incomplete).toEqual([]);
   });
 
   it.each(["ours", "reference"] as const)("has enough join samples for %s", (subject) => {
-    expect(saved.cluster.values.join?.[subject]?.length).toBeGreaterThanOrEqual(isOldRun ? 4 : 20);
+    expect(saved.cluster.values.join?.[subject]?.length).toBeGreaterThanOrEqual(20);
   });
 
   it.each(["detection", "handlers", "fault-injection"] as const)(
