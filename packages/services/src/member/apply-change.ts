@@ -42,6 +42,7 @@ import {
   withProgramResult,
 } from "./program-instances.ts";
 import {
+  checkIdsOf,
   unshadowedWarnings,
   withoutCheck,
   withoutInstance,
@@ -97,8 +98,8 @@ export function applyChange(before: MemberState, change: MemberChange, now: Now)
 function reduceChange(before: MemberState, change: MemberChange, context: DeriveContext): Step {
   const { now } = context;
   const host = ("host" in change ? change.host : undefined) ?? before.host;
-  const deriveAndValidate = (draft: MemberState): MemberState => {
-    const state = deriveState(before, { ...draft, host }, context);
+  const deriveAndValidate = (draft: MemberState, extra?: Partial<DeriveContext>): MemberState => {
+    const state = deriveState(before, { ...draft, host }, { ...context, ...extra });
     requireTagRoom(state);
     assertRestartable(state, context);
     return state;
@@ -113,10 +114,9 @@ function reduceChange(before: MemberState, change: MemberChange, context: Derive
     case "register": {
       if (change.services.length === 0) throw new RangeError("there is no service to register");
       const read = readRegistered(change.services);
-      const [state, added] = [
-        deriveAndValidate(withRegistered(before, read, change)),
-        read.instances,
-      ];
+      const registeredCheckIds = checkIdsOf(read);
+      const state = deriveAndValidate(withRegistered(before, read, change), { registeredCheckIds });
+      const added = read.instances;
       return { state, added, warnings: shadowingWarnings(before.configured, added) };
     }
     case "deregister": {

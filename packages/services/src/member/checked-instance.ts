@@ -17,6 +17,7 @@ import {
   redeclaredCheck,
   removalMs,
   type TtlReport,
+  withRestartedTimer,
   withResult,
 } from "./check-status.ts";
 import { type FlapHold, holdAfterChange, holdAt, NO_HOLD } from "./flap-damping.ts";
@@ -65,6 +66,8 @@ export interface CheckStart {
   /** The host that health checks use for an instance without its own address. */
   readonly host: string;
   readonly isRegistration: boolean;
+  /** The IDs of the checks that a registration contains, without those that it only retains. */
+  readonly registeredCheckIds?: ReadonlySet<string>;
   /** The first results of new checks, indexed by check key. */
   readonly firstResults: ReadonlyMap<string, CheckResult> | undefined;
   /** See `MemberConfig.pendingUntilMs`. */
@@ -92,15 +95,17 @@ interface DeclaredChecks {
 export function defineChecks(
   { owner, declared, inherited }: DeclaredChecks,
   before: readonly CheckStatus[],
-  { host, isRegistration, firstResults, pendingUntilMs, savedReport, now }: CheckStart,
+  { host, registeredCheckIds, firstResults, pendingUntilMs, savedReport, now }: CheckStart,
 ): readonly CheckStatus[] {
   return declared.map((given) => {
     const definition = withDefaultAddress(given, owner.ownAddress ?? host, owner.port);
     const key = JSON.stringify([owner.id, definition]);
     const old = before.find((each) => each.definition.id === given.id);
-    const kept = old && redeclaredCheck(old, { key, definition }, { isRegistration, now });
-    const check =
+    const isRegistered = registeredCheckIds?.has(given.id) === true;
+    const kept = old && redeclaredCheck(old, { key, definition }, { isRegistered, now });
+    const current =
       kept ?? newCheck({ key, definition }, old?.report ?? savedReport(owner.id, given.id), now);
+    const check = isRegistered ? withRestartedTimer(current, now) : current;
     const result = old?.key === key ? undefined : firstResults?.get(key);
     const latest = result === undefined ? check : withResult(check, result, now);
     const hasState = kept !== undefined || !lacksResult(latest);
