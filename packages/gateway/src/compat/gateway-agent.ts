@@ -124,6 +124,7 @@ function toReader(kept: KeptCatalogue, agent: GatewayAgent): ListReader {
       return agent.link.incomplete === undefined ? "complete" : "remembered";
     },
     isPending: !kept.isTrusted && kept.completing !== undefined,
+    hold: kept.hold ?? { released: undefined },
     async whenFetched(limitMs) {
       const limit = limitMs < Infinity ? [delay(limitMs, undefined, { ref: false })] : [];
       await Promise.race([kept.starting, ...limit]);

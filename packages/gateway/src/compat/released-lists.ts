@@ -8,9 +8,10 @@ import type {
   ClusterAgent,
   ClusterCatalogue,
   ClusterMember,
+  ListReader,
   ServiceList,
 } from "../agent/cluster-agent.ts";
-import { requireKnown } from "../agent/list-state-policy.ts";
+import { listOf, requireKnown } from "../agent/list-state-policy.ts";
 
 /** An agent's service catalogue, and whether it can be trusted yet. */
 export interface KeptCatalogue {
@@ -32,6 +33,8 @@ export interface KeptCatalogue {
    * takes about a minute at most, even if no peer responds.
    */
   readonly completing?: Promise<void> | undefined;
+  /** @internal */
+  readonly hold?: ListReader["hold"];
 }
 
 /**
@@ -65,6 +68,7 @@ const LISTS = new WeakMap<ClusterCatalogue, TrustedList & { readonly revision: n
 export function keptCatalogue(reader: CatalogueReader<ClusterMember>): KeptCatalogue {
   return {
     catalogue: reader.catalogue,
+    hold: reader.hold,
     get isTrusted() {
       return reader.state !== "unknown";
     },
@@ -82,8 +86,7 @@ export function keptCatalogue(reader: CatalogueReader<ClusterMember>): KeptCatal
  * and rejects if it is still unknown afterwards.
  */
 export async function trustedList(agent: ClusterAgent, maxAgeMs?: number): Promise<TrustedList> {
-  const list = await agent.serviceList(maxAgeMs);
-  if (list.state === "unknown") await list.whenFetched(Infinity);
+  const list = await listOf(agent, { maxAgeMs, waitMs: Infinity });
   requireKnown(list, agent);
   return toTrustedList(list);
 }

@@ -37,7 +37,7 @@ export const dnsLimits = {
    * exhaust this limit, because it can register at most 256 instances.
    */
   lookups: 512,
-  /** The maximum number of queries that can wait for a lookup. */
+  /** The maximum number of queries that can wait for a host name lookup, or for the agent to rejoin. */
   waitingQuestions: 4_096,
   /** The maximum number of addresses per IP family used from one lookup. */
   hostAddresses: 64,

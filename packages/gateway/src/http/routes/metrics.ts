@@ -1,7 +1,7 @@
 /** Routes for Prometheus. */
 import { readPort } from "@x/services/internal";
 import * as z from "zod";
-import { currentList, readyList, requireKnown } from "../../agent/list-state-policy.ts";
+import { listForMonitoring, readyList, requireKnown } from "../../agent/list-state-policy.ts";
 import { formatMetrics, METRICS_TYPE } from "../../metrics/prometheus-exposition.ts";
 import { NODE_EXPORTER_PORT, prometheusTargets } from "../../metrics/prometheus-targets.ts";
 import { jsonHeaders, textResponse } from "../request-response.ts";
@@ -62,7 +62,7 @@ const metricsRoute = route({
   summary: "Metrics of the agent and its cluster, for Prometheus",
   replies: { 200: { description: "Prometheus text format", type: "text/plain" } },
   async answer({ agent, waitForTimeSlice, certificateExpiryMs }) {
-    const catalogue = (await withFallback(currentList(agent), undefined))?.catalogue;
+    const catalogue = (await withFallback(listForMonitoring(agent), undefined))?.catalogue;
     const { link, stats, missing } = await agentState(agent);
     await waitForTimeSlice();
     const snapshot = agent.metrics();

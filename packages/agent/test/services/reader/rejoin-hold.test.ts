@@ -1,0 +1,155 @@
+/** Tests the hold on lookups while an agent rejoins, in its own catalogue and in replicas. */
+import { createTestNetwork } from "@x/serf/testing";
+import { until } from "@x/test-support";
+import { describe, expect, it, onTestFinished } from "vitest";
+import type { RpcClient } from "../../../src/rpc/client/rpc-client.ts";
+import { CatalogueReplicator } from "../../../src/services/reader/catalogue-replicator.ts";
+import { followAgent } from "../../../src/services/reader/follow-services.ts";
+import { LocalCatalogue, toRpcMember } from "../../../src/services/reader/local-catalogue.ts";
+
+/** Starts a catalogue in virtual time. Its agent expects a peer that hosts `db`. */
+async function startAgent({ hasExchanged = false, readyTimeoutMs = 60_000 } = {}) {
+  const network = createTestNetwork();
+  const serf = await network.start({ name: "own" });
+  const local = new LocalCatalogue({
+    serf,
+    clock: network.clock,
+    readyTimeoutMs,
+    knowledge: () => ({
+      isReady: hasExchanged,
+      isInDoubt: !hasExchanged,
+      reason: "",
+      hasExchanged,
+    }),
+    warn() {},
+    tryConnection: () => new Promise(() => {}),
+  });
+  onTestFinished(() => local.close());
+  const peer = {
+    ...toRpcMember(serf.localMember),
+    name: "peer",
+    tags: { role: "db", port: "5432" },
+  };
+  const client = {
+    closed: new Promise(() => {}),
+    close: async () => {},
+    connectAgain: async () => client,
+    stats: async () => ({ agent: { name: "own" } }),
+    readiness: async () => undefined,
+    members: async () => local.read().catalogue.members(),
+    catalogue: async ({ Cursor, Wait }: { Cursor: string; Wait: boolean }) =>
+      Wait ? local.waitAfter(Cursor) : local.page(Cursor),
+  } as unknown as RpcClient;
+  const rejoin = (): void => {
+    local.read().update({ members: [peer] });
+    hasExchanged = true;
+    local.noteKnowledge();
+  };
+  return { network, local, client, peer, rejoin };
+}
+
+/** Replicates an agent that has a peer, and then restarts that agent without a snapshot. */
+async function replicaAfterRestart(overrides: object = {}) {
+  let agent = await startAgent();
+  agent.rejoin();
+  const replicator = new CatalogueReplicator({
+    dial: async () => Object.assign(agent.client, overrides),
+    makesTries: false,
+    warn() {},
+    onLink() {},
+  });
+  onTestFinished(() => replicator.close());
+  await replicator.remote.attempted;
+  const { reader } = replicator;
+  const states = new Set<string | undefined>();
+  const noteState = () => states.add(reader.catalogue.service("db")?.instances[0]?.state);
+  noteState();
+  reader.catalogue.subscribe(noteState);
+  agent = await startAgent();
+  replicator.remote.drop("restart");
+  await until(() => reader.hold.released !== undefined);
+  return { agent, replicator, reader, states };
+}
+
+describe("an agent's catalogue", () => {
+  it("holds lookups until the agent has synchronised", async () => {
+    const { local, rejoin } = await startAgent();
+    const state = local.read().hold.released?.then(() => local.read().state);
+
+    rejoin();
+
+    expect([await state, local.page("").holdMs]).toEqual(["complete", 0]);
+  });
+
+  it("gives all consumers one deadline of 1.5 s", async () => {
+    const { local, network } = await startAgent();
+    local.read();
+
+    await network.advance(1_499);
+    expect(local.page("").holdMs).toBe(1);
+    await network.advance(1);
+
+    expect([local.read().hold.released, local.page("").holdMs]).toEqual([undefined, 0]);
+  });
+
+  it("holds lookups for no longer than ready_timeout", async () => {
+    const { local } = await startAgent({ readyTimeoutMs: 200 });
+
+    expect(local.page("").holdMs).toBe(200);
+  });
+
+  it("holds nothing if there is nobody to rejoin, even if it remembers a former peer", async () => {
+    const { local, peer } = await startAgent({ hasExchanged: true });
+    const parts = [{ members: [{ member: peer, isAbsent: true }], documents: [] }];
+    local.startTracking({ hasFullList: true, parts } as never, () => {});
+
+    expect(local.read().hold.released).toBeUndefined();
+  });
+
+  it("tells replicas to keep their lists if it closes during the hold", async () => {
+    const { local } = await startAgent();
+    const { released } = local.read().hold;
+
+    local.close();
+    await released;
+
+    expect(local.page("").holdMs).toBe(1_500);
+  });
+});
+
+describe("a replica", () => {
+  it.each([
+    ["our agent", {}],
+    ["an agent without a catalogue", { catalogue: async () => undefined }],
+  ])("never reports a healthy peer as failed while %s rejoins", async (_, overrides) => {
+    const { agent, replicator, reader, states } = await replicaAfterRestart(overrides);
+    expect([reader.state, replicator.link.isReady]).toEqual(["remembered", false]);
+
+    agent.rejoin();
+    await until(() => reader.state === "complete");
+
+    expect([[...states], reader.hold.released]).toEqual([["passing"], undefined]);
+  });
+
+  it("gives up its previous list at the agent's deadline", async () => {
+    const { agent, reader, states } = await replicaAfterRestart();
+
+    await agent.network.advance(1_500);
+    await until(() => states.size > 1);
+
+    expect([[...states], reader.hold.released]).toEqual([["passing", "failed"], undefined]);
+  });
+
+  it("that starts during the hold resolves with the complete list", async () => {
+    const { client, rejoin } = await startAgent();
+    // The long poll's connection opens after the first page has been applied.
+    const connectAgain = async () => {
+      rejoin();
+      return client;
+    };
+
+    await using followed = await followAgent(Object.assign(client, { connectAgain }), {});
+
+    expect([followed.state, followed.service("db")?.serving.length]).toEqual(["complete", 1]);
+  });
+});
