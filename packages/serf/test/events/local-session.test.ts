@@ -28,10 +28,10 @@ describe("the local session", () => {
     sender.advance(pauseMs);
     const second = sender.send();
 
-    expect([second?.number, second?.sessionId === first?.sessionId]).toEqual([
-      number,
-      number === 2,
-    ]);
+    expect({
+      number: second?.number,
+      isSameSession: second?.sessionId === first?.sessionId,
+    }).toEqual({ number, isSameSession: number === 2 });
   });
 
   it("is restamped at the first sync, however old it is", () => {
@@ -73,7 +73,11 @@ describe("a local event", () => {
 
     for (const message of packet) sender.receive(message);
 
-    expect([packet.length, sender.packet(), sender.delivered]).toEqual([1, [], "n"]);
+    expect({
+      sentCount: packet.length,
+      forwarded: sender.packet(),
+      delivered: sender.delivered,
+    }).toEqual({ sentCount: 1, forwarded: [], delivered: "n" });
   });
 
   it("is held back while unsent events fill half of the gossip queue, unless it goes over TCP", () => {
@@ -82,7 +86,10 @@ describe("a local event", () => {
 
     small.send("f");
     large.send("f", 5_000);
-    expect([small.delivered, large.delivered]).toEqual(["a,b,c,d,e", "a,b,c,d,e,f"]);
+    expect({ small: small.delivered, large: large.delivered }).toEqual({
+      small: "a,b,c,d,e",
+      large: "a,b,c,d,e,f",
+    });
 
     small.packet();
     expect(small.advance(100).delivered).toBe("a,b,c,d,e,f");
@@ -92,7 +99,10 @@ describe("a local event", () => {
     const sender = new Sender();
     sender.send("large", 5_000);
     sender.send("small");
-    expect([sender.delivered, sender.packet()]).toEqual(["large", []]);
+    expect({ delivered: sender.delivered, gossiped: sender.packet() }).toEqual({
+      delivered: "large",
+      gossiped: [],
+    });
 
     sender.userEvents.stop(sender.nowMs);
 
@@ -106,10 +116,8 @@ describe("a local event", () => {
 
     sender.send("f", limit - 40);
 
-    expect([sender.delivered, sender.userEvents.largeEventSender.isIdle]).toEqual([
-      "a,b,c,d,e,f",
-      false,
-    ]);
+    expect(sender.delivered).toBe("a,b,c,d,e,f");
+    expect(sender.userEvents.largeEventSender.isIdle).toBe(false);
   });
 });
 
@@ -137,10 +145,10 @@ describe("an event ID", () => {
 
     const eventIds = [0, 99, 1].map((ms) => sender.advance(ms).send());
 
-    expect(eventIds.map((one) => Object.keys(one ?? {}).join())).toEqual([
-      "sessionId,number,sender,originCluster",
-      "sessionId,number",
-      "sessionId,number,sender",
+    expect(eventIds.map((one) => Object.keys(one ?? {}))).toEqual([
+      ["sessionId", "number", "sender", "originCluster"],
+      ["sessionId", "number"],
+      ["sessionId", "number", "sender"],
     ]);
   });
 
@@ -167,10 +175,11 @@ describe("a sender that has not reached its seeds", () => {
     return sender.advance(10_000);
   }
 
-  const events = ({ nowMs, userEvents }: Sender): string =>
-    userEvents.log.events
-      .map((one) => `${nowMs - one.receivedMs} ${one.eventId?.isBeforeJoin}`)
-      .join();
+  const events = ({ nowMs, userEvents }: Sender) =>
+    userEvents.log.events.map(({ eventId, receivedMs }) => ({
+      ageMs: nowMs - receivedMs,
+      isBeforeJoin: eventId?.isBeforeJoin,
+    }));
 
   it("counts as joining for ten minutes after its first sync", () => {
     const { context, nowMs, userEvents } = early();
@@ -182,22 +191,35 @@ describe("a sender that has not reached its seeds", () => {
   });
 
   it.each([
-    ["noteOtherCluster", true, "60000 true,60000 true,0 true"],
-    ["markJoined", true, "60000 true,60000 true,0 false"],
-    ["noteOtherCluster", false, "60000 undefined,60000 undefined,10000 undefined"],
-    ["markJoined", false, "60000 undefined,60000 undefined,10000 undefined"],
+    {
+      call: "noteOtherCluster",
+      isJoining: true,
+      old: { ageMs: 60_000, isBeforeJoin: true },
+      recent: { ageMs: 0, isBeforeJoin: true },
+    },
+    {
+      call: "markJoined",
+      isJoining: true,
+      old: { ageMs: 60_000, isBeforeJoin: true },
+      recent: { ageMs: 0, isBeforeJoin: false },
+    },
+    {
+      call: "noteOtherCluster",
+      isJoining: false,
+      old: { ageMs: 60_000 },
+      recent: { ageMs: 10_000 },
+    },
+    { call: "markJoined", isJoining: false, old: { ageMs: 60_000 }, recent: { ageMs: 10_000 } },
   ] as const)(
-    "restamps the pre-join events of the last minute: %s, %s",
-    (call, isBeforeJoin, expected) => {
-      const sender = early(isBeforeJoin);
+    "restamps the pre-join events of the last minute: $call, isJoining $isJoining",
+    ({ call, isJoining, old, recent }) => {
+      const sender = early(isJoining);
       const { localSession } = sender.userEvents;
 
       localSession[call](sender.nowMs);
 
-      expect([events(sender), localSession.session?.report(0, sender.nowMs).beganAgeMs]).toEqual([
-        expected,
-        60_000,
-      ]);
+      expect(events(sender)).toEqual([old, old, recent]);
+      expect(localSession.session?.report(0, sender.nowMs)).toMatchObject({ beganAgeMs: 60_000 });
     },
   );
 
