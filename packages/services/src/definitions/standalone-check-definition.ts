@@ -2,6 +2,7 @@
  * Parses standalone health checks, which are declared outside a service definition. A standalone
  * check applies either to one instance or to all instances of the member.
  */
+import { type Violation, violation } from "../instance/rejection.ts";
 import { type CheckDefinition, type DeclaredCheck, readCheck } from "./check-definition.ts";
 import { rawValue, typeName } from "./field-reader.ts";
 import type { EntryForm } from "./entry-form-defaults.ts";
@@ -23,18 +24,20 @@ export interface StandaloneCheck {
 export function readStandaloneCheck(
   entry: unknown,
   form: EntryForm,
-  errors: string[],
+  errors: Violation[],
 ): StandaloneCheck | undefined {
   const declared = readCheck(entry, { id: "", name: "", form }, errors);
   if (declared === undefined) return undefined;
   const { id, name } = declared.check;
   const owner = rawValue(entry, "service_id");
-  if (id + name === "") errors.push("a standalone check needs a 'name'");
+  if (id + name === "") errors.push(violation({ reason: "a standalone check needs a 'name'" }));
   if (owner === undefined || typeof owner === "string") {
     const check = { ...declared.check, id: id || name, name: name || id };
     return standaloneCheck({ ...declared, check }, owner);
   }
-  errors.push(`'service_id' must be a string, got ${typeName(owner)}`);
+  errors.push(
+    violation({ field: "service_id", reason: `must be a string, got ${typeName(owner)}` }),
+  );
   return undefined;
 }
 

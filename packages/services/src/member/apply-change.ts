@@ -10,6 +10,7 @@ import type { ServiceEntryError } from "../definitions/instance-definition.ts";
 import { DOCUMENT_TAG } from "../announcement/state-tags.ts";
 import { quoteIfNeeded } from "../instance/instance-names.ts";
 import { isSameService } from "../instance/service-tags.ts";
+import { ViolationError } from "../instance/rejection.ts";
 import { removalMs } from "./check-status.ts";
 import type { CheckedInstance } from "./checked-instance.ts";
 import { shadowingWarnings, readConfigured, readRegistered } from "./merge-definitions.ts";
@@ -266,12 +267,16 @@ function applyElapsedTime(before: MemberState, context: DeriveContext): Step {
 }
 
 function errorsOf(error: unknown): readonly MemberFault[] {
-  if (error instanceof ServiceError) return [{ code: error.code, message: error.message }];
+  if (error instanceof ServiceError)
+    return [{ code: error.code, message: error.message, rejection: error.rejection }];
+  if (error instanceof ViolationError)
+    return [{ code: "refused", message: error.message, rejection: error.rejection }];
   if (error instanceof RangeError) return [{ code: "refused", message: error.message }];
   if (!(error instanceof AggregateError)) throw error;
-  return error.errors.map(({ message, entry }: ServiceEntryError) => ({
+  return error.errors.map(({ message, entry, rejection }: ServiceEntryError) => ({
     code: "refused",
     message,
     entry,
+    rejection,
   }));
 }

@@ -10,6 +10,7 @@ import {
 import { CHECK_LIMIT, type CheckDefinition } from "../definitions/check-definition.ts";
 import { quoteIfNeeded } from "../instance/instance-names.ts";
 import type { Tags } from "../instance/service-tags.ts";
+import { ViolationError } from "../instance/rejection.ts";
 import type { MemberState } from "./member-state.ts";
 import type { Drain } from "./service-calls-api.ts";
 
@@ -54,7 +55,8 @@ export function announcedInstances(
  */
 export function requireDrainRoom({ hasRoomForDrain }: Announcement): void {
   if (hasRoomForDrain) return;
-  throw new RangeError(
+  throw new ViolationError(
+    { reason: "tags and services would leave no room for a drain" },
     `Tags and services do not fit into the limit of ${TAG_BYTES_LIMIT} bytes: they leave no room for a drain. ` +
       "Use fewer or shorter tags or services",
   );
@@ -70,7 +72,9 @@ export function requireTagRoom({ tags, settings }: MemberState): void {
   const length =
     protocol < TAGS_PROTOCOL ? nameByteLength(tags["role"] ?? "") : encodedLength(tags);
   if (length <= TAG_BYTES_LIMIT) return;
-  throw new RangeError(`Encoded length of tags exceeds limit of ${TAG_BYTES_LIMIT} bytes`);
+  throw new ViolationError({
+    reason: `Encoded length of tags exceeds limit of ${TAG_BYTES_LIMIT} bytes`,
+  });
 }
 
 /** The checks of one instance, or of the member itself. */
@@ -91,12 +95,15 @@ export function validateDeclaredChecks(
   { registered, registeredChecks, settings: { protocol = TAGS_PROTOCOL } }: MemberState,
 ): void {
   if (all.some(({ id }) => id !== undefined) && protocol < TAGS_PROTOCOL) {
-    throw new RangeError(`Services require tags: use protocol ${TAGS_PROTOCOL} or later`);
+    throw new ViolationError({
+      reason: `Services require tags: use protocol ${TAGS_PROTOCOL} or later`,
+    });
   }
   const entries = [...registered, ...registeredChecks].map(({ entry }) => entry);
   const byteCount = nameByteLength(JSON.stringify(entries));
   if (byteCount > REGISTERED_BYTES_LIMIT) {
-    throw new RangeError(
+    throw new ViolationError(
+      { reason: "the registered definitions would exceed 1 MiB" },
       `the registered definitions would take ${byteCount} bytes: the limit is 1 MiB`,
     );
   }
@@ -105,14 +112,16 @@ export function validateDeclaredChecks(
   for (const { id: ownerId, checks } of all) {
     const owner = ownerId === undefined ? "the member" : quoteIfNeeded(ownerId);
     if (checks.length > CHECK_LIMIT) {
-      throw new RangeError(
+      throw new ViolationError(
+        { reason: `the instance or member would have more than ${CHECK_LIMIT} checks` },
         `${owner} would have ${checks.length} checks in total: the limit is ${CHECK_LIMIT}`,
       );
     }
     for (const { id } of checks) {
       const other = owners.get(id);
       if (other !== undefined) {
-        throw new RangeError(
+        throw new ViolationError(
+          { field: "check_id", reason: "is already used by another instance or by the member" },
           `the check id ${quoteIfNeeded(id)} is used by both ${other} and ${owner}: check ids must be unique on a member`,
         );
       }

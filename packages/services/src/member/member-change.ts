@@ -1,6 +1,7 @@
 /** The input and output types of `applyChange`. */
 import type { InstanceDefinition } from "../definitions/instance-definition.ts";
 import type { CheckState, Tags } from "../instance/service-tags.ts";
+import type { Rejection } from "../instance/rejection.ts";
 import type { CheckResult } from "./check-status.ts";
 import type { Elsewhere } from "./drains.ts";
 import type { MemberState } from "./member-state.ts";
@@ -96,12 +97,14 @@ export type MemberChange =
    */
   | { readonly kind: "time" };
 
-/** A reason why a change was rejected. The message never quotes a value that may be secret. */
+/** A reason why a change was rejected. */
 export interface MemberFault {
   readonly code: ServiceErrorCode;
   readonly message: string;
   /** The invalid item of `services`, which lets the caller find the file that it came from. */
   readonly entry?: unknown;
+  /** The reason in a form that is safe to log. @internal */
+  readonly rejection?: Rejection | undefined;
 }
 
 /** The result of a successful change. */

@@ -2,6 +2,7 @@
 import type { ServiceInput } from "../definitions/service-entry.ts";
 import type { AnnouncedState, InstanceFields } from "../instance/instance.ts";
 import type { CheckState } from "../instance/service-tags.ts";
+import type { Rejection } from "../instance/rejection.ts";
 
 /** The reason why a service call failed. More codes may be added. */
 export type ServiceErrorCode =
@@ -19,6 +20,8 @@ export type ServiceErrorCode =
 export class ServiceError extends Error {
   override readonly name = "ServiceError";
   readonly code: ServiceErrorCode;
+  /** Why a registration was rejected, in a form that is safe to log. @internal */
+  declare rejection?: Rejection;
 
   constructor(code: ServiceErrorCode, message: string, options?: ErrorOptions) {
     super(message, options);
@@ -32,6 +35,12 @@ export class ServiceError extends Error {
   static override [Symbol.hasInstance](value: unknown): value is ServiceError {
     return value instanceof Error && value.name === "ServiceError";
   }
+}
+
+/** Attaches a rejection to an error. It is internal, so the public constructor does not take it. */
+export function withRejection(error: ServiceError, rejection: Rejection | undefined): ServiceError {
+  if (rejection !== undefined) error.rejection = rejection;
+  return error;
 }
 
 /** Selects a service or an instance to drain. If both are omitted, the whole member is drained. */

@@ -1,7 +1,7 @@
 /**
  * The error for a rejected state change, with conversions to the error type that each API promises.
  */
-import { type MemberFault, ServiceEntryError } from "@x/services/internal";
+import { type MemberFault, ServiceEntryError, withRejection } from "@x/services/internal";
 import { ServiceError } from "@x/services";
 
 /**
@@ -39,8 +39,8 @@ export class RejectedChangeError extends AggregateError {
 
   /** This error as the `ServiceError` that `ServiceCalls` callers expect. */
   get serviceError(): ServiceError {
-    return new ServiceError(this.#changeErrors[0]?.code ?? "refused", this.message, {
-      cause: this,
-    });
+    const [first] = this.#changeErrors;
+    const error = new ServiceError(first?.code ?? "refused", this.message, { cause: this });
+    return withRejection(error, first?.rejection);
   }
 }
