@@ -205,6 +205,14 @@ describe("an .hcl file", () => {
 });
 
 describe("a Consul agent configuration file", () => {
+  it("gets advice on only_passing, and on a role in node_meta", () => {
+    const { faults } = examine({
+      "consul.json": '{"dns_config": {"only_passing": true}, "node_meta": {"role": "web"}}',
+    });
+
+    expect(faults.join()).toMatch(/'dns_only_passing'.*rename a 'role' key/);
+  });
+
   it("is rejected with advice for each Consul setting", () => {
     const { faults } = examine({
       "consul.json":
