@@ -1,35 +1,8 @@
 /** The top bar, with the agent's name and the buttons that open the side panels. */
 import type { ComponentChild } from "preact";
 import type { ClusterModel } from "../model/cluster-model.ts";
-import type { ClusterSource } from "../source/cluster-source.ts";
 import { MemberName } from "./member-name.tsx";
-import { PANEL_KINDS, type PanelKind } from "./side-panels.ts";
-
-const LABELS: Readonly<Record<PanelKind, string>> = {
-  event: "Send event",
-  query: "Query",
-  keys: "Keys",
-  doctor: "Doctor",
-  log: "Log",
-  help: "?",
-};
-
-/** Returns the side panels that the source supports and that the user's token permits. */
-export function usablePanels(model: ClusterModel, source: ClusterSource): readonly PanelKind[] {
-  const { may } = model.status;
-  // The source is a real agent if it can run the checks of `serf doctor` (`examine`). A simulation
-  // has neither those checks nor a log.
-  const isAgent = source.examine !== undefined;
-  const isUsable: Readonly<Record<PanelKind, boolean>> = {
-    event: may.change,
-    query: may.change,
-    keys: may.keys,
-    doctor: isAgent,
-    log: isAgent && may.logs,
-    help: true,
-  };
-  return PANEL_KINDS.filter((kind) => isUsable[kind]);
-}
+import { PANEL_LABELS, type PanelKind } from "./side-panels.ts";
 
 interface TopBarProps {
   readonly model: ClusterModel;
@@ -62,7 +35,7 @@ export function TopBar({ model, panels, show }: TopBarProps): ComponentChild {
             aria-label={kind === "help" ? "Help" : undefined}
             onClick={() => show(kind)}
           >
-            {LABELS[kind]}
+            {PANEL_LABELS[kind]}
           </button>
         ))}
       </div>
