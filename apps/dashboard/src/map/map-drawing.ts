@@ -5,12 +5,12 @@
 import type { Box, DotGroup } from "./dot-groups.ts";
 import type { MemberDot } from "./member-dot.ts";
 import type { MapColours } from "./dot-sprites.ts";
+import { labelText } from "./map-labels.ts";
 import { scaleBarMs, type MapViewport, type Size } from "./map-viewport.ts";
 import { countText, rttText } from "../model/format-time.ts";
 
 const FONT = "12px system-ui, sans-serif";
 const LABEL_LIMIT = 40;
-const MAX_LABEL_LENGTH = 24;
 /**
  * The largest cluster in which name labels are kept clear of every dot. In a larger cluster, a
  * label may cover dots that get no label of their own.
@@ -138,10 +138,7 @@ export function drawNames(
   { context, colours, view, size }: Picture,
   named: readonly MemberDot[],
   all: readonly MemberDot[],
-  {
-    radius,
-    shortNames,
-  }: { readonly radius: number; readonly shortNames: ReadonlyMap<string, string> },
+  { radius, labels }: { readonly radius: number; readonly labels: ReadonlyMap<string, string> },
 ): void {
   context.font = FONT;
   context.textAlign = "left";
@@ -154,7 +151,7 @@ export function drawNames(
   let count = 0;
   for (const dot of named) {
     if (count >= LABEL_LIMIT) return;
-    const text = labelText(shortNames.get(dot.name) ?? dot.name);
+    const text = labels.get(dot.name) ?? labelText(dot.name);
     const place = freePlace(context.measureText(text).width, dot, { view, size, radius }, taken);
     if (place === undefined) continue;
     taken.push(place);
@@ -221,15 +218,4 @@ function drawOutlinedText(
   context.strokeText(text, x, y);
   context.fillStyle = colour;
   context.fillText(text, x, y);
-}
-
-/**
- * Truncates an untrusted string and strips control characters, including bidi overrides. It keeps
- * the end, where generated names differ.
- */
-function labelText(text: string): string {
-  const letters = [...text.replaceAll(/[\p{Cc}\p{Cf}]/gu, "")];
-  return letters.length <= MAX_LABEL_LENGTH
-    ? letters.join("")
-    : `…${letters.slice(1 - MAX_LABEL_LENGTH).join("")}`;
 }

@@ -44,8 +44,8 @@ export class MemberMap {
    * usable network coordinate.
    */
   isCircle = true;
-  /** The shortened member names to use in labels, such as `web-1`, keyed by full member name. */
-  shortNames: ReadonlyMap<string, string> = new Map();
+  /** The label of each member, such as `web-1`, keyed by full member name. */
+  labels: ReadonlyMap<string, string> = new Map();
   readonly view = new MapViewport();
   readonly field = new DotLayout();
   readonly #canvas: HTMLCanvasElement;
@@ -335,7 +335,7 @@ export class MemberMap {
     if (local !== undefined) named.unshift(local);
     if (chosen !== undefined) named.unshift(chosen);
     if (all.length <= NAMED_MEMBERS_LIMIT) named.push(...all);
-    drawNames(picture, [...new Set(named)], all, { radius, shortNames: this.shortNames });
+    drawNames(picture, [...new Set(named)], all, { radius, labels: this.labels });
   }
 }
 
