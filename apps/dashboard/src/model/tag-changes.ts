@@ -8,10 +8,19 @@
  */
 import { instancesOf, shownState } from "@x/serf/services";
 import { isDrainTag, readDocumentTag } from "@x/services/internal";
-import type { MemberActivity, SourceMember } from "../source/cluster-source.ts";
+import {
+  EVENT_DELAY_MS,
+  type MemberActivity,
+  type SourceMember,
+} from "../source/cluster-source.ts";
+import { grouped } from "./grouped.ts";
+import type { TagChange } from "./member-change.ts";
 import { isServiceTag } from "./services.ts";
+import type { ExplainedActivity } from "./timeline.ts";
 
 type Tags = SourceMember["tags"];
+type ServiceChange = Extract<TagChange, { kind: "service" }>;
+type Update = Pick<ExplainedActivity, "atMs" | "changes">;
 
 export class TagChanges {
   /** Each member's tags as of its most recent event. */
@@ -22,14 +31,23 @@ export class TagChanges {
    * purpose, because it may already contain the change that the event reports.
    */
   readonly #listed = new Map<string, Tags>();
+  /**
+   * When a member list first showed a change of ordinary tags whose event is still being coalesced.
+   * The event's own time could place the change after a health check failure that it preceded.
+   */
+  readonly #firstSeenMs = new Map<string, number>();
 
-  listed({ name, tags }: SourceMember): void {
-    if (!this.#listed.has(name)) this.#listed.set(name, tags);
+  listed({ name, tags }: SourceMember, atMs: number): void {
+    const before = this.#previousTags(name);
+    if (before === undefined) this.#listed.set(name, tags);
+    else if (ordinaryChanges(before, tags).length === 0) this.#firstSeenMs.delete(name);
+    else if (!this.#firstSeenMs.has(name)) this.#firstSeenMs.set(name, atMs);
   }
 
   forget(name: string): void {
     this.#lastEventTags.delete(name);
     this.#listed.delete(name);
+    this.#firstSeenMs.delete(name);
   }
 
   /**
@@ -40,96 +58,105 @@ export class TagChanges {
    *
    * @param isPast - whether the event is replayed history, which no diff of service lists covers.
    */
-  explain(activity: MemberActivity, isPast: boolean): readonly MemberActivity[] {
-    const { atMs, kind, members = [] } = activity;
-    const byDetail = new Map<string | undefined, string[]>();
-    for (const { name, tags } of members) {
-      const before = this.#lastEventTags.get(name) ?? this.#listed.get(name);
+  explain(activity: MemberActivity, isPast: boolean): readonly ExplainedActivity[] {
+    const { kind, members = [] } = activity;
+    const updates = members.flatMap((member) => {
+      const { name, tags } = member;
+      const found = kind === "member-update" ? this.#updatesOf(member, activity.atMs, isPast) : [];
       this.#lastEventTags.set(name, tags);
-      if (kind !== "member-update") continue;
-      const detail = before && updateText(before, tags, isPast);
-      if (detail === "") continue;
-      const names = byDetail.get(detail) ?? [];
-      names.push(name);
-      byDetail.set(detail, names);
-    }
+      this.#firstSeenMs.delete(name);
+      return found.map((update) => ({ name, update }));
+    });
     if (kind !== "member-update" || members.length === 0) return [activity];
-    return Array.from(byDetail, ([detail, names]) => ({ kind, atMs, names, detail }));
+    return grouped(updates, ({ update }) => [update]).map((alike) => ({
+      kind,
+      names: alike.map(({ name }) => name),
+      ...alike[0].update,
+    }));
+  }
+
+  #previousTags(name: string): Tags | undefined {
+    return this.#lastEventTags.get(name) ?? this.#listed.get(name);
+  }
+
+  /** Splits a member's update into a change of ordinary tags and a change of services. */
+  #updatesOf({ name, tags }: SourceMember, atMs: number, isPast: boolean): readonly Update[] {
+    const before = this.#previousTags(name);
+    if (before === undefined || changedTags(before, tags).length === 0) return [{ atMs }];
+    const seenMs = this.#firstSeenMs.get(name) ?? atMs;
+    const ofServices = serviceChanges(before, tags);
+    // Report a service change here only if `instance-changes.ts` cannot find it by diffing service
+    // lists. There are two such cases:
+    // - The change is part of the replayed history.
+    // - The health of a draining instance changed. The service list shows it as `draining`
+    //   throughout.
+    const shouldReport =
+      isPast || ofServices.some((change) => change.kind === "service" && change.isHiddenByDrain);
+    return [
+      // A change that was seen longer ago is a different one, whose event was lost.
+      {
+        atMs: atMs - seenMs > EVENT_DELAY_MS ? atMs : seenMs,
+        changes: ordinaryChanges(before, tags),
+      },
+      { atMs, changes: shouldReport ? ofServices : [] },
+    ].filter(({ changes }) => changes.length > 0);
   }
 }
 
-/** Whether the description of a member-update event says that a service has become critical. */
-export function mentionsCritical(detail: string | undefined): boolean {
-  return detail?.includes(" is critical") === true;
+function changedTags(before: Tags, after: Tags): readonly (readonly [string, string])[] {
+  return Object.entries({ ...before, ...after }).filter(([key]) => before[key] !== after[key]);
 }
 
-/** Whether the description of a member-update event reports the result of a health check. */
-export function mentionsHealth(detail: string | undefined): boolean {
-  return / is (?:passing|warning|critical|held|standby)\b/.test(detail ?? "");
-}
-
-/**
- * Describes a change of tags. Returns `undefined` if the tags are equal, or `""` if the change
- * should be left out of the timeline.
- */
-function updateText(before: Tags, after: Tags, isPast: boolean): string | undefined {
-  const all = { ...before, ...after };
-  const changed = Object.entries(all).filter(([key]) => before[key] !== after[key]);
-  if (changed.length === 0) return undefined;
-  const hasServices = Object.entries(all).some(([key, value]) => isServiceTag(key, value));
-  // Describe the change by tag name only, without the new value. This way, members that set the
-  // same tag to different values share one timeline entry.
-  const keys = changed
-    .filter(([key, value]) => !isServiceTag(key, value) && !(hasServices && isDrainTag(key)))
+/** Describes changes to the tags that do not encode services. */
+function ordinaryChanges(before: Tags, after: Tags): readonly TagChange[] {
+  const hasServices = (): boolean =>
+    Object.entries({ ...before, ...after }).some(([key, value]) => isServiceTag(key, value));
+  const keys = changedTags(before, after)
+    .filter(([key, value]) => !isServiceTag(key, value) && !(isDrainTag(key) && hasServices()))
     .map(([key]) => key);
-  const tagText = `a change of the tag${keys.length === 1 ? "" : "s"} ${keys.join(", ")}`;
-  const serviceText = serviceChange(before, after);
-  // Report a service change here only if `instance-changes.ts` cannot find it by diffing service
-  // lists. There are two such cases:
-  // - The change is part of the replayed history.
-  // - The health of a draining instance changed. The service list shows it as `draining`
-  //   throughout.
-  const shouldReport = isPast || serviceText.includes(" and draining");
-  return (shouldReport && serviceText) || (keys.length === 0 ? "" : tagText);
+  return keys.length === 0 ? [] : [{ kind: "tags", keys }];
 }
 
-/** Describes service changes, such as "web is critical". Returns "" if there are none. */
-function serviceChange(before: Tags, after: Tags): string {
+function serviceChanges(before: Tags, after: Tags): readonly TagChange[] {
   const [old, now] = [statesOf(before), statesOf(after)];
   const services = [...new Set([...now.keys(), ...old.keys()])];
-  const changes = services
-    .filter((service) => old.get(service) !== now.get(service))
-    .map((service) => `${service} is ${now.get(service) ?? "gone"}`);
-  return changes.join(", ") || documentChange(before, after, services);
+  const changes = services.flatMap((service): readonly ServiceChange[] => {
+    const [was, is] = [old.get(service), now.get(service)];
+    if (was?.state === is?.state && was?.isHiddenByDrain === is?.isHiddenByDrain) return [];
+    return [is ?? { kind: "service", service, state: "gone", isHiddenByDrain: false }];
+  });
+  return changes.length > 0 ? changes : documentChanges(before, after, services);
 }
 
 /**
  * Describes changes to the instances in a member's service document. The tags hold only the
  * document's hash and each instance's state, so the description cannot name the instances.
  */
-function documentChange(before: Tags, after: Tags, services: readonly string[]): string {
+function documentChanges(
+  before: Tags,
+  after: Tags,
+  likelyServices: readonly string[],
+): readonly TagChange[] {
   const [old, now] = [readDocumentTag(before), readDocumentTag(after)];
-  // As a hint at the affected service, list the services that have their own tag, such as
-  // `service.web`. The hint may be wrong, because the changed instance may belong to a service that
-  // appears only in the service document.
-  const hint =
-    services.length === 0 || services.length > 3 ? "" : ` (services: ${services.join(", ")})`;
   // The `serf.services` tag identifies each instance only by its position in the service document.
   // If the document's hash has changed, the positions may have changed too, so the old and new
   // states cannot be compared.
-  if (old?.hash !== now?.hash) return `added or removed instances${hint}`;
-  const states = new Set(now?.states.filter((state, index) => state !== old?.states[index]));
-  const changes = [...states].map((state) => `an instance is ${state ?? "gone"}`);
-  return changes.length === 0 ? "" : changes.join(", ") + hint;
+  if (old?.hash !== now?.hash) return [{ kind: "document", states: undefined, likelyServices }];
+  const changed = new Set(now?.states.filter((state, index) => state !== old?.states[index]));
+  const states = [...changed].map((state) =>
+    state === "drained" ? "draining" : (state ?? "gone"),
+  );
+  return states.length === 0 ? [] : [{ kind: "document", states, likelyServices }];
 }
 
-function statesOf(tags: Tags): ReadonlyMap<string, string> {
+function statesOf(tags: Tags): ReadonlyMap<string, ServiceChange> {
   const instances = instancesOf({ name: "", status: "alive", tags });
   return new Map(
     instances.map((instance) => {
-      const { check, service, state, withheld = check } = instance;
-      const isBoth = state !== check && check !== "passing";
-      return [service, isBoth ? `${withheld} and ${state}` : shownState(instance)];
+      const { check, service, withheld = check } = instance;
+      const isHiddenByDrain = instance.state !== check && check !== "passing";
+      const state = isHiddenByDrain ? withheld : shownState(instance);
+      return [service, { kind: "service", service, state, isHiddenByDrain }];
     }),
   );
 }
