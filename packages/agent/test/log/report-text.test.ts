@@ -1,6 +1,7 @@
 import { type SerfReport, serfReportLevel, serfReportText } from "@x/serf";
 import { type SwimReport, swimReportLevel, swimReportText } from "@x/swim";
 import { describe, expect, it } from "vitest";
+import { withToJson } from "../../../serf/src/node/report-to-json.ts";
 import { ReportLog } from "../../src/log/report-log.ts";
 import { member } from "../support/members.ts";
 
@@ -404,4 +405,11 @@ describe("serfReportText (agent specification §4)", () => {
   ] as const)("formats a received %s message like HashiCorp Serf", (messageKind, text) => {
     expect(serfReportText({ kind: "message-received", messageKind, subject: "x" })).toBe(text);
   });
+});
+
+it("serialises every kind of report as JSON", () => {
+  for (const [report] of Object.values(swimReports))
+    expect(JSON.stringify(report)).toContain(report.kind);
+  for (const [report] of Object.values(serfReports))
+    expect(JSON.stringify(withToJson({ ...report }))).toContain(report.kind);
 });
