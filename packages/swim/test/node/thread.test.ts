@@ -41,6 +41,16 @@ it("supports the same operations in a worker thread as in the main thread", asyn
   await expect(swim.ping("plain")).rejects.toMatchObject({ code: "shut-down" });
 });
 
+it("has a keyring that an application can wrap by spreading it", async () => {
+  await using swim = await startSwimThread({ name: "a", bind, keyring: Keyring.create([], key) });
+  const wrapped = { ...swim.keyring };
+
+  wrapped.add?.(new Uint8Array(16));
+
+  expect(wrapped.primary).toEqual(key);
+  expect(swim.keyring?.keys).toEqual([key, new Uint8Array(16)]);
+});
+
 it("fails calls instead of blocking when the worker thread has died", async () => {
   const code = `${threadCode};process.nextTick(() => { throw new Error("a bug"); });`;
   const thread = new MemberThread({ code, closedError: () => new Error("closed") });
