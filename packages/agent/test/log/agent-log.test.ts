@@ -1,4 +1,4 @@
-import { describe, expect, it } from "vitest";
+import { describe, expect, it, vi } from "vitest";
 import { AgentLog, GATED_LINE_LIMIT } from "../../src/log/agent-log.ts";
 import { formatSyslogLine, facilityNumber } from "../../src/log/syslog.ts";
 import { LogRing } from "../../src/log/log-ring-buffer.ts";
@@ -25,6 +25,33 @@ describe("AgentLog (agent specification §3, §4)", () => {
     const [entry] = log.ring.entries();
     expect(entry?.line.length).toBeLessThan(40_000);
     expect(entry?.line).toContain("1000000");
+  });
+
+  it("warns once about each destination that throws, and still serves the others", () => {
+    using warned = vi.spyOn(process, "emitWarning").mockReturnValue();
+    const failing = (name: string) => (): never => {
+      throw new Error(name);
+    };
+    const writeTerminal = failing("terminal");
+    const log = new AgentLog({ level: "INFO", format: "text", writeTerminal, now: () => time });
+    const seen: string[] = [];
+    log.ring.subscribe(failing("monitor"));
+    log.ring.subscribe(({ level }) => seen.push(level));
+    log.addSink({ write: failing("write"), close: failing("close") });
+    log.addSink({ write: ({ text }) => seen.push(text), close: () => seen.push("closed") });
+
+    log.log("INFO", "agent", "first");
+    log.openGate();
+    log.log("WARN", "agent", "second");
+    log.close();
+
+    expect(seen).toEqual(["INFO", "first", "WARN", "second", "closed"]);
+    expect(warned.mock.calls).toEqual(
+      ["monitor", "write", "terminal", "close"].map((name) => [
+        expect.stringContaining(name),
+        { code: "LOGGER_FAILED" },
+      ]),
+    );
   });
 
   it("formats a line only if it is read", () => {

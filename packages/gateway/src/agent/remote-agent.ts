@@ -14,6 +14,7 @@ import type { ServiceCalls } from "@x/services";
 import { forwardedCalls } from "@x/services/internal";
 import type { CatalogueReader } from "@x/services/node/internal";
 import type { Coordinate } from "@x/vivaldi";
+import { callOrWarn } from "@x/swim/node/support/internal";
 import { messageOf } from "@x/swim/support/internal";
 import { RecordFeed } from "../records/record-feed.ts";
 import { confirmDrain } from "./confirm-drain.ts";
@@ -101,7 +102,7 @@ export class RemoteAgent implements ClusterAgent {
     this.#logs = new LogFeeds((level, feed) => followRemoteLog(remote, level, feed));
     this.#replicator = new CatalogueReplicator({
       dial: (signal) => dialWithRotation(remote, signal),
-      warn: (text) => (remote.onWarning ?? remote.onChange)?.(text),
+      warn: (text) => this.#warn(text),
       onOpen: (connection) => this.#follow(connection),
       onLink: ({ isAnswering, fault }, { isLost }) => {
         if (isLost) this.#noteLoss();
@@ -276,9 +277,14 @@ export class RemoteAgent implements ClusterAgent {
   #reportStatus(fault: string): void {
     if (fault === this.#reportedError) return;
     this.#reportedError = fault;
-    const { address, onChange, onWarning = onChange } = this.#remote;
-    if (fault === "") onChange?.(`Connected to the agent at ${address}`);
-    else onWarning?.(fault);
+    if (fault !== "") return this.#warn(fault);
+    const { address, onChange } = this.#remote;
+    callOrWarn("onChange", () => onChange?.(`Connected to the agent at ${address}`));
+  }
+
+  #warn(text: string): void {
+    const { onChange, onWarning } = this.#remote;
+    callOrWarn(onWarning ? "onWarning" : "onChange", () => (onWarning ?? onChange)?.(text));
   }
 
   async #read<Value>(call: (client: RpcClient) => Promise<Value>): Promise<Value> {

@@ -1,6 +1,4 @@
 /** Tests `RemoteAgent` against agents that hang, restart or are not ready. */
-import { once } from "node:events";
-import { type AddressInfo, connect, createServer, type Socket } from "node:net";
 import { startRpcServer } from "@x/agent";
 import { freePort } from "@x/test-support";
 import { afterEach, describe, expect, it } from "vitest";
@@ -12,6 +10,7 @@ import {
 import { filterMembers } from "../../src/agent/member-filter.ts";
 import { RemoteAgent } from "../../src/index.ts";
 import { member } from "../support/members.ts";
+import { pausable } from "../support/pausable-proxy.ts";
 
 const patience = { timeout: 30_000 };
 const agents = new RunningAgents();
@@ -34,35 +33,6 @@ async function scripted(): Promise<{ backend: ScriptedBackend; port: number }> {
   const server = await startRpcServer({ host: "127.0.0.1", port: 0, backend });
   closers.push(() => server.close());
   return { backend, port: server.address.port };
-}
-
-/**
- * Starts a TCP proxy that can be paused to simulate a suspended agent. Like a suspended process,
- * the paused proxy still accepts connections.
- */
-async function pausable(port: number): Promise<{ port: number; pause(): void; resume(): void }> {
-  const sockets: Socket[] = [];
-  let isPaused = false;
-  const server = createServer((client) => {
-    const agent = connect(port, "127.0.0.1");
-    for (const socket of [client, agent]) socket.on("error", () => {});
-    client.pipe(agent).pipe(client);
-    if (isPaused) client.pause();
-    sockets.push(client);
-  });
-  await once(server.listen(0, "127.0.0.1"), "listening");
-  closers.push(() => [server.close(), ...sockets.map((socket) => socket.destroy())]);
-  return {
-    port: (server.address() as AddressInfo).port,
-    pause() {
-      isPaused = true;
-      for (const socket of sockets) socket.pause();
-    },
-    resume() {
-      isPaused = false;
-      for (const socket of sockets) socket.resume();
-    },
-  };
 }
 
 describe("RemoteAgent", () => {

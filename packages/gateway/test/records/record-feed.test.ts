@@ -1,4 +1,4 @@
-import { describe, expect, it } from "vitest";
+import { describe, expect, it, vi } from "vitest";
 import { type FeedReader, RecordFeed, type RecordFilter } from "../../src/records/record-feed.ts";
 
 const all: RecordFilter = () => true;
@@ -24,6 +24,22 @@ async function read(reader: FeedReader): Promise<readonly unknown[]> {
 }
 
 describe("RecordFeed", () => {
+  it("serves other readers if a filter or onDrop throws during an eviction", async () => {
+    using warned = vi.spyOn(process, "emitWarning").mockReturnValue();
+    const fail = (): never => {
+      throw new Error("a bug");
+    };
+    const feed = new RecordFeed(1, { records: 1 });
+    feed.onDrop = fail;
+    const [broken, other] = [feed.read(fail, "new"), feed.read(all, "new")];
+
+    push(feed, "evicted", "kept");
+
+    expect(await read(other)).toEqual([[1, 1, "slow-reader"], "kept"]);
+    await expect(read(broken)).rejects.toThrow("a bug");
+    expect(warned).toHaveBeenCalledWith(expect.stringContaining("a bug"), expect.anything());
+  });
+
   it("delivers matching records to each reader from the time it subscribed", async () => {
     const feed = new RecordFeed(1);
     push(feed, "early");

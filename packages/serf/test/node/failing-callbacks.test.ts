@@ -1,4 +1,6 @@
 import { describe, expect, it, onTestFinished } from "vitest";
+import { announceService } from "@x/serf/node";
+import { followServices } from "@x/serf/services/node";
 import { createTestNetwork } from "@x/serf/testing";
 import { startSerfThread } from "@x/serf/thread";
 
@@ -12,6 +14,18 @@ function uncaughtErrors(): Set<unknown> {
   const errors = new Set<unknown>();
   process.setUncaughtExceptionCaptureCallback((error) => errors.add(error));
   onTestFinished(() => process.setUncaughtExceptionCaptureCallback(null));
+  return errors;
+}
+
+function unhandledRejections(): Set<unknown> {
+  const errors = new Set<unknown>();
+  const listeners = process.listeners("unhandledRejection");
+  process.removeAllListeners("unhandledRejection");
+  process.on("unhandledRejection", (error) => errors.add(error));
+  onTestFinished(() => {
+    process.removeAllListeners("unhandledRejection");
+    for (const listener of listeners) process.on("unhandledRejection", listener);
+  });
   return errors;
 }
 
@@ -57,6 +71,27 @@ describe("a callback that throws", () => {
       "peer alive",
     ]);
     expect([...errors]).toEqual([failure]);
+  });
+});
+
+describe("a listener of followServices that throws", () => {
+  it.each([
+    { cause: "a tag", details: {}, uncaught: [failure], unhandled: [] },
+    { cause: "a document", details: { meta: { zone: "a" } }, uncaught: [], unhandled: [failure] },
+  ])("does not hide a change in $cause from others", async ({ details, uncaught, unhandled }) => {
+    const errors = [uncaughtErrors(), unhandledRejections()];
+    await using network = createTestNetwork({ latencyMs: 1 });
+    const [serf, peer] = await network.startCluster(["app", "peer"]);
+    const services = await followServices(serf);
+    const changed: string[] = [];
+    services.subscribe(() => services.service("web") && fail());
+    services.subscribe((change) => changed.push(...change.services));
+
+    await network.until(announceService(peer, { name: "web", port: 80, ...details }));
+    await network.advance(10_000);
+
+    expect(changed).toEqual(["web"]);
+    expect(errors).toEqual([new Set(uncaught), new Set(unhandled)]);
   });
 });
 

@@ -51,6 +51,24 @@ describe("followServices", () => {
     expect(await network.until(names)).toEqual(["web"]);
   });
 
+  it("counts a listener once if it subscribes twice", async () => {
+    await using network = createTestNetwork();
+    const [serf, peer] = await network.startCluster(["app", "peer"]);
+    const services = await followServices(serf);
+    let callCount = 0;
+    const listener = (): void => void (callCount += 1);
+    services.subscribe(listener);
+    const unsubscribe = services.subscribe(listener);
+
+    for (const name of ["web", "db"]) {
+      await network.until(announceService(peer, { name, port: 80 }));
+      await network.advance(10_000);
+      unsubscribe();
+    }
+
+    expect(callCount).toBe(1);
+  });
+
   it("warns about unknown options", async () => {
     await using network = createTestNetwork();
     const serf = await network.start({ name: "app", retryJoin: undefined });
