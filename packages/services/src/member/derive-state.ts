@@ -5,7 +5,7 @@
  */
 import { encodeDocument } from "../announcement/service-document.ts";
 import { isSameService, serviceTagName, tagsWhere } from "../instance/service-tags.ts";
-import { checkAt, type CheckStatus, NO_HEARTBEAT } from "./check-status.ts";
+import { checkAt, type CheckStatus, EXPIRED_HEARTBEAT, NO_HEARTBEAT } from "./check-status.ts";
 import {
   type CheckStart,
   defineChecks,
@@ -169,7 +169,10 @@ function deriveSaved(state: MemberState, before: SavedServices): SavedServices {
       ...state.expired.flatMap((instance) =>
         reportsOf(
           instance.fields.id,
-          declaredChecks(state, instance).map((definition) => ({ definition, report: undefined })),
+          declaredChecks(state, instance).map((definition) => ({
+            definition,
+            report: EXPIRED_HEARTBEAT,
+          })),
         ),
       ),
     ]),

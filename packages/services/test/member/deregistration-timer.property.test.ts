@@ -183,3 +183,16 @@ it.each<[Form, CheckId[]]>([
     { numRuns: runCount(300) },
   );
 });
+
+it("grants no second TTL to a configured instance that a restart restores", () => {
+  const check = checkEntry("consul", "long", "critical");
+  const member = new TestMember({ services: [{ service: { name: "web", check } }] });
+  member.apply({ kind: "heartbeat", check: "long", state: "critical" });
+  member.wait(TIMEOUT_SECONDS * 1_000);
+
+  member.restart();
+  expect(member.states).toBe("web critical");
+  member.wait(TIMEOUT_SECONDS * 1_000);
+
+  expect(member.states).toBe("");
+});
