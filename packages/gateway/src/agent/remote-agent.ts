@@ -11,7 +11,7 @@ import { CatalogueReplicator, type ConnectionWatchdog, missingMembersOf } from "
 import { type RpcClient, RpcError, type RpcEvent, type Subscription } from "@x/agent/rpc-client";
 import type { CallFields, CallResult, CallWith } from "@x/agent/rpc-client/internal";
 import type { ServiceCalls } from "@x/services";
-import { forwardedCalls } from "@x/services/internal";
+import { compare, forwardedCalls } from "@x/services/internal";
 import type { CatalogueReader } from "@x/services/node/internal";
 import type { Coordinate } from "@x/vivaldi";
 import { callOrWarn } from "@x/swim/node/support/internal";
@@ -136,10 +136,17 @@ export class RemoteAgent implements ClusterAgent {
 
   async members(maxAgeMs: number = DEFAULT_AGE_MS): Promise<readonly ClusterMember[]> {
     const replicator = this.#replicator;
-    await replicator.read(maxAgeMs).catch((error: unknown) => {
+    try {
+      // Member lists are not held, and must show a change that the caller has just made.
+      if (replicator.keepsPreviousCopy) {
+        const members = await this.#read((client) => client.members());
+        return members.toSorted((left, right) => compare(left.name, right.name));
+      }
+      await replicator.read(maxAgeMs);
+    } catch (error) {
       if (!(error instanceof RpcError) || error.code === "remote") throw error;
       if (!replicator.hasList) throw this.#unreachable(error.message, error);
-    });
+    }
     return listedMembers(replicator.reader.catalogue);
   }
 

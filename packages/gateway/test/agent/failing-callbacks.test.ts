@@ -39,3 +39,17 @@ describe.each(watchers)("%s over RPC", (_, watch) => {
     expect(warningCount()).toBe(fail.mock.calls.length);
   });
 });
+
+it("an agent's own catalogue warns about a listener's error, and notifies the others", async () => {
+  const { fail, warningCount } = failingCallback();
+  const agent = await startAgent("127.0.0.1:0");
+  const catalogue = agent.backend.catalogue?.read().catalogue;
+  const listener = vi.fn<(argument: unknown) => void>();
+  catalogue?.subscribe(fail);
+  catalogue?.subscribe(listener);
+
+  await agent.services.register([{ name: "web", port: 80 }]);
+  await until(() => warningCount() > 0);
+
+  expect(listener.mock.calls).toEqual(fail.mock.calls);
+});

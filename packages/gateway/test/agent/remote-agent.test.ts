@@ -84,6 +84,21 @@ describe("RemoteAgent", () => {
     expect((await remote.trusted()).members).toHaveLength(2);
   });
 
+  it("reads its own writes while the restarted agent rejoins", async () => {
+    const rpcAddress = `127.0.0.1:${await freePort()}`;
+    const first = await agents.start("own", { rpcAddress });
+    await first.agent.startRpc("");
+    const remote = await open(first.agent.rpcPort);
+    await first.agent.close();
+    const retryJoin = [`127.0.0.1:${await freePort()}`];
+    await (await agents.start("own", { rpcAddress, retryJoin })).agent.startRpc("");
+    await expect.poll(() => remote.link.incomplete, patience).toBeDefined();
+
+    await remote.updateTags({ set: { zone: "b" }, deleted: [] });
+
+    expect(await remote.members()).toMatchObject([{ tags: { zone: "b" } }]);
+  });
+
   it("reports a member that the restarted agent forgot as missing, including in the doctor", async () => {
     const rpcAddress = `127.0.0.1:${await freePort()}`;
     const web = await agents.start("web");

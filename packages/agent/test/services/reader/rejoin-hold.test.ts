@@ -8,7 +8,7 @@ import { followAgent } from "../../../src/services/reader/follow-services.ts";
 import { LocalCatalogue, toRpcMember } from "../../../src/services/reader/local-catalogue.ts";
 
 /** Starts a catalogue in virtual time. Its agent expects a peer that hosts `db`. */
-async function startAgent({ hasExchanged = false, readyTimeoutMs = 60_000 } = {}) {
+async function startAgent({ hasExchanged = false, isReady = false, readyTimeoutMs = 60_000 } = {}) {
   const network = createTestNetwork();
   const serf = await network.start({ name: "own" });
   const local = new LocalCatalogue({
@@ -16,7 +16,7 @@ async function startAgent({ hasExchanged = false, readyTimeoutMs = 60_000 } = {}
     clock: network.clock,
     readyTimeoutMs,
     knowledge: () => ({
-      isReady: hasExchanged,
+      isReady: isReady || hasExchanged,
       isInDoubt: !hasExchanged,
       reason: "",
       hasExchanged,
@@ -106,6 +106,12 @@ describe("an agent's catalogue", () => {
     expect(local.read().hold.released).toBeUndefined();
   });
 
+  it("holds nothing for a first consumer that arrives after ready_timeout", async () => {
+    const { local } = await startAgent({ isReady: true });
+
+    expect(local.read().hold.released).toBeUndefined();
+  });
+
   it("tells replicas to keep their lists if it closes during the hold", async () => {
     const { local } = await startAgent();
     const { released } = local.read().hold;
@@ -132,12 +138,40 @@ describe("a replica", () => {
   });
 
   it("gives up its previous list at the agent's deadline", async () => {
-    const { agent, reader, states } = await replicaAfterRestart();
+    const { agent, states } = await replicaAfterRestart();
 
     await agent.network.advance(1_500);
     await until(() => states.size > 1);
 
-    expect([[...states], reader.hold.released]).toEqual([["passing", "failed"], undefined]);
+    expect([...states]).toEqual(["passing", "failed"]);
+  });
+
+  it("keeps holding lookups if it loses its connection", async () => {
+    const { replicator, reader } = await replicaAfterRestart();
+
+    replicator.remote.drop("reset");
+    await until(() => replicator.connection === undefined);
+
+    expect(reader.hold.released).toBeDefined();
+  });
+
+  it("holds lookups until it has built the instances of a large cluster", async () => {
+    const { agent, reader } = await replicaAfterRestart();
+    const tags = Object.fromEntries(
+      Array.from({ length: 20 }, (_, index) => [`service.s${index}`, "80:passing"]),
+    );
+    const members = Array.from({ length: 250 }, (_, index) => ({
+      ...agent.peer,
+      name: `web-${index}`,
+      tags,
+    }));
+    const count = reader.hold.released?.then(() => reader.catalogue.service("s0")?.serving.length);
+
+    agent.local.read().update({ members });
+    agent.rejoin();
+    await agent.network.advance(10);
+
+    expect(await count).toBe(250);
   });
 
   it("that starts during the hold resolves with the complete list", async () => {
