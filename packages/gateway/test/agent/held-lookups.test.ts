@@ -51,7 +51,7 @@ it("holds HTTP service lookups, but not status, metrics, probes or members", asy
   await until(() => held.heldCount() === paths.length);
 
   for (const path of ["v1/status", "metrics", "healthz", "readyz", "v1/members"])
-    expect(await statusOf(server.url + path), path).toBe(200);
+    expect(await statusOf(server.url + path), `GET ${path}`).toBe(200);
   held.rejoin();
 
   for (const text of await Promise.all(lookups)) expect(text).toContain('"db"');
@@ -69,7 +69,7 @@ it("counts held Consul queries towards the limit on blocking queries", async () 
 
   expect(await statusOf(blocking)).toBe(503);
   for (const path of ["status/leader", "agent/self"])
-    expect(await statusOf(`${server.url}v1/${path}`), path).toBe(200);
+    expect(await statusOf(`${server.url}v1/${path}`), `GET ${path}`).toBe(200);
   held.rejoin();
 
   expect(await (await first).json()).toMatchObject([{ Node: { Node: "peer" } }]);
