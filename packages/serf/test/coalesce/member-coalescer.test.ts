@@ -69,6 +69,21 @@ describe("MemberCoalescer", () => {
     },
   );
 
+  it("delivers a successor's join before a later leave, even if the leaver has just flapped", () => {
+    const coalescer = new MemberCoalescer();
+    coalesce(coalescer, memberEvent("member-join", a));
+
+    expect(
+      coalesce(
+        coalescer,
+        memberEvent("member-failed", a),
+        memberEvent("member-join", a),
+        memberEvent("member-join", member("c", { address: "10.0.0.3" })),
+        memberEvent("member-leave", a),
+      ),
+    ).toEqual(["member-join c", "member-leave a"]);
+  });
+
   it("delivers joins before updates", () => {
     const coalescer = new MemberCoalescer();
     coalesce(coalescer, memberEvent("member-join", b));
