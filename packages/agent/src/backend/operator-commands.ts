@@ -4,6 +4,7 @@ import type { ReloadOutcome } from "../config/config-reload.ts";
 import { type ShownConfig, shownConfig } from "../config/redacted-config.ts";
 import type { InProcessDoctor, ExaminedAgent } from "../doctor/in-process-doctor.ts";
 import type { Diagnosis } from "../doctor/rules/finding.ts";
+import type { LocalCatalogue } from "../services/reader/local-catalogue.ts";
 import type { CompleteAgentParts } from "../start/agent-parts.ts";
 
 /** The agent's implementation of `serf reload`, `serf config` and `serf doctor`. */
@@ -28,6 +29,7 @@ export interface OperatorCommands {
 export function operatorCommands(
   agent: ExaminedAgent,
   parts: CompleteAgentParts,
+  catalogue: LocalCatalogue,
 ): OperatorCommands {
   let doctor: InProcessDoctor | undefined;
   return {
@@ -42,7 +44,7 @@ export function operatorCommands(
     async diagnose(rpcAddress) {
       // Load the doctor lazily, because most agents never run it.
       const { InProcessDoctor } = await import("../doctor/in-process-doctor.ts");
-      doctor ??= new InProcessDoctor(agent, parts.metrics);
+      doctor ??= new InProcessDoctor(agent, parts.metrics, catalogue);
       return doctor.diagnose(rpcAddress);
     },
   };
