@@ -57,6 +57,27 @@ describe("a flag that follows an argument", () => {
     expect(stderr).toBe(warning);
   });
 
+  it.each([
+    "force-leave -- web-1 -rpc-auth=secret",
+    "force-leave -prune -- web-1 -rpc-auth=secret",
+    "force-leave web-1 -- -rpc-auth=secret",
+    "members -name web -- alive -rpc-auth=secret",
+    "event -- deploy -rpc-auth=secret",
+  ])("is deliberate after a double dash: %s", async (line) => {
+    const { stderr } = await agent.serf(line.split(" "), { isErrInteractive: true });
+
+    expect(stderr).toBe("");
+  });
+
+  it.each([
+    "force-leave web-1 -rpc-auth=secret -- -prune",
+    "members -name -- alive -rpc-auth=secret",
+  ])("is still named if the double dash comes later or is a value: %s", async (line) => {
+    const { stderr } = await agent.serf(line.split(" "));
+
+    expect(stderr).toBe(warning);
+  });
+
   it("is still an address for join, which does not blame the seeds", async () => {
     const addresses = ["127.0.0.1:7947", "-rpc-auth", "secret"];
     agent.joinedCount = 1;
