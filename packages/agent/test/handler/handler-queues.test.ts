@@ -260,6 +260,22 @@ describe("a pause", () => {
     expect(await finish()).toBe("a1 a2 a3");
   });
 
+  it("makes a stop wait for the whole run of a single event that it has held back", async () => {
+    const { queues, deploy, started, end } = setUp("user=a");
+    const onFlushed = vi.fn<() => void>();
+    queues.pause();
+    deploy(1);
+
+    queues.resume();
+    void Promise.all(queues.work("queued")).then(onFlushed);
+    await vi.advanceTimersByTimeAsync(9_000);
+
+    expect(started).toEqual(["a1"]);
+    expect(onFlushed).not.toHaveBeenCalled();
+    await end("a1");
+    expect(onFlushed).toHaveBeenCalledOnce();
+  });
+
   it("holds a full queue, and reports what exceeds it", () => {
     const { queues, deploy, counts, warnings } = setUp("user=a");
     queues.pause();

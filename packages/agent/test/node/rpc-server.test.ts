@@ -125,6 +125,26 @@ describe("RpcServer", () => {
     ]);
   });
 
+  it("disconnects the other clients before it waits for the leave delay", async () => {
+    await start({ closesOnShutdown: true });
+    const [leaver, watcher] = [await open(), await open()];
+    let endDelay = (): void => {};
+    server.delayLeaveResponse(new Promise((resolve) => (endDelay = resolve)));
+    leaver.send({ Command: "leave", Seq: 1 });
+    await until("the agent was told to stop", () => backend.shutdownCount === 1);
+
+    const closed = server.close();
+
+    try {
+      await watcher.closed();
+      expect(leaver.values).toEqual([{ Error: "", Seq: 0 }]);
+    } finally {
+      endDelay();
+    }
+    expect((await leaver.receive(2)).at(-1)).toEqual({ Error: "", Seq: 1 });
+    await closed;
+  });
+
   it("shuts down even if the leave fails", async () => {
     await start();
     backend.script.leave = () => Promise.reject(new Error("Leave called after Shutdown"));
