@@ -133,6 +133,7 @@ export const headline: readonly FigureName[] = [
   "event",
   "handler-event",
   "delivered-at-300",
+  "join",
   "killed",
   "frozen",
   "machine-killed",
