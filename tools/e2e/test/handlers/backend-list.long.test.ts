@@ -25,29 +25,38 @@ function installHandlers(directory: string): string[] {
   );
 }
 
-it("keeps the list of backends right while several members are replaced at once", async () => {
+it("lists exactly the live web servers while several members are replaced at once", async () => {
   const directory = mkdtempSync(join(tmpdir(), "backend-list-"));
   const group = new AgentGroup();
   onTestFinished(async () => {
     await group.close();
     rmSync(directory, { recursive: true, maxRetries: 3 });
   });
-  const balancer = await group.start(ours, { node: "lb", flags: installHandlers(directory) });
+  const start = (node: string, role: string, ...flags: readonly string[]) =>
+    group.start(ours, { node, flags: [`-tag=role=${role}`, ...flags] });
+  const balancer = await start("lb", "lb", ...installHandlers(directory));
   await using client = await connectRpc({ address: balancer.rpc });
   const backends = () =>
     readFileSync(join(directory, "backends"), "utf8").trim().split("\n").sort();
 
   let old: readonly AgentProcess[] = [];
-  for (const generation of [1, 2, 3]) {
+  for (const [generation, otherRole] of [
+    [1, "db"],
+    [2, "webdb"],
+    [3, ""],
+  ] as const) {
     const names = ["a", "b", "c"].map((zone) => `web-${generation}${zone}`);
-    const fresh = await Promise.all(names.map((node) => group.start(ours, { node })));
+    const fresh = await Promise.all([
+      ...names.map((node) => start(node, "web")),
+      start(`other-${generation}`, otherRole),
+    ]);
 
     await Promise.all([
       client.join(fresh.map(({ bind }) => bind)),
       ...old.map((agent) => agent.kill(agent.node === "web-2c" ? "SIGKILL" : "SIGINT")),
     ]);
 
-    await expect.poll(backends).toEqual(["lb", ...names].map((name) => `${name}\t127.0.0.1`));
+    await expect.poll(backends).toEqual(names.map((name) => `${name}\t127.0.0.1`));
     old = fresh;
   }
   expect(balancer.output).not.toContain("Error invoking script");
