@@ -17,7 +17,8 @@ const STATUSES: Readonly<Record<string, MemberStatus>> = { leaves: "left", fails
 
 /**
  * Plays one step every two seconds, as seen by the member `self`. A step is a gap, the name of a
- * user event, or members with their service's new state and an optional key of `EVENTS`.
+ * user event, or members with their service's new state and an optional key of `EVENTS`. The step
+ * `pause` lets a minute pass.
  */
 function modelAfter(steps: readonly string[], mode = "live"): ClusterModel {
   const isPast = mode === "replayed";
@@ -27,8 +28,10 @@ function modelAfter(steps: readonly string[], mode = "live"): ClusterModel {
   model.statsRead({ agent: { name: "self" } }, 0);
   model.membersListed([...known.values()], 0);
   if (!isPast) list(0);
+  let atMs = -2_000;
   for (const [index, step] of steps.entries()) {
-    const atMs = index * 2_000;
+    atMs += step === "pause" ? 60_000 : 2_000;
+    if (step === "pause") continue;
     const [name = "", state, verb = ""] = step.split(" ");
     if (state !== undefined) {
       const names = name.split(",");
@@ -49,6 +52,7 @@ const RESTARTS = [
   ["backup", "self,a,c passing joins"],
   ["backup", "self passing joins", "a,c passing joins"],
   ["backup", "gap", "a,c passing joins"],
+  ["backup", "self,a passing joins", "c passing joins", "d passing joins"],
 ];
 
 describe.each(["live", "replayed"])("the change before a failed health check, %s", (mode) => {
@@ -134,7 +138,13 @@ describe("the change before a member's failure", () => {
 
   it.each(RESTARTS)("is a later join, but not the agent's own restart: %s, %s", (...restart) => {
     expect(changeAfter(restart)).toBeUndefined();
-    expect(changeAfter([...restart, "b passing joins"])).toMatchObject({ names: ["b"] });
+    expect(changeAfter([...restart, "pause", "b passing joins"])).toMatchObject({ names: ["b"] });
+  });
+
+  it("is the first join after a gap, if it comes much later", () => {
+    expect(changeAfter(["gap", "pause", "backup", "c passing joins"])).toMatchObject({
+      names: ["c"],
+    });
   });
 
   it("is not older than the member's recovery from a partition", () => {
