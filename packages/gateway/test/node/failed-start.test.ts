@@ -24,12 +24,10 @@ async function setUp() {
 function logFailingAt(line?: string): AgentLog {
   const now = (): Date => new Date(0);
   const log = new AgentLog({ level: "INFO", format: "text", writeTerminal() {}, now });
-  log.addSink({
-    write({ text }) {
-      if (line !== undefined && text.includes(line)) throw new Error("injected failure");
-    },
-    close() {},
-  });
+  // A sink cannot inject the failure, because the log catches the errors of its sinks.
+  log.log = (_level, _component, text) => {
+    if (line !== undefined && String(text).includes(line)) throw new Error("injected failure");
+  };
   return log;
 }
 
