@@ -24,6 +24,20 @@ describe.each(watchers)("%s over RPC", (_, watch) => {
     expect(onMessage).not.toHaveBeenCalled();
   });
 
+  it("warns about async callbacks that reject", async () => {
+    const { fail, warningCount } = failingCallback();
+    const reject: (argument: unknown) => unknown = async (argument) => fail(argument);
+    const agent = await startAgent("127.0.0.1:0");
+    (await watch(`127.0.0.1:${agent.rpcPort}`, reject)).subscribe(reject);
+
+    await agent.services.register([{ name: "web", port: 80 }]);
+    await until(() => warningCount() > 0);
+    await agent.close();
+    await until(() => fail.mock.calls.some(([argument]) => typeof argument === "string"));
+
+    await expect.poll(() => fail.mock.calls.length - warningCount()).toBe(0);
+  });
+
   it("reconnects to a restarted agent although the message callback throws", async () => {
     const { fail, warningCount } = failingCallback();
     const address = `127.0.0.1:${await freePort()}`;

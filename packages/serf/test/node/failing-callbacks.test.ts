@@ -93,6 +93,26 @@ describe("a listener of followServices that throws", () => {
     expect(changed).toEqual(["web"]);
     expect(errors).toEqual([new Set(uncaught), new Set(unhandled)]);
   });
+
+  it("causes only an unhandled rejection if the change arrives with readiness", async () => {
+    const errors = { uncaught: uncaughtErrors(), unhandled: unhandledRejections() };
+    await using network = createTestNetwork({ latencyMs: 1 });
+    const [serf, peer] = [
+      await network.start({ name: "app" }),
+      await network.start({ name: "peer" }),
+    ];
+    let becomeReady = (): void => {};
+    const ready = new Promise<void>((resolve) => (becomeReady = resolve));
+    // Like a member in a thread, this one lists its peer before it has reported the join.
+    Object.defineProperties(serf, { ready: { value: ready }, isReady: { value: false } });
+    (await followServices(serf, { waitMs: 0 })).subscribe(fail);
+    Object.defineProperty(serf, "members", { value: [serf.localMember, peer.localMember] });
+
+    becomeReady();
+
+    await expect.poll(() => errors.unhandled.size + errors.uncaught.size).toBe(1);
+    expect(errors).toEqual({ uncaught: new Set(), unhandled: new Set([failure]) });
+  });
 });
 
 describe("a retryJoin function", () => {
