@@ -46,7 +46,7 @@ export class ProgramSignals {
   }
 
   /** Passes SIGHUP and SIGUSR1 to `listener`, starting with those that arrived during startup. */
-  onOther(listener: (signal: NodeJS.Signals) => void): void {
+  onNonStopSignal(listener: (signal: NodeJS.Signals) => void): void {
     this.#onOther = listener;
     for (const signal of this.#early) listener(signal);
   }

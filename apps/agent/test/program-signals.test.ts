@@ -28,7 +28,7 @@ describe("ProgramSignals (agent specification §7)", () => {
     const seen: string[] = [];
     for (let count = 0; count < 100; count += 1) signals.handle("SIGHUP");
 
-    signals.onOther((signal) => seen.push(signal));
+    signals.onNonStopSignal((signal) => seen.push(signal));
     signals.handle("SIGUSR1");
 
     expect(seen).toEqual(["SIGHUP", "SIGUSR1"]);

@@ -21,7 +21,7 @@ export function onTerminalClose(
   // The terminal closed between these two times, which are far apart if the process was suspended.
   let seenMs = performance.now();
   let missedMs: number | undefined;
-  const look = (): void => {
+  const pollTerminal = (): void => {
     const nowMs = performance.now();
     if (hasTerminal()) return void (seenMs = nowMs);
     missedMs ??= nowMs;
@@ -33,9 +33,9 @@ export function onTerminalClose(
   };
   const onHangUp = (): void => {
     hangUpMs = performance.now();
-    look();
+    pollTerminal();
   };
-  const timer = setInterval(look, POLL_MS).unref();
+  const timer = setInterval(pollTerminal, POLL_MS).unref();
   process.on("SIGHUP", onHangUp);
 }
 

@@ -11,7 +11,7 @@
 const FULL_VIEW_MEMBERS = 100;
 const GROUP_MEMBERS = 24;
 
-export function knowsAll(index: number, memberCount: number): boolean {
+export function hasFullView(index: number, memberCount: number): boolean {
   return index === 0 || memberCount <= FULL_VIEW_MEMBERS;
 }
 
@@ -20,7 +20,8 @@ export function knowsAll(index: number, memberCount: number): boolean {
  * the member whose view the dashboard shows, always comes first.
  */
 export function knownTo(index: number, memberCount: number): readonly number[] {
-  if (knowsAll(index, memberCount)) return Array.from({ length: memberCount }, (_, other) => other);
+  if (hasFullView(index, memberCount))
+    return Array.from({ length: memberCount }, (_, other) => other);
   const groupCount = groupCountOf(memberCount);
   const first = index % groupCount;
   const groupLength = Math.ceil((memberCount - first) / groupCount);

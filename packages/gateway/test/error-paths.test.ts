@@ -53,7 +53,7 @@ it("rejects a Consul filter with an unclosed bracket", () => {
 
 it("frees a stream slot if opening fails or the client has already disconnected", async () => {
   const limiter = new StreamLimiter(1);
-  const client = { gone: AbortSignal.abort(), isReader: true };
+  const client = { disconnected: AbortSignal.abort(), isReader: true };
   let closedCount = 0;
   const open = () => ({ close: () => void (closedCount += 1) });
 

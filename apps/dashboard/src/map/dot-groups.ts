@@ -33,10 +33,10 @@ const NEARLY_ALL = 0.95;
  * Finds the groups of nearby dots, largest first, and labels each with a distinguishing tag.
  * Returns no groups if there are fewer than two.
  *
- * @param reach - the distance in pixels within which members are grouped together.
+ * @param maxGapPx - the distance in pixels within which members are grouped together.
  */
-export function groupsOf(dots: readonly MemberDot[], reach: number): readonly DotGroup[] {
-  const groups = nearDots(dots, reach)
+export function groupsOf(dots: readonly MemberDot[], maxGapPx: number): readonly DotGroup[] {
+  const groups = nearDots(dots, maxGapPx)
     .filter((group) => group.length >= MIN_GROUP_SIZE)
     .toSorted((one, other) => other.length - one.length);
   if (groups.length < 2) return [];
@@ -66,13 +66,13 @@ function areaOf(group: readonly MemberDot[]): Box {
 
 /**
  * Splits the dots into connected components. Two dots are connected if they are in the same cell or
- * in adjacent cells of a grid whose cells are `reach` pixels wide.
+ * in adjacent cells of a grid whose cells are `maxGapPx` pixels wide.
  */
 export function nearDots(
   dots: readonly MemberDot[],
-  reach: number,
+  maxGapPx: number,
 ): readonly (readonly MemberDot[])[] {
-  const cellOf = (value: number): number => Math.floor(value / reach);
+  const cellOf = (value: number): number => Math.floor(value / maxGapPx);
   const cells = new Map<string, MemberDot[]>();
   for (const dot of dots) {
     const key = `${cellOf(dot.placeX)} ${cellOf(dot.placeY)}`;

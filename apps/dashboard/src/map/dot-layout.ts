@@ -17,7 +17,7 @@ import { mean } from "./pca-projection.ts";
 const EASING_PER_FRAME = 0.84;
 const ARRIVED_PX = 0.3;
 const COVERED_SHARE = 0.14;
-const SPACING_PX = { least: 1.8, most: 15 };
+const SPACING_PX = { min: 1.8, max: 15 };
 const MIN_RADIUS_PX = 1.2;
 /**
  * The dot spacing shrinks to keep groups of at least this many dots from touching each other.
@@ -30,7 +30,7 @@ const GROUP_GAP_PX = 14;
 export class DotLayout {
   readonly #dots = new Map<string, MemberDot>();
   #scale = 1;
-  #spacing = SPACING_PX.most;
+  #spacing = SPACING_PX.max;
 
   get dots(): ReadonlyMap<string, MemberDot> {
     return this.#dots;
@@ -57,9 +57,9 @@ export class DotLayout {
     for (const [name, member] of members) {
       const dot = this.#dots.get(name);
       if (dot === undefined) {
-        const bornMs = isFirst ? -Infinity : nowMs;
-        const still = { placeX: 0, placeY: 0, x: NaN, y: NaN, targetX: 0, targetY: 0 };
-        this.#dots.set(name, { name, member, bornMs, ...still });
+        const appearedMs = isFirst ? -Infinity : nowMs;
+        const initialPosition = { placeX: 0, placeY: 0, x: NaN, y: NaN, targetX: 0, targetY: 0 };
+        this.#dots.set(name, { name, member, appearedMs, ...initialPosition });
         continue;
       }
       if (dot.member.condition !== member.condition && member.condition === "failed") {
@@ -74,9 +74,9 @@ export class DotLayout {
    * Computes the position that each dot animates towards. A dot with enough room goes to its
    * member's exact position. Crowded dots go to the nearest free cells of a hexagonal grid.
    *
-   * @param reach - the distance in pixels within which dots are treated as one group.
+   * @param maxGapPx - the distance in pixels within which dots are treated as one group.
    */
-  arrange(placeOf: (name: string) => Place, scale: number, size: Size, reach: number): void {
+  arrange(placeOf: (name: string) => Place, scale: number, size: Size, maxGapPx: number): void {
     const ratio = scale / this.#scale;
     this.#scale = scale;
     const dots = [...this.#dots.values()];
@@ -85,7 +85,10 @@ export class DotLayout {
       dot.placeX = x * scale;
       dot.placeY = y * scale;
     }
-    this.#spacing = Math.min(spacingFor(dots.length, size), spacingBetween(nearDots(dots, reach)));
+    this.#spacing = Math.min(
+      spacingFor(dots.length, size),
+      spacingBetween(nearDots(dots, maxGapPx)),
+    );
     const wanted = dots.map(({ placeX, placeY }) => ({ x: placeX, y: placeY }));
     removeOverlaps(wanted, this.#spacing).forEach((target, index) => {
       const dot = dots[index];
@@ -101,16 +104,16 @@ export class DotLayout {
    * Returns the width and height in pixels by which the dots' bounding box grew when overlapping
    * dots were moved apart.
    */
-  roomBeside(): Size {
+  overlapPadding(): Size {
     const dots = [...this.#dots.values()];
-    const beside = (targets: readonly number[], places: readonly number[]): number =>
+    const growthOf = (targets: readonly number[], places: readonly number[]): number =>
       Math.max(0, span(targets) - span(places));
     return {
-      width: beside(
+      width: growthOf(
         dots.map(({ targetX }) => targetX),
         dots.map(({ placeX }) => placeX),
       ),
-      height: beside(
+      height: growthOf(
         dots.map(({ targetY }) => targetY),
         dots.map(({ placeY }) => placeY),
       ),
@@ -137,10 +140,12 @@ export class DotLayout {
     return isMoving;
   }
 
-  /** Returns the dot nearest to (`x`, `y`), or `undefined` if none is within `reach` pixels. */
-  nearest(x: number, y: number, reach: number): MemberDot | undefined {
+  /**
+   * Returns the dot nearest to (`x`, `y`), or `undefined` if none is within `maxDistancePx` pixels.
+   */
+  nearest(x: number, y: number, maxDistancePx: number): MemberDot | undefined {
     let best: MemberDot | undefined;
-    let bestDistance = reach;
+    let bestDistance = maxDistancePx;
     for (const dot of this.#dots.values()) {
       const distance = Math.hypot(dot.x - x, dot.y - y);
       if (distance >= bestDistance) continue;
@@ -159,9 +164,11 @@ export class DotLayout {
     let bestCost = Infinity;
     for (const dot of this.#dots.values()) {
       const along = (dot.targetX - from.targetX) * dx + (dot.targetY - from.targetY) * dy;
-      const aside = Math.abs((dot.targetX - from.targetX) * dy - (dot.targetY - from.targetY) * dx);
-      if (along <= 1 || aside > along * 1.2) continue;
-      const cost = along + 2 * aside;
+      const across = Math.abs(
+        (dot.targetX - from.targetX) * dy - (dot.targetY - from.targetY) * dx,
+      );
+      if (along <= 1 || across > along * 1.2) continue;
+      const cost = along + 2 * across;
       if (cost >= bestCost) continue;
       bestCost = cost;
       best = dot;
@@ -171,9 +178,9 @@ export class DotLayout {
 }
 
 function span(values: readonly number[]): number {
-  const least = values.reduce((one, other) => Math.min(one, other), Infinity);
-  const most = values.reduce((one, other) => Math.max(one, other), -Infinity);
-  return Math.max(0, most - least);
+  const min = values.reduce((one, other) => Math.min(one, other), Infinity);
+  const max = values.reduce((one, other) => Math.max(one, other), -Infinity);
+  return Math.max(0, max - min);
 }
 
 /**
@@ -192,7 +199,7 @@ export const drawOrder: readonly Condition[] = [
 /** Returns the dot spacing that fills about the same fraction of the map at any cluster size. */
 function spacingFor(memberCount: number, { width, height }: Size): number {
   const wanted = Math.sqrt((COVERED_SHARE * width * height) / Math.max(1, memberCount));
-  return Math.min(SPACING_PX.most, Math.max(SPACING_PX.least, wanted));
+  return Math.min(SPACING_PX.max, Math.max(SPACING_PX.min, wanted));
 }
 
 /**
@@ -212,9 +219,9 @@ function spacingBetween(groups: readonly (readonly MemberDot[])[]): number {
   let spacing = Infinity;
   discs.forEach((one, index) => {
     for (const other of discs.slice(index + 1)) {
-      const free = Math.hypot(one.x - other.x, one.y - other.y) - GROUP_GAP_PX;
-      const most = free / (one.radius + other.radius);
-      if (most >= SPACING_PX.least) spacing = Math.min(spacing, most);
+      const gapPx = Math.hypot(one.x - other.x, one.y - other.y) - GROUP_GAP_PX;
+      const maxSpacing = gapPx / (one.radius + other.radius);
+      if (maxSpacing >= SPACING_PX.min) spacing = Math.min(spacing, maxSpacing);
     }
   });
   return spacing;

@@ -74,7 +74,7 @@ export function makeSprites(
   const cross = (context: CanvasRenderingContext2D): void => {
     // A cross has a minimum size, so that one failed member stays visible among a thousand small
     // dots.
-    const reach = Math.max(2.4, radius * 0.95);
+    const armLength = Math.max(2.4, radius * 0.95);
     context.lineCap = "round";
     const strokes = [
       // Large crosses get an outline that separates them from neighbouring dots.
@@ -85,10 +85,10 @@ export function makeSprites(
       context.strokeStyle = colour;
       context.lineWidth = width;
       context.beginPath();
-      context.moveTo(-reach, -reach);
-      context.lineTo(reach, reach);
-      context.moveTo(reach, -reach);
-      context.lineTo(-reach, reach);
+      context.moveTo(-armLength, -armLength);
+      context.lineTo(armLength, armLength);
+      context.moveTo(armLength, -armLength);
+      context.lineTo(-armLength, armLength);
       context.stroke();
     }
   };

@@ -32,18 +32,18 @@ const NOISE_MS = 0.05;
  */
 const DRIFT_RATIO = 0.2;
 
-interface Placed extends Place {
+interface PlacedMember extends Place {
   readonly coordinate: Coordinate;
 }
 
 /**
  * Minimum interval between two full layouts. It doubles after each layout, from `first` up to
- * `most`. It starts short because a new cluster's RTT estimates change quickly.
+ * `max`. It starts short because a new cluster's RTT estimates change quickly.
  */
-const LAYOUT_INTERVAL_MS = { first: 5_000, most: 60_000 };
+const LAYOUT_INTERVAL_MS = { first: 5_000, max: 60_000 };
 
 export class LatencyPlane {
-  readonly #places = new Map<string, Placed>();
+  readonly #places = new Map<string, PlacedMember>();
   #layoutIntervalMs = LAYOUT_INTERVAL_MS.first;
   #nextMoveMs = 0;
 
@@ -72,7 +72,7 @@ export class LatencyPlane {
     if (this.#places.size < names.length / 2 || (mayMove && this.#hasDrifted(coordinates))) {
       this.#placeAll(coordinates);
       this.#nextMoveMs = nowMs + this.#layoutIntervalMs;
-      this.#layoutIntervalMs = Math.min(LAYOUT_INTERVAL_MS.most, this.#layoutIntervalMs * 2);
+      this.#layoutIntervalMs = Math.min(LAYOUT_INTERVAL_MS.max, this.#layoutIntervalMs * 2);
       return true;
     }
     if (!isNew) return hasChanged;
@@ -85,18 +85,18 @@ export class LatencyPlane {
 
   #hasDrifted(coordinates: ReadonlyMap<string, Coordinate>): boolean {
     const placed = [...this.#places];
-    const every = Math.max(1, Math.floor(placed.length / LANDMARK_LIMIT));
-    const sample = placed.filter((_, index) => index % every === 0);
+    const stride = Math.max(1, Math.floor(placed.length / LANDMARK_LIMIT));
+    const sample = placed.filter((_, index) => index % stride === 0);
     const distances: number[] = [];
     const changes: number[] = [];
-    for (const [index, [name, was]] of sample.entries()) {
-      const [otherName, otherWas] = sample[(index + 1) % sample.length] ?? [name, was];
-      const now = coordinates.get(name);
-      const otherNow = coordinates.get(otherName);
-      if (now === undefined || otherNow === undefined || name === otherName) continue;
-      const distance = distanceMs(now, otherNow);
+    for (const [index, [name, previous]] of sample.entries()) {
+      const [otherName, otherPrevious] = sample[(index + 1) % sample.length] ?? [name, previous];
+      const current = coordinates.get(name);
+      const otherCurrent = coordinates.get(otherName);
+      if (current === undefined || otherCurrent === undefined || name === otherName) continue;
+      const distance = distanceMs(current, otherCurrent);
       distances.push(distance);
-      changes.push(Math.abs(distance - distanceMs(was.coordinate, otherWas.coordinate)));
+      changes.push(Math.abs(distance - distanceMs(previous.coordinate, otherPrevious.coordinate)));
     }
     return quantile(changes, 0.9) > DRIFT_RATIO * Math.max(quantile(distances, 0.5), NOISE_MS);
   }
@@ -107,7 +107,7 @@ export class LatencyPlane {
     const starts = projectOntoPlane(
       all.map(({ vector }) => vector.map((seconds) => seconds * 1_000)),
     );
-    const placed = all.map((coordinate, index): Placed => {
+    const placed = all.map((coordinate, index): PlacedMember => {
       const [x, y] = starts[index] ?? [0, 0];
       return { x, y, coordinate };
     });
@@ -158,7 +158,7 @@ function procrustesAlignment(
  * Chooses the landmarks, which are the members that all others are positioned relative to.
  * Farthest-point sampling spreads them across the cluster.
  */
-function chooseLandmarks(members: readonly Placed[]): readonly Placed[] {
+function chooseLandmarks(members: readonly PlacedMember[]): readonly PlacedMember[] {
   const [first] = members;
   if (first === undefined || members.length <= LANDMARK_LIMIT) return members;
   const chosen = [first];
@@ -177,7 +177,7 @@ function chooseLandmarks(members: readonly Placed[]): readonly Placed[] {
   return chosen;
 }
 
-function placeLandmarks(landmarks: readonly Placed[]): readonly Placed[] {
+function placeLandmarks(landmarks: readonly PlacedMember[]): readonly PlacedMember[] {
   const wanted = landmarks.map(({ coordinate }) => distancesMs(coordinate, landmarks));
   let current = landmarks;
   for (let round = 0; round < LANDMARK_ROUNDS; round += 1) {
@@ -189,15 +189,19 @@ function placeLandmarks(landmarks: readonly Placed[]): readonly Placed[] {
   return current;
 }
 
-function placeAmong(coordinate: Coordinate, landmarks: readonly Placed[], start?: Place): Placed {
+function placeAmong(
+  coordinate: Coordinate,
+  landmarks: readonly PlacedMember[],
+  start?: Place,
+): PlacedMember {
   const wanted = distancesMs(coordinate, landmarks);
   const nearest = wanted.indexOf(wanted.reduce((one, other) => Math.min(one, other), Infinity));
   const { x, y } = landmarks[nearest] ?? { x: 0, y: 0 };
   // Unless `start` is given, begin the search at a diagonal offset from the nearest landmark. The
   // offset matters if all landmarks lie on one line: a search that began on that line could never
   // leave it.
-  const awayMs = (wanted[nearest] ?? 0) * Math.SQRT1_2;
-  let place: Place = start ?? { x: x + awayMs, y: y + awayMs };
+  const offsetMs = (wanted[nearest] ?? 0) * Math.SQRT1_2;
+  let place: Place = start ?? { x: x + offsetMs, y: y + offsetMs };
   for (let round = 0; round < MEMBER_ROUNDS; round += 1) {
     const before = place;
     place = majorizationStep(before, landmarks, wanted);
@@ -234,7 +238,7 @@ function majorizationStep(
   return sum === 0 ? place : { x: x / sum, y: y / sum };
 }
 
-function distancesMs(from: Coordinate, to: readonly Placed[]): readonly number[] {
+function distancesMs(from: Coordinate, to: readonly PlacedMember[]): readonly number[] {
   return to.map(({ coordinate }) => distanceMs(from, coordinate));
 }
 

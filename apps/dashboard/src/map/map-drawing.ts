@@ -15,10 +15,10 @@ const LABEL_LIMIT = 40;
  * The largest cluster in which name labels are kept clear of every dot. In a larger cluster, a
  * label may cover dots that get no label of their own.
  */
-const DOTS_AVOIDED = 150;
+const LABEL_AVOIDANCE_DOT_LIMIT = 150;
 const PULSE_MS = 900;
 
-export interface Picture {
+export interface DrawContext {
   readonly context: CanvasRenderingContext2D;
   readonly colours: MapColours;
   readonly view: MapViewport;
@@ -29,14 +29,14 @@ export interface Picture {
 export interface Pulse {
   readonly x: number;
   readonly y: number;
-  readonly reach: number;
+  readonly maxRadius: number;
   readonly colour: "accent" | "failed";
   readonly startMs: number;
 }
 
 /** Draws one frame of a pulse. Returns false once the animation has finished. */
 export function drawPulse(
-  { context, colours, view }: Picture,
+  { context, colours, view }: DrawContext,
   pulse: Pulse,
   nowMs: number,
 ): boolean {
@@ -47,7 +47,7 @@ export function drawPulse(
   context.strokeStyle = colours[pulse.colour];
   context.lineWidth = 2;
   context.beginPath();
-  const radius = 6 + pulse.reach * (1 - (1 - share) ** 2);
+  const radius = 6 + pulse.maxRadius * (1 - (1 - share) ** 2);
   context.arc(pulse.x + view.offsetX, pulse.y + view.offsetY, radius, 0, 2 * Math.PI);
   context.stroke();
   context.globalAlpha = 1;
@@ -55,7 +55,7 @@ export function drawPulse(
 }
 
 /** Draws faint circles that show round-trip times from the selected member. */
-export function drawRings({ context, colours, view, size }: Picture, centre: MemberDot): void {
+export function drawRings({ context, colours, view, size }: DrawContext, centre: MemberDot): void {
   const stepMs = scaleBarMs(view.scale, Math.min(size.width, size.height) / 3.2);
   const x = centre.x + view.offsetX;
   const y = centre.y + view.offsetY;
@@ -73,7 +73,7 @@ export function drawRings({ context, colours, view, size }: Picture, centre: Mem
   }
 }
 
-export function drawScale({ context, colours, view, size }: Picture): void {
+export function drawScale({ context, colours, view, size }: DrawContext): void {
   const barMs = scaleBarMs(view.scale, Math.min(160, size.width / 3));
   const width = barMs * view.scale;
   const y = size.height - 18;
@@ -96,7 +96,7 @@ export function drawScale({ context, colours, view, size }: Picture): void {
  * taken. A label is omitted if it would overlap another label in both positions.
  */
 export function drawGroups(
-  { context, colours, view, size }: Picture,
+  { context, colours, view, size }: DrawContext,
   groups: readonly DotGroup[],
 ): void {
   context.font = FONT;
@@ -107,7 +107,7 @@ export function drawGroups(
     top: area.top + view.offsetY,
     bottom: area.bottom + view.offsetY,
   }));
-  const taken: Box[] = [];
+  const occupied: Box[] = [];
   for (const [index, group] of groups.entries()) {
     const area = areas[index];
     if (area === undefined || area.right < 0 || area.left > size.width) continue;
@@ -117,10 +117,10 @@ export function drawGroups(
     const x = Math.max(half + 4, Math.min(size.width - half - 4, middle));
     const free = [area.top - 10, area.bottom + 20]
       .map((y) => ({ y, left: x - half, right: x + half, top: y - 12, bottom: y + 4 }))
-      .filter((place) => !taken.some((box) => overlaps(place, box)));
+      .filter((place) => !occupied.some((box) => overlaps(place, box)));
     const place = free.find((each) => !areas.some((box) => overlaps(each, box))) ?? free[0];
     if (place === undefined) continue;
-    taken.push(place);
+    occupied.push(place);
     drawOutlinedText(context, colours, text, x, place.y, colours.soft);
   }
 }
@@ -135,7 +135,7 @@ function groupText({ count, isWaiting, tag }: DotGroup): string {
  * overlap a dot or another label.
  */
 export function drawNames(
-  { context, colours, view, size }: Picture,
+  { context, colours, view, size }: DrawContext,
   named: readonly MemberDot[],
   all: readonly MemberDot[],
   { radius, labels }: { readonly radius: number; readonly labels: ReadonlyMap<string, string> },
@@ -143,7 +143,7 @@ export function drawNames(
   context.font = FONT;
   context.textAlign = "left";
   const taken: Box[] = [];
-  const dots = all.length > DOTS_AVOIDED ? named : all;
+  const dots = all.length > LABEL_AVOIDANCE_DOT_LIMIT ? named : all;
   for (const dot of dots) {
     const [x, y] = [dot.x + view.offsetX, dot.y + view.offsetY];
     taken.push({ left: x - radius, top: y - radius, right: x + radius, bottom: y + radius });
@@ -169,8 +169,8 @@ export function drawNames(
 function freePlace(
   width: number,
   dot: MemberDot,
-  { view, size, radius }: Pick<Picture, "view" | "size"> & { readonly radius: number },
-  taken: readonly Box[],
+  { view, size, radius }: Pick<DrawContext, "view" | "size"> & { readonly radius: number },
+  occupied: readonly Box[],
 ): Box | undefined {
   const [x, y] = [dot.x + view.offsetX, dot.y + view.offsetY];
   const corners = [
@@ -187,7 +187,7 @@ function freePlace(
         top > 2 &&
         right < size.width - 2 &&
         bottom < size.height - 36 &&
-        !taken.some((box) => overlaps({ left, top, right, bottom }, box)),
+        !occupied.some((box) => overlaps({ left, top, right, bottom }, box)),
     );
 }
 

@@ -10,7 +10,7 @@ interface MapEvents {
   /** Called when the user selects a member, or with `undefined` to clear the selection. */
   readonly opened: (name: string | undefined) => void;
   /** Called when the user hovers over a member or moves to it with the arrow keys. */
-  readonly pointed: (name: string | undefined) => void;
+  readonly hovered: (name: string | undefined) => void;
 }
 
 const CLICK_PX = 6;
@@ -49,7 +49,7 @@ export function listenToMap(
       const before = pointers.get(event.pointerId);
       const [x, y] = [event.offsetX, event.offsetY];
       if (before === undefined) {
-        events.pointed(map.at(x, y)?.name);
+        events.hovered(map.at(x, y)?.name);
         return;
       }
       const other = [...pointers].find(([id]) => id !== event.pointerId)?.[1];
@@ -58,8 +58,9 @@ export function listenToMap(
       if (travelled < CLICK_PX) return;
       if (other !== undefined) {
         const length = Math.hypot(x - other.x, y - other.y);
-        const was = Math.hypot(before.x - other.x, before.y - other.y);
-        if (was > 0) map.view.zoom(length / was, (x + other.x) / 2, (y + other.y) / 2);
+        const previousDistance = Math.hypot(before.x - other.x, before.y - other.y);
+        if (previousDistance > 0)
+          map.view.zoom(length / previousDistance, (x + other.x) / 2, (y + other.y) / 2);
         map.rearrange();
         return;
       }
@@ -68,14 +69,14 @@ export function listenToMap(
     },
     { signal },
   );
-  const lift = (event: PointerEvent): void => {
+  const releasePointer = (event: PointerEvent): void => {
     const wasDown = pointers.delete(event.pointerId);
     if (!wasDown || event.type === "pointercancel" || travelled >= CLICK_PX) return;
     events.opened(map.at(event.offsetX, event.offsetY)?.name);
   };
-  canvas.addEventListener("pointerup", lift, { signal });
-  canvas.addEventListener("pointercancel", lift, { signal });
-  canvas.addEventListener("pointerleave", () => events.pointed(undefined), { signal });
+  canvas.addEventListener("pointerup", releasePointer, { signal });
+  canvas.addEventListener("pointercancel", releasePointer, { signal });
+  canvas.addEventListener("pointerleave", () => events.hovered(undefined), { signal });
   canvas.addEventListener(
     "wheel",
     (event) => {
@@ -109,7 +110,7 @@ function handleKey(key: string, map: MemberMap, events: MapEvents): boolean {
     const next = chosen === undefined ? map.first() : map.field.neighbour(chosen, dx, dy);
     if (next === undefined) return true;
     map.choose(next.name);
-    events.pointed(next.name);
+    events.hovered(next.name);
     return true;
   }
   if (key === "Enter" || key === " ") {

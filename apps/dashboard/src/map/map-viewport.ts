@@ -11,7 +11,7 @@ export interface Size {
   readonly height: number;
 }
 
-const ZOOM_LIMITS = { least: 0.2, most: 4_000 };
+const ZOOM_LIMITS = { min: 0.2, max: 4_000 };
 /**
  * The margin around the dots in pixels, which leaves room for labels. On narrow screens, the
  * horizontal margin is capped at the fraction `xShare` of the width.
@@ -30,13 +30,13 @@ export class MapViewport {
   /**
    * Zooms and pans to fit all members.
    *
-   * @param room - the extra width and height in pixels to reserve for dots that were moved apart so
-   *   that they do not overlap.
+   * @param padding - the extra width and height in pixels to reserve for dots that were moved apart
+   *   so that they do not overlap.
    */
   fit(
     places: Iterable<Place>,
     { width, height }: Size,
-    room: Size = { width: 0, height: 0 },
+    padding: Size = { width: 0, height: 0 },
   ): void {
     let [left, right, top, bottom] = [Infinity, -Infinity, Infinity, -Infinity];
     for (const { x, y } of places) {
@@ -48,9 +48,9 @@ export class MapViewport {
     if (!(left <= right)) [left, right, top, bottom] = [-1, 1, -1, 1];
     const marginX = Math.min(MARGIN.x, width * MARGIN.xShare);
     this.scale = Math.min(
-      ZOOM_LIMITS.most,
-      Math.max(40, width - 2 * marginX - room.width) / Math.max(right - left, 0.01),
-      Math.max(40, height - 2 * MARGIN.y - room.height) / Math.max(bottom - top, 0.01),
+      ZOOM_LIMITS.max,
+      Math.max(40, width - 2 * marginX - padding.width) / Math.max(right - left, 0.01),
+      Math.max(40, height - 2 * MARGIN.y - padding.height) / Math.max(bottom - top, 0.01),
     );
     this.offsetX = width / 2 - ((left + right) / 2) * this.scale;
     this.offsetY = height / 2 - ((top + bottom) / 2) * this.scale;
@@ -58,7 +58,7 @@ export class MapViewport {
   }
 
   zoom(factor: number, x: number, y: number): void {
-    const scale = Math.min(ZOOM_LIMITS.most, Math.max(ZOOM_LIMITS.least, this.scale * factor));
+    const scale = Math.min(ZOOM_LIMITS.max, Math.max(ZOOM_LIMITS.min, this.scale * factor));
     const ratio = scale / this.scale;
     this.offsetX = x - (x - this.offsetX) * ratio;
     this.offsetY = y - (y - this.offsetY) * ratio;

@@ -12,5 +12,5 @@ export interface MemberDot {
   targetX: number;
   targetY: number;
   /** When the dot appeared, on the `performance.now()` clock. */
-  readonly bornMs: number;
+  readonly appearedMs: number;
 }

@@ -16,7 +16,7 @@ import {
   drawPulse,
   drawRings,
   drawScale,
-  type Picture,
+  type DrawContext,
   type Pulse,
 } from "./map-drawing.ts";
 import { MapViewport, type Size } from "./map-viewport.ts";
@@ -36,7 +36,7 @@ const SETTLED_ERROR = 0.5;
  * Dots within this distance of each other are treated as one group, such as a data centre. Small
  * clusters use a larger distance.
  */
-const GROUP_REACH_PX = 8;
+const GROUP_MAX_GAP_PX = 8;
 
 export class MemberMap {
   /**
@@ -102,7 +102,7 @@ export class MemberMap {
     this.#localName = localName;
     const failed = this.field.update(members, nowMs);
     for (const dot of failed.slice(0, PULSE_LIMIT)) {
-      this.#pulse({ x: dot.x, y: dot.y, reach: 26, colour: "failed", startMs: nowMs });
+      this.#pulse({ x: dot.x, y: dot.y, maxRadius: 26, colour: "failed", startMs: nowMs });
     }
     const isSameCount = this.#arrangedCount === members.size;
     if (this.#place(clusterMs) || !isSameCount) this.#isArranged = false;
@@ -116,12 +116,12 @@ export class MemberMap {
   }
 
   /** Animates a ring that expands from the local member, to show that a user event is spreading. */
-  spreadFromOwn(): void {
+  pulseFromLocalMember(): void {
     const dot = this.field.dots.get(this.#localName ?? "");
     if (dot === undefined) return;
     const { height, width } = this.size;
-    const reach = Math.hypot(width, height) * 0.6;
-    this.#pulse({ x: dot.x, y: dot.y, reach, colour: "accent", startMs: performance.now() });
+    const maxRadius = Math.hypot(width, height) * 0.6;
+    this.#pulse({ x: dot.x, y: dot.y, maxRadius, colour: "accent", startMs: performance.now() });
   }
 
   /** Resets pan and zoom so that all members are in view. */
@@ -216,24 +216,24 @@ export class MemberMap {
     this.#arrangedCount = this.#members.size;
     const dots = [...this.field.dots.values()];
     const waiting = dots.filter(({ name }) => !this.#places.has(name));
-    const aside = besideAll(this.#places);
-    const places = [...this.#places.values(), ...(waiting.length === 0 ? [] : [aside])];
-    const placeOf = (name: string): Place => this.#places.get(name) ?? aside;
-    // `reach` is the distance within which dots are treated as one group. It is larger in small
+    const unmeasuredPlace = placeRightOfCluster(this.#places);
+    const places = [...this.#places.values(), ...(waiting.length === 0 ? [] : [unmeasuredPlace])];
+    const placeOf = (name: string): Place => this.#places.get(name) ?? unmeasuredPlace;
+    // `maxGapPx` is the distance within which dots are treated as one group. It is larger in small
     // clusters, where the dots of one group lie further apart.
-    const reach = Math.max(GROUP_REACH_PX, 300 / Math.sqrt(dots.length));
-    const arrange = (): void => this.field.arrange(placeOf, this.view.scale, this.size, reach);
+    const maxGapPx = Math.max(GROUP_MAX_GAP_PX, 300 / Math.sqrt(dots.length));
+    const arrange = (): void => this.field.arrange(placeOf, this.view.scale, this.size, maxGapPx);
     if (this.view.isFitted) this.view.fit(places, this.size);
     arrange();
     if (this.view.isFitted) {
       // Fit again, because moving overlapping dots apart has made large groups wider than the first
       // fit allowed for.
-      this.view.fit(places, this.size, this.field.roomBeside());
+      this.view.fit(places, this.size, this.field.overlapPadding());
       arrange();
     }
     const measured = dots.filter(({ name }) => this.#places.has(name));
     const hasNames = this.isCircle || dots.length <= NAMED_MEMBERS_LIMIT;
-    this.#groups = hasNames ? [] : groupsOf(measured, reach);
+    this.#groups = hasNames ? [] : groupsOf(measured, maxGapPx);
     if (waiting.length > 0) this.#groups = [...this.#groups, waitingGroup(waiting)];
   }
 
@@ -254,7 +254,7 @@ export class MemberMap {
       this.#isCacheValid = false;
     }
     const { view } = this;
-    const picture: Picture = { context, colours: this.#colours, view, size: this.size };
+    const picture: DrawContext = { context, colours: this.#colours, view, size: this.size };
     if (!this.#isCacheValid) {
       cacheContext.setTransform(ratio, 0, 0, ratio, 0, 0);
       cacheContext.clearRect(0, 0, width, height);
@@ -275,7 +275,7 @@ export class MemberMap {
    * Draws everything except the pulse animations onto the offscreen canvas. Returns true if a dot
    * is still moving or fading in, and so needs another frame.
    */
-  #drawCachedLayer(picture: Picture, elapsedMs: number, nowMs: number): boolean {
+  #drawCachedLayer(picture: DrawContext, elapsedMs: number, nowMs: number): boolean {
     if (!this.#isArranged) this.#arrange();
     const isMoving = this.field.advance(elapsedMs, this.#reducedMotion.matches);
     const chosen = this.field.dots.get(this.#chosen ?? "");
@@ -290,7 +290,7 @@ export class MemberMap {
   }
 
   /** Draws the dots and returns whether any is still fading in. */
-  #drawDots({ context, view, size }: Picture, nowMs: number): boolean {
+  #drawDots({ context, view, size }: DrawContext, nowMs: number): boolean {
     const { radius } = this.field;
     if (this.#sprites === undefined || this.#spriteRadius !== radius) {
       this.#sprites = makeSprites(this.#colours, radius, devicePixelRatio);
@@ -304,7 +304,7 @@ export class MemberMap {
         const x = dot.x + view.offsetX;
         const y = dot.y + view.offsetY;
         if (x < -half || y < -half || x > size.width + half || y > size.height + half) continue;
-        const age = this.#reducedMotion.matches ? 1 : (nowMs - dot.bornMs) / FADE_IN_MS;
+        const age = this.#reducedMotion.matches ? 1 : (nowMs - dot.appearedMs) / FADE_IN_MS;
         if (age < 1) {
           context.globalAlpha = Math.max(0, age);
           isFading = true;
@@ -316,7 +316,7 @@ export class MemberMap {
     return isFading;
   }
 
-  #drawMarks(picture: Picture, chosen: MemberDot | undefined): void {
+  #drawMarks(picture: DrawContext, chosen: MemberDot | undefined): void {
     const { context, colours, view } = picture;
     const { radius, dots } = this.field;
     const local = dots.get(this.#localName ?? "");
@@ -354,7 +354,7 @@ function inCircle(names: readonly string[]): ReadonlyMap<string, Place> {
 }
 
 /** Returns a position to the right of the cluster, for members whose RTTs are unknown. */
-function besideAll(places: ReadonlyMap<string, Place>): Place {
+function placeRightOfCluster(places: ReadonlyMap<string, Place>): Place {
   let [left, right, top, bottom] = [Infinity, -Infinity, Infinity, -Infinity];
   for (const { x, y } of places.values()) {
     left = Math.min(left, x);

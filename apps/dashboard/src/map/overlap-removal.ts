@@ -33,10 +33,10 @@ export function removeOverlaps(dots: readonly Dot[], spacing: number): readonly 
     return [Math.round(x / spacing - (row & 1) / 2), row];
   };
   /** For each cell, the number of dots whose exact position falls in that cell. */
-  const wanted = new Map<number, number>();
+  const countByCell = new Map<number, number>();
   for (const dot of dots) {
     const key = keyOf(...cellOf(dot));
-    wanted.set(key, (wanted.get(key) ?? 0) + 1);
+    countByCell.set(key, (countByCell.get(key) ?? 0) + 1);
   }
   const taken = new Set<number>();
   /**
@@ -58,7 +58,8 @@ export function removeOverlaps(dots: readonly Dot[], spacing: number): readonly 
       taken.add(key);
       searched.set(start, index + 1);
       // An isolated dot keeps its exact position.
-      if (index === 0 && wanted.get(start) === 1 && !hasNeighbour(wanted, column, row)) return dot;
+      if (index === 0 && countByCell.get(start) === 1 && !hasNeighbour(countByCell, column, row))
+        return dot;
       return { x: (cellColumn + (cellRow & 1) / 2) * spacing, y: cellRow * rowHeight };
     }
     return dot;
@@ -79,17 +80,17 @@ function keyOf(column: number, row: number): number {
   return column * 0x20_0000 + row;
 }
 
-function nearbyCells(reach: number): readonly (readonly [number, number])[] {
+function nearbyCells(radius: number): readonly (readonly [number, number])[] {
   const cells: [number, number][] = [];
-  for (let rows = -reach; rows <= reach; rows += 1) {
-    for (let halves = -2 * reach; halves <= 2 * reach; halves += 1) {
-      if ((halves & 1) !== (rows & 1)) continue;
-      cells.push([halves, rows]);
+  for (let rows = -radius; rows <= radius; rows += 1) {
+    for (let halfColumns = -2 * radius; halfColumns <= 2 * radius; halfColumns += 1) {
+      if ((halfColumns & 1) !== (rows & 1)) continue;
+      cells.push([halfColumns, rows]);
     }
   }
-  const squared = ([halves, rows]: readonly [number, number]): number =>
-    (halves * halves) / 4 + (rows * rows * 3) / 4;
+  const squared = ([halfColumns, rows]: readonly [number, number]): number =>
+    (halfColumns * halfColumns) / 4 + (rows * rows * 3) / 4;
   return cells
-    .filter((cell) => squared(cell) <= reach * reach)
+    .filter((cell) => squared(cell) <= radius * radius)
     .toSorted((one, other) => squared(one) - squared(other));
 }

@@ -5,7 +5,7 @@ import type { MemberView } from "./member-view.ts";
  * The highest and lowest RTT must differ by at least this much. A smaller difference is treated as
  * noise within a single data centre.
  */
-const FAR_MS = 5;
+const MIN_SPREAD_MS = 5;
 /** A coordinate counts as converged when its relative error is below this value. */
 const SETTLED_ERROR = 0.5;
 /**
@@ -25,5 +25,5 @@ export function areSpreadOut(members: readonly MemberView[]): boolean {
     .toSorted((one, other) => one - other);
   const [nearestMs = 0] = distances;
   const farMs = distances.at(-1 - Math.ceil(distances.length * OUTLIER_SHARE)) ?? 0;
-  return farMs - nearestMs >= FAR_MS;
+  return farMs - nearestMs >= MIN_SPREAD_MS;
 }

@@ -37,9 +37,9 @@ export function linesWith(
   lines: readonly LogLine[],
   filter: { readonly level: LogLevel; readonly text: string },
 ): readonly LogLine[] {
-  const least = LOG_LEVELS.indexOf(filter.level);
+  const minRank = LOG_LEVELS.indexOf(filter.level);
   const wanted = filter.text.trim().toLowerCase();
   return lines.filter(({ level, text }) => {
-    return LOG_LEVELS.indexOf(level) >= least && text.toLowerCase().includes(wanted);
+    return LOG_LEVELS.indexOf(level) >= minRank && text.toLowerCase().includes(wanted);
   });
 }

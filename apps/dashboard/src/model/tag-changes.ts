@@ -56,22 +56,24 @@ export class TagChanges {
    * returned unchanged. This must be called for every member event, oldest first, and events that
    * are older than the first member list must precede that list.
    *
-   * @param isPast - whether the event is replayed history, which no diff of service lists covers.
+   * @param isReplayed - whether the event is replayed history, which no diff of service lists
+   *   covers.
    */
-  explain(activity: MemberActivity, isPast: boolean): readonly ExplainedActivity[] {
+  explain(activity: MemberActivity, isReplayed: boolean): readonly ExplainedActivity[] {
     const { kind, members = [] } = activity;
     const updates = members.flatMap((member) => {
       const { name, tags } = member;
-      const found = kind === "member-update" ? this.#updatesOf(member, activity.atMs, isPast) : [];
+      const found =
+        kind === "member-update" ? this.#updatesOf(member, activity.atMs, isReplayed) : [];
       this.#lastEventTags.set(name, tags);
       this.#firstSeenMs.delete(name);
       return found.map((update) => ({ name, update }));
     });
     if (kind !== "member-update" || members.length === 0) return [activity];
-    return grouped(updates, ({ update }) => [update]).map((alike) => ({
+    return grouped(updates, ({ update }) => [update]).map((group) => ({
       kind,
-      names: alike.map(({ name }) => name),
-      ...alike[0].update,
+      names: group.map(({ name }) => name),
+      ...group[0].update,
     }));
   }
 
@@ -80,7 +82,7 @@ export class TagChanges {
   }
 
   /** Splits a member's update into a change of ordinary tags and a change of services. */
-  #updatesOf({ name, tags }: SourceMember, atMs: number, isPast: boolean): readonly Update[] {
+  #updatesOf({ name, tags }: SourceMember, atMs: number, isReplayed: boolean): readonly Update[] {
     const before = this.#previousTags(name);
     if (before === undefined || changedTags(before, tags).length === 0) return [{ atMs }];
     const seenMs = this.#firstSeenMs.get(name) ?? atMs;
@@ -91,7 +93,8 @@ export class TagChanges {
     // - The health of a draining instance changed. The service list shows it as `draining`
     //   throughout.
     const shouldReport =
-      isPast || ofServices.some((change) => change.kind === "service" && change.isHiddenByDrain);
+      isReplayed ||
+      ofServices.some((change) => change.kind === "service" && change.isHiddenByDrain);
     return [
       // A change that was seen longer ago is a different one, whose event was lost.
       {

@@ -164,7 +164,7 @@ function drawChart(element: HTMLElement, { lines }: Chart, data: uPlot.AlignedDa
       height: HEIGHT_PX,
       legend: { show: false },
       cursor: { show: false },
-      scales: { y: { range: (_, __, most) => [0, Math.max(4, Math.ceil((most ?? 0) * 1.15))] } },
+      scales: { y: { range: (_, __, max) => [0, Math.max(4, Math.ceil((max ?? 0) * 1.15))] } },
       axes: [
         {
           ...axis,

@@ -9,7 +9,7 @@ import { ActionResult } from "./action-result.tsx";
 import { useAction } from "./action-state.ts";
 import { Drawer } from "./drawer.tsx";
 
-const NOTHING: Diagnosis = { findings: [], unchecked: [] };
+const EMPTY_DIAGNOSIS: Diagnosis = { findings: [], unchecked: [] };
 
 interface DoctorDrawerProps {
   readonly source: ClusterSource;
@@ -19,12 +19,12 @@ interface DoctorDrawerProps {
 }
 
 export function DoctorDrawer({ source, close, isFromUrl }: DoctorDrawerProps): ComponentChild {
-  const [{ findings, unchecked }, setDiagnosis] = useState(NOTHING);
+  const [{ findings, unchecked }, setDiagnosis] = useState(EMPTY_DIAGNOSIS);
   const [state, run] = useAction();
   const examine = (): void => {
-    setDiagnosis(NOTHING);
+    setDiagnosis(EMPTY_DIAGNOSIS);
     void run(async () => {
-      const found = (await source.examine?.()) ?? NOTHING;
+      const found = (await source.examine?.()) ?? EMPTY_DIAGNOSIS;
       setDiagnosis(found);
       if (found.findings.length > 0) return `${countText(found.findings.length, "problem")}:`;
       return found.unchecked.length === 0 ? "No problems found." : "Some checks could not be run.";

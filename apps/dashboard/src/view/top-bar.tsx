@@ -15,7 +15,7 @@ export function TopBar({ model, panels, show }: TopBarProps): ComponentChild {
   return (
     <nav class="top-bar" aria-label="Actions">
       <p>
-        <Mark />
+        <Logo />
         <strong>Serf</strong>
         {model.ownName !== undefined && (
           <span class="soft">
@@ -44,7 +44,7 @@ export function TopBar({ model, panels, show }: TopBarProps): ComponentChild {
 }
 
 /** The logo, which depicts three gossiping members. Keep it in sync with `icon.svg`. */
-function Mark(): ComponentChild {
+function Logo(): ComponentChild {
   return (
     <svg class="mark" viewBox="0 0 32 32" aria-hidden="true">
       <rect width="32" height="32" rx="8" />

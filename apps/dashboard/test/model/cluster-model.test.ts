@@ -114,8 +114,8 @@ describe("ClusterModel", () => {
   it("retains a member's last coordinate when it is no longer reported", () => {
     const model = loaded(2);
     const coordinate = { vector: [0.01], error: 0, adjustment: 0, height: 0.001 };
-    model.coordinatesKnown(new Map([["m0", coordinate]]));
-    model.coordinatesKnown(new Map());
+    model.coordinatesRead(new Map([["m0", coordinate]]));
+    model.coordinatesRead(new Map());
 
     expect(model.members.get("m0")?.coordinate).toBe(coordinate);
   });
@@ -124,7 +124,7 @@ describe("ClusterModel", () => {
     const model = loaded(2);
     const place = (x: number) => ({ vector: [x], error: 0.1, adjustment: 0, height: 0 });
     model.statsRead({ agent: { name: "m0" } }, 1_000);
-    model.coordinatesKnown(
+    model.coordinatesRead(
       new Map([
         ["m0", place(0)],
         ["m1", place(0.04)],
@@ -145,7 +145,7 @@ describe("ClusterModel", () => {
     const model = loaded(places.length);
     const at = (ms: number) => ({ vector: [ms / 1_000], error: 0.1, adjustment: 0, height: 0 });
     model.statsRead({ agent: { name: "m0" } }, 1_000);
-    model.coordinatesKnown(new Map(places.map((ms, index) => [`m${index}`, at(ms)])));
+    model.coordinatesRead(new Map(places.map((ms, index) => [`m${index}`, at(ms)])));
 
     expect(areSpreadOut(model.memberList)).toBe(isWorth);
   });

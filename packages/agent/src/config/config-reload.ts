@@ -31,10 +31,10 @@ export function reloadedConfig(
 ): CompleteAgentConfig {
   checkConfigObject(running);
   const complete = completeConfig(next);
-  const taken = fieldKeys
+  const reloadedEntries = fieldKeys
     .filter((key) => isApplied(key, running, complete))
     .map(({ field }) => [field, complete[field]] as const);
-  return { ...running, ...Object.fromEntries(taken) };
+  return { ...running, ...Object.fromEntries(reloadedEntries) };
 }
 
 /** Formats the warning for a changed setting that needs a restart. */

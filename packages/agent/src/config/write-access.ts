@@ -39,7 +39,7 @@ export async function writeAccessError(
   path: string,
   writer?: WriterProcess,
 ): Promise<WriteAccessError | undefined> {
-  const locate = writer?.locate ?? ((same: string): string => same);
+  const locate = writer?.locate ?? ((ownPath: string): string => ownPath);
   let place = path;
   try {
     let stats = await statIfExists(locate(path));

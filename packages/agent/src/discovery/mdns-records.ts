@@ -33,9 +33,10 @@ export function serviceName(cluster: string): string {
  * the address and port. Source: RFC 1035 §2.3.4.
  */
 function instanceName(memberName: string, service: string): string {
-  const whole = `${memberName}.${service}`;
+  const fullName = `${memberName}.${service}`;
   const isLabel = (text: string): boolean => text !== "" && Buffer.byteLength(text) <= LABEL_BYTES;
-  if (Buffer.byteLength(whole) <= NAME_BYTES && memberName.split(".").every(isLabel)) return whole;
+  if (Buffer.byteLength(fullName) <= NAME_BYTES && memberName.split(".").every(isLabel))
+    return fullName;
   return `${memberName.replaceAll(/[^\w-]/g, "-").slice(0, LABEL_BYTES)}.${service}`;
 }
 

@@ -69,11 +69,11 @@ function familyOptions(family: IpFamily, interfaceName: string | undefined): mul
     if (name === undefined) throw new Error(`no IPv6 address on ${interfaceName ?? "any network"}`);
     return { type: "udp6", ip: multicastGroups.ipv6, bind: "::", interface: `::%${name}` };
   }
-  const plain = { type: "udp4", ip: multicastGroups.ipv4, bind: "0.0.0.0" } as const;
-  if (interfaceName === undefined) return plain;
+  const ipv4Options = { type: "udp4", ip: multicastGroups.ipv4, bind: "0.0.0.0" } as const;
+  if (interfaceName === undefined) return ipv4Options;
   const address = interfaceAddresses(interfaceName).find(isIPv4);
   if (address === undefined) throw new Error(`no IPv4 address on ${interfaceName}`);
-  return { ...plain, interface: address };
+  return { ...ipv4Options, interface: address };
 }
 
 /**

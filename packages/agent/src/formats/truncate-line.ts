@@ -8,6 +8,6 @@ const ELLIPSIS = "…";
  */
 export function truncateLine(line: string, byteLimit: number): string {
   if (Buffer.byteLength(line) <= byteLimit) return line;
-  const room = new Uint8Array(byteLimit - Buffer.byteLength(ELLIPSIS));
-  return line.slice(0, new TextEncoder().encodeInto(line, room).read) + ELLIPSIS;
+  const buffer = new Uint8Array(byteLimit - Buffer.byteLength(ELLIPSIS));
+  return line.slice(0, new TextEncoder().encodeInto(line, buffer).read) + ELLIPSIS;
 }

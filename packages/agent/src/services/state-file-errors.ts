@@ -7,7 +7,7 @@ import type { Tags } from "@x/serf";
 export const QUARANTINE_SUFFIX = ".damaged";
 
 const UNWRITTEN = "unwritten_file:";
-const SET_ASIDE = "damaged_file:";
+const QUARANTINED = "damaged_file:";
 const BROKEN = "broken_file:";
 const RELOAD_FAILED_AT = "reload_failed_at";
 
@@ -16,7 +16,7 @@ export interface StateFileErrors {
   /** The files whose last write failed, each with the system's error message. */
   readonly unwritten: readonly { readonly path: string; readonly fault: string }[];
   /** The paths of quarantined files that still exist. */
-  readonly setAside: readonly string[];
+  readonly quarantined: readonly string[];
   /** The paths of configuration files whose services or checks were skipped at startup. */
   readonly broken?: readonly string[];
   /**
@@ -29,13 +29,13 @@ export interface StateFileErrors {
 /** Returns the entries for the `agent` section of the statistics. Empty if there are no errors. */
 export function stateFileErrorStats({
   unwritten = [],
-  setAside = [],
+  quarantined = [],
   broken = [],
   reloadFailedAt,
 }: Partial<StateFileErrors>): Tags {
   return Object.fromEntries([
     ...unwritten.map(({ path, fault }) => [UNWRITTEN + path, fault]),
-    ...setAside.map((path) => [SET_ASIDE + path, "set aside"]),
+    ...quarantined.map((path) => [QUARANTINED + path, "set aside"]),
     ...broken.map((path) => [BROKEN + path, "left out"]),
     ...(reloadFailedAt === undefined ? [] : [[RELOAD_FAILED_AT, reloadFailedAt]]),
   ]);
@@ -43,14 +43,15 @@ export function stateFileErrorStats({
 
 /** Extracts the file errors from the `agent` section of the statistics. */
 export function readStateFileErrors(stats: Tags): StateFileErrors {
-  const having = (start: string): StateFileErrors["unwritten"] =>
+  const errorsWithPrefix = (start: string): StateFileErrors["unwritten"] =>
     Object.entries(stats).flatMap(([key, fault]) =>
       key.startsWith(start) ? { path: key.slice(start.length), fault } : [],
     );
-  const pathsOf = (start: string): readonly string[] => having(start).map(({ path }) => path);
+  const pathsOf = (start: string): readonly string[] =>
+    errorsWithPrefix(start).map(({ path }) => path);
   return {
-    unwritten: having(UNWRITTEN),
-    setAside: pathsOf(SET_ASIDE),
+    unwritten: errorsWithPrefix(UNWRITTEN),
+    quarantined: pathsOf(QUARANTINED),
     broken: pathsOf(BROKEN),
     reloadFailedAt: stats[RELOAD_FAILED_AT],
   };

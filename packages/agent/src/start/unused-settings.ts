@@ -10,7 +10,7 @@ const CALLS = {
   startJoin: "startJoin()",
   retryJoin: "startRetryJoin()",
 } as const;
-type LaterField = keyof typeof CALLS;
+type DeferredSetting = keyof typeof CALLS;
 
 /**
  * Settings that an `Agent` ignores. They are listen addresses of the gateway, which `Agent.start`
@@ -34,7 +34,7 @@ const CALL_WAIT_MS = 1_000;
  * Tracks which of an agent's settings have not taken effect, and emits process warnings about them.
  */
 export class UnusedSettings {
-  readonly #waiting = new Set<LaterField>();
+  readonly #waiting = new Set<DeferredSetting>();
   #isSet: (field: Field) => boolean = () => false;
   #timer: NodeJS.Timeout | undefined;
 
@@ -52,7 +52,7 @@ export class UnusedSettings {
     if (log === undefined) unused.push("enableSyslog");
     if (metrics === undefined) unused.push("statsdAddress", "statsiteAddress");
     warn(unused.filter(isSet), "");
-    for (const field of Object.keys(CALLS) as LaterField[]) {
+    for (const field of Object.keys(CALLS) as DeferredSetting[]) {
       if (isSet(field)) this.#waiting.add(field);
     }
     this.#wait();
@@ -65,7 +65,7 @@ export class UnusedSettings {
    *   the other methods in `CALLS`, so the warning about missing calls is postponed until the
    *   promise settles.
    */
-  noteUsed(field: LaterField, work?: Promise<unknown>): void {
+  noteUsed(field: DeferredSetting, work?: Promise<unknown>): void {
     this.#waiting.delete(field);
     if (work === undefined) return;
     clearTimeout(this.#timer);

@@ -227,7 +227,7 @@ describe("address diagnosis", () => {
 
   it("treats an unresponsive member as down unless there is evidence of a wrong address", () => {
     const docker = member("b", 2, { address: "172.17.0.2" });
-    const seen = { callers: ["10.0.0.7"], answeringAddresses: new Set(["10.0.0.7:7946"]) };
+    const seen = { unknownTcpPeers: ["10.0.0.7"], answeringAddresses: new Set(["10.0.0.7:7946"]) };
     const members = [self, { ...b, status: "failed" }, c, d];
 
     expect(brief({ members, paths: onlyB(silent) }, "127.0.0.1:7374")).toEqual([

@@ -112,7 +112,7 @@ describe("a reload that removes a handler", () => {
       order: "members",
       nowMs: () => 0,
       start(script, { turn }) {
-        if (script === "other" && turn) turns.push(turn.comes(1_000));
+        if (script === "other" && turn) turns.push(turn.wait(1_000));
         return { script, ended: (script === "old" ? promise : Promise.resolve()).then(turn?.end) };
       },
       log: () => undefined,

@@ -49,7 +49,7 @@ export function diagnosis(change: Partial<Examination> = {}, rpcAddress?: string
     readiness: undefined,
     joinAttempts: [],
     answeringAddresses: new Set(),
-    callers: [],
+    unknownTcpPeers: [],
     network,
     host: { isLinux: true, pid: 1, userId: 0, unwritable: [], unchecked: [] },
     settings: { bind: "0.0.0.0", advertise: "", keyringFile: "" },

@@ -2,7 +2,7 @@
  * Converts a `ServiceList` to `KeptCatalogue` and `TrustedList`, the public types that are kept for
  * backward compatibility.
  */
-import { completing, starting } from "@x/agent/internal";
+import { whenSettled, whenLoaded } from "@x/agent/internal";
 import type { CatalogueReader } from "@x/services/node/internal";
 import type {
   ClusterAgent,
@@ -73,10 +73,10 @@ export function keptCatalogue(reader: CatalogueReader<ClusterMember>): KeptCatal
       return reader.state !== "unknown";
     },
     get starting() {
-      return starting(reader);
+      return whenLoaded(reader);
     },
     get completing() {
-      return completing(reader);
+      return whenSettled(reader);
     },
   };
 }

@@ -32,7 +32,7 @@ interface Wait {
   readonly index: number;
   readonly waitMs: number;
   /** Aborted when the client disconnects, which rejects the pending read. */
-  readonly gone: AbortSignal;
+  readonly disconnected: AbortSignal;
 }
 
 export class BlockingQueries<Change> {
@@ -50,7 +50,7 @@ export class BlockingQueries<Change> {
    * Rejects if computing the response fails.
    */
   async read(question: BlockingQuery<Change>, wait: Wait): Promise<IndexedResponse> {
-    wait.gone.throwIfAborted();
+    wait.disconnected.throwIfAborted();
     const { key } = question;
     const watch =
       this.#watches.get(key) ??
@@ -155,22 +155,22 @@ class Watch<Change> {
     return this.#readers.size > 0;
   }
 
-  async read({ index, waitMs, gone }: Wait): Promise<IndexedResponse> {
+  async read({ index, waitMs, disconnected }: Wait): Promise<IndexedResponse> {
     let leave = (): void => {};
     try {
       return await new Promise((resolve, reject) => {
         const reader: Reader = { index, resolve, reject };
-        const onGone = (): void => reject(gone.reason as Error);
+        const onDisconnect = (): void => reject(disconnected.reason as Error);
         const timer = setTimeout(() => {
           reader.index = 0;
           this.refresh();
         }, waitMs);
         leave = () => {
           clearTimeout(timer);
-          gone.removeEventListener("abort", onGone);
+          disconnected.removeEventListener("abort", onDisconnect);
           this.#readers.delete(reader);
         };
-        gone.addEventListener("abort", onGone);
+        disconnected.addEventListener("abort", onDisconnect);
         this.#readers.add(reader);
         if (index === 0) {
           this.#isUrgent = true;

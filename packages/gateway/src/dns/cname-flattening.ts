@@ -20,8 +20,8 @@ import { shuffled } from "./record-selection.ts";
 /** The resolvers for host names inside and outside our zone. */
 interface HostSources {
   /** Resolves a host name inside our zone. Returns `undefined` if the name is outside the zone. */
-  readonly inside: (labels: Labels) => readonly DnsRecord[] | undefined;
-  readonly outside: ExternalResolver;
+  readonly resolveInZone: (labels: Labels) => readonly DnsRecord[] | undefined;
+  readonly externalResolver: ExternalResolver;
   /** The advertised address of the machine that resolves the names. */
   readonly ownAddress: Uint8Array | undefined;
 }
@@ -49,7 +49,7 @@ export async function hostAddresses(
   sources: HostSources,
 ): Promise<readonly DnsRecord[]> {
   const addresses: DnsRecord[] = [];
-  const outside: DnsRecord[] = [];
+  const externalAliases: DnsRecord[] = [];
   // Track visited aliases, because a host name can point to a service and form a cycle.
   const chosen = new Set<DnsRecord>();
   const take = (found: readonly DnsRecord[]): void => {
@@ -58,9 +58,9 @@ export async function hostAddresses(
       if (chosen.size >= dnsLimits.triedHosts) return;
       if (chosen.has(alias)) continue;
       chosen.add(alias);
-      const inside = sources.inside(hostLabels(alias.host ?? ""));
-      if (inside === undefined) outside.push(alias);
-      else take(inside);
+      const inZoneRecords = sources.resolveInZone(hostLabels(alias.host ?? ""));
+      if (inZoneRecords === undefined) externalAliases.push(alias);
+      else take(inZoneRecords);
     }
   };
   take(records);
@@ -72,7 +72,7 @@ export async function hostAddresses(
   const own = addressRecords(sources.ownAddress ?? new Uint8Array()).filter(
     (record) => isLocal || !isLoopback(record),
   );
-  await sources.outside.findAll(outside, isEnough, (alias, found) => {
+  await sources.externalResolver.findAll(externalAliases, isEnough, (alias, found) => {
     const isLocalhost = LOCALHOST.test(alias.host ?? "");
     addresses.push(
       ...found.flatMap((record) => (isLoopback(record) && !isLocalhost ? own : record)),

@@ -91,10 +91,10 @@ export function writeResponse(
   const isTruncated = fitting.length < records.length || hasAuthority !== (authority !== undefined);
   const addressCount = isTruncated ? 0 : writeTargetAddresses(writer, fitting, targets);
   if (isEdns) writer.writeOpt(code >> 4);
-  const isOurs = code === responseCode.ok || code === responseCode.unknownName;
+  const isAuthoritative = code === responseCode.ok || code === responseCode.unknownName;
   const flags =
     FLAGS.answer |
-    (isOurs ? FLAGS.authoritative : 0) |
+    (isAuthoritative ? FLAGS.authoritative : 0) |
     (isTruncated ? FLAGS.truncated : 0) |
     (code & 0xf);
   return writer.finish([

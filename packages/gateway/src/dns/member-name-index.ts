@@ -31,9 +31,9 @@ export class MemberNameIndex {
   constructor(catalogue: ClusterCatalogue, namesOf: (member: ClusterMember) => readonly string[]) {
     this.#catalogue = catalogue;
     this.#namesOf = namesOf;
-    for (const { name } of catalogue.members()) this.#enter(name);
+    for (const { name } of catalogue.members()) this.#indexMember(name);
     this.close = catalogue.subscribe(({ members }) => {
-      for (const name of members) this.#enter(name);
+      for (const name of members) this.#indexMember(name);
     });
   }
 
@@ -50,7 +50,7 @@ export class MemberNameIndex {
     return (group.sorted ??= sortMembers([...group.members.values()]));
   }
 
-  #enter(memberName: string): void {
+  #indexMember(memberName: string): void {
     for (const name of this.#namesByMember.get(memberName) ?? []) this.#remove(name, memberName);
     this.#namesByMember.delete(memberName);
     const member = this.#catalogue.member(memberName);

@@ -26,7 +26,7 @@ export interface HttpGateOptions extends AccessRules, ServerLogOptions {
 /** The access granted to an authenticated client. */
 export interface Admission {
   readonly role: Role;
-  readonly rights: Permissions;
+  readonly permissions: Permissions;
   /** The agent, redacted according to the client's permissions. */
   readonly agent: ClusterAgent;
 }
@@ -90,7 +90,7 @@ export class HttpGate {
   /** Returns the access that a token with this role grants, without authenticating anyone. */
   admission(role: Role): Admission {
     const agent = isLimited(role) ? this.#redactedAgent : this.agent;
-    return { role, rights: permissionsOf[role], agent };
+    return { role, permissions: permissionsOf[role], agent };
   }
 
   /** Waits for a time slice, so that request handling does not starve the event loop. */
@@ -103,7 +103,7 @@ export class HttpGate {
    * at the same moment, this makes them build their responses one at a time.
    */
   yieldThenWaitForTimeSlice(): Promise<void> {
-    return this.#timeSlicer.takeAlone();
+    return this.#timeSlicer.yieldThenTake();
   }
 
   /**
@@ -115,7 +115,10 @@ export class HttpGate {
     open: () => Source | Promise<Source>,
   ): Promise<HeldSource<Source>> {
     client.watchForEnd();
-    return this.#streams.hold(open, { gone: client.gone, isReader: isLimited(client.role) });
+    return this.#streams.hold(open, {
+      disconnected: client.disconnected,
+      isReader: isLimited(client.role),
+    });
   }
 
   /** Converts an error for the client. Unexpected errors are logged and become a generic 500. */

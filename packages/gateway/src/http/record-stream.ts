@@ -66,7 +66,10 @@ export function streamHeaders(
 export async function sendRecords(
   { source, release, format, lastEventId }: RecordStream,
   output: Writable,
-  { gone, keepAliveMs }: { readonly gone: AbortSignal; readonly keepAliveMs: number },
+  {
+    disconnected,
+    keepAliveMs,
+  }: { readonly disconnected: AbortSignal; readonly keepAliveMs: number },
 ): Promise<void> {
   const { record, position, keepAlive } = FORMATS[format];
   let lastSentId = lastEventId;
@@ -87,12 +90,12 @@ export async function sendRecords(
     output.write(newPosition());
     for (;;) {
       const records = await source.next(keepAliveMs);
-      if (records === undefined || gone.aborted) return;
+      if (records === undefined || disconnected.aborted) return;
       if (records.length === 0) continue;
       lastSentId = records.at(-1)?.id;
       timer.refresh();
       if (!output.write(records.map(record).join("")))
-        await once(output, "drain", { signal: gone });
+        await once(output, "drain", { signal: disconnected });
     }
   } finally {
     clearInterval(timer);

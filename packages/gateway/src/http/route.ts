@@ -16,7 +16,7 @@ interface Call<Query, Body> {
   readonly params: Readonly<Record<string, string>>;
   readonly query: Query;
   readonly body: Body;
-  readonly rights: Permissions;
+  readonly permissions: Permissions;
   /** The `Accept` header; empty if there is none. */
   readonly accept: string;
   /** The ID of the last record that a reconnecting client received. */

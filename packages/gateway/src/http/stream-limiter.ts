@@ -25,7 +25,7 @@ export class StreamLimiter {
    */
   async hold<Source extends Closable>(
     open: () => Source | Promise<Source>,
-    { gone, isReader }: { readonly gone: AbortSignal; readonly isReader: boolean },
+    { disconnected, isReader }: { readonly disconnected: AbortSignal; readonly isReader: boolean },
   ): Promise<HeldSource<Source>> {
     if (this.#count >= this.#limit) {
       const text = `The limit of ${this.#limit} open streams has been reached: close a stream, or use another agent`;
@@ -52,11 +52,11 @@ export class StreamLimiter {
       if (!isHeld) return;
       isHeld = false;
       count(-1);
-      gone.removeEventListener("abort", release);
+      disconnected.removeEventListener("abort", release);
       source.close();
     };
-    if (gone.aborted) release();
-    else gone.addEventListener("abort", release);
+    if (disconnected.aborted) release();
+    else disconnected.addEventListener("abort", release);
     return { source, release };
   }
 }

@@ -31,7 +31,7 @@ export class TimeSlicer {
    * response is then counted against the memory budget for unread responses before the next
    * response is built.
    */
-  async takeAlone(): Promise<void> {
+  async yieldThenTake(): Promise<void> {
     await new Promise((resolve) => setImmediate(resolve));
     await this.take();
   }

@@ -59,7 +59,7 @@ class Store {
       return value;
     };
     const query = { key, answer, dependsOn: (name: string) => name === key };
-    return this.reads.read(query, { index, waitMs, gone: this.ending.signal });
+    return this.reads.read(query, { index, waitMs, disconnected: this.ending.signal });
   }
 }
 
@@ -171,7 +171,7 @@ describe("after a costly response", () => {
       new Promise((resolve) => setTimeout(() => resolve(String(performance.now())), costMs));
     const read = async (index: number): Promise<number> => {
       const startMs = performance.now();
-      const wait = { index, waitMs: 600_000, gone: new AbortController().signal };
+      const wait = { index, waitMs: 600_000, disconnected: new AbortController().signal };
       await reads.read({ key: "all", answer, dependsOn: () => true }, wait);
       return performance.now() - startMs;
     };

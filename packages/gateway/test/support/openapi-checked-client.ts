@@ -78,7 +78,7 @@ export class OpenApiCheckedClient {
       body: () => Readable.from([Buffer.from(sent)]),
       client: {
         address: "192.0.2.7",
-        gone: new AbortController().signal,
+        disconnected: new AbortController().signal,
         role: undefined,
         takeRole: () => true,
         watchForEnd: () => {},

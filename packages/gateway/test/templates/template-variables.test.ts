@@ -13,7 +13,7 @@ import {
   type RenderInput,
   renderInputOf,
   withMembersReplaced,
-  without,
+  withoutOwners,
 } from "../../src/templates/render-input.ts";
 import { templateScope } from "../../src/templates/template-variables.ts";
 import { Template } from "../../src/templates/template.ts";
@@ -104,7 +104,7 @@ it("gives the same variables through the catalogue's indexes as by scanning all 
         const catalogue = new Catalogue<ClusterMember>();
         catalogue.update({ self: "own", members: list }, 0);
         const input = withMembersReplaced(
-          without(renderInputOf(catalogue), [{ member: omitted }]),
+          withoutOwners(renderInputOf(catalogue), [{ member: omitted }]),
           vary,
         );
 

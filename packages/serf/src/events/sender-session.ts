@@ -176,7 +176,10 @@ export class SenderSession {
   /** Builds the session report for a peer that joined at `sinceMs`. */
   report(sinceMs: number, nowMs: number): SessionReport {
     const { startOffset, timestamps, window } = this;
-    const { proposedOffset, isUnsure, skippedMs } = timestamps.proposeStartOffset(sinceMs, window);
+    const { proposedOffset, mayBeTooHigh, skippedMs } = timestamps.proposeStartOffset(
+      sinceMs,
+      window,
+    );
     return {
       id: this.id,
       originCluster: timestamps.originCluster,
@@ -188,7 +191,7 @@ export class SenderSession {
       beganAgeMs: nowMs - timestamps.beganMs,
       lastAgeMs: nowMs - timestamps.lastMs,
       lastTime: timestamps.lastTime,
-      hasUncountedLoss: isUnsure,
+      hasUncountedLoss: mayBeTooHigh,
       skippedAgeMs: nowMs - skippedMs,
     };
   }

@@ -93,8 +93,8 @@ export class WriteAheadGate<Event> {
    */
   push(event: Event): void {
     this.#heldBytes += this.#sizeOf(event);
-    const isFree = this.#isBypassed || (!this.#isWaiting && this.#log.isSettled);
-    if (isFree && !this.#isReleasing) {
+    const canDeliverNow = this.#isBypassed || (!this.#isWaiting && this.#log.isSettled);
+    if (canDeliverNow && !this.#isReleasing) {
       this.#deliverOne(event);
       return;
     }

@@ -223,10 +223,10 @@ function applyElapsedTime(before: MemberState, context: DeriveContext): Step {
     checks.some((check) => removalMs(check) <= now.monotonicMs);
   // The last instance of the member's role stays, and its timer starts again. Without it, the
   // `role` tag would announce the dead service as passing.
-  const ofRole = before.instances.filter(({ definition }) =>
+  const roleInstances = before.instances.filter(({ definition }) =>
     isSameService(definition.fields.service, before.otherTags["role"] ?? ""),
   );
-  const spared = ofRole.every(isDue) ? ofRole[0] : undefined;
+  const spared = roleInstances.every(isDue) ? roleInstances[0] : undefined;
   const instances = before.instances.map((each) =>
     each !== spared
       ? each
@@ -249,11 +249,11 @@ function applyElapsedTime(before: MemberState, context: DeriveContext): Step {
   const staying = before.instances
     .map(({ definition }) => definition)
     .filter((each) => !removed.includes(each));
-  const without = (expired: MemberState["expired"]): Step => {
+  const stepWithExpired = (expired: MemberState["expired"]): Step => {
     return { state: deriveState(before, { ...rest, expired }, context), notes };
   };
   try {
-    return without([
+    return stepWithExpired([
       ...before.expired,
       ...before.configured.filter((each) => removed.includes(each)),
     ]);
@@ -262,7 +262,7 @@ function applyElapsedTime(before: MemberState, context: DeriveContext): Step {
     // Removing an instance restores any configured instance that it was overriding, and here that
     // exceeded a limit. A `time` change must not fail, so try again with the overridden instances
     // marked as expired, which keeps them from being restored.
-    return without(before.configured.filter((each) => !staying.includes(each)));
+    return stepWithExpired(before.configured.filter((each) => !staying.includes(each)));
   }
 }
 

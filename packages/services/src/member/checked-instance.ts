@@ -199,8 +199,8 @@ export function deriveStateFromChecks(
   // State changes during a drain do not count as flaps. A drained service is expected to restart,
   // and it receives no traffic anyway.
   const hasFlapped = instance.wasUsable === !isUsable && !isDrained;
-  const counted = hasFlapped ? holdAfterChange(instance.hold, nowMs) : instance.hold;
-  const hold = instance.definition.form === "own" ? holdAt(counted, nowMs) : NO_HOLD;
+  const updatedHold = hasFlapped ? holdAfterChange(instance.hold, nowMs) : instance.hold;
+  const hold = instance.definition.form === "own" ? holdAt(updatedHold, nowMs) : NO_HOLD;
   const next = { ...instance, checks, memberChecks, hold, wasUsable: isUsable, isPending: false };
   if (checked === "critical") {
     const isStandby = worst.every(({ output }) => isStandbyOutput(output));

@@ -62,7 +62,7 @@ export function withDrain(
     untilMs: forMs && Math.round(now.unixMs + forMs),
     sinceMs: old?.sinceMs ?? now.unixMs,
   };
-  const { otherTags, drains } = without(state, old === undefined ? [] : [old]);
+  const { otherTags, drains } = withDrainsRemoved(state, old === undefined ? [] : [old]);
   const set = drain.id === undefined ? startDrain(drain).set : {};
   return { ...state, otherTags: { ...otherTags, ...set }, drains: [...drains, drain] };
 }
@@ -81,12 +81,12 @@ export function withoutDrain(
     state.drains,
     drainable(state, target),
   );
-  return { state: without(state, ended), warnings };
+  return { state: withDrainsRemoved(state, ended), warnings };
 }
 
 /** Ends the drains that have expired. */
 export function withoutExpiredDrains(state: MemberState, now: Now): MemberState {
-  return without(
+  return withDrainsRemoved(
     state,
     state.drains.filter(({ untilMs = Infinity }) => untilMs <= now.unixMs),
   );
@@ -124,7 +124,7 @@ export function reconcileDrains(
 }
 
 /** Removes drains and their tags, including tags that differ only in the service name's case. */
-function without(state: MemberState, ended: readonly Drain[]): MemberState {
+function withDrainsRemoved(state: MemberState, ended: readonly Drain[]): MemberState {
   if (ended.length === 0) return state;
   const keys = new Set(ended.map(targetKey));
   const isEnded = (drain: Drain): boolean => keys.has(targetKey(drain));

@@ -64,8 +64,8 @@ export function memberCheckNotes(before: MemberState, after: MemberState): Membe
 /** Returns log lines for drains that started or ended. */
 export function drainNotes(before: MemberState, after: MemberState): MemberNote[] {
   if (before.drains === after.drains) return [];
-  const lasting = new Set(after.drains.map(targetKey));
-  const ended = before.drains.filter((drain) => !lasting.has(targetKey(drain)));
+  const remainingKeys = new Set(after.drains.map(targetKey));
+  const ended = before.drains.filter((drain) => !remainingKeys.has(targetKey(drain)));
   const started = after.drains.filter((drain) => !before.drains.includes(drain));
   return [
     ...ended.map((drain) => `Drain ended: ${describeDrain({ ...drain, account: undefined })}`),

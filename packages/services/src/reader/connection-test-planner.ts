@@ -20,7 +20,7 @@ interface TestExclusions<Member extends TaggedMember> {
   /**
    * Whether a live member has taken over the address, so that a test would reach the wrong host.
    */
-  readonly isTaken: (instance: Instance<Member>) => boolean;
+  readonly isAddressReused: (instance: Instance<Member>) => boolean;
   /** Whether the instance has already failed a connection test. */
   readonly isRefused: (instance: Instance<Member>) => boolean;
 }
@@ -102,12 +102,12 @@ export class ConnectionTestPlanner<Member extends TaggedMember> {
   }
 
   *#candidates(entry: ServiceTraffic<Member>): Generator<Instance<Member>> {
-    const { isRefused, isTaken } = this.#exclusions;
+    const { isRefused, isAddressReused } = this.#exclusions;
     for (const instance of entry.stranded()) {
       const { port, host, member } = instance;
       const isTestable =
         port !== undefined && (host === memberHost(member) || !isLocalOrLinkLocal(host));
-      if (isTestable && !isRefused(instance) && !isTaken(instance)) yield instance;
+      if (isTestable && !isRefused(instance) && !isAddressReused(instance)) yield instance;
     }
   }
 }

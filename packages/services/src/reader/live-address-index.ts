@@ -19,9 +19,9 @@ export class LiveAddressIndex {
   set(name: string, liveMember: LiveMember | undefined): void {
     const before = this.#byName.get(name);
     for (const host of before === undefined ? [] : hostsOf(before)) {
-      const residents = this.#byHost.get(host);
-      if (before) residents?.delete(before);
-      if (residents?.size === 0) this.#byHost.delete(host);
+      const membersOnHost = this.#byHost.get(host);
+      if (before) membersOnHost?.delete(before);
+      if (membersOnHost?.size === 0) this.#byHost.delete(host);
     }
     if (liveMember === undefined) return void this.#byName.delete(name);
     this.#byName.set(name, liveMember);
@@ -33,7 +33,7 @@ export class LiveAddressIndex {
   /**
    * Whether another live member now uses this instance's endpoint or its member's gossip endpoint.
    */
-  isTaken({ member, ownAddress, port }: Instance): boolean {
+  isAddressReused({ member, ownAddress, port }: Instance): boolean {
     const others = (host: string): readonly LiveMember[] =>
       [...(this.#byHost.get(host) ?? [])].filter((each) => each.member.name !== member.name);
     const [host, gossipPort] = [memberHost(member), memberPort(member)];

@@ -113,14 +113,18 @@ export function withRecord<Member extends TaggedMember>(
 
 /** Makes the newest announcement with an available document visible, and applies the timeouts. */
 export function advanceAnnouncements<Member extends TaggedMember>(
-  heard: MemberAnnouncements<Member>,
+  announcements: MemberAnnouncements<Member>,
   documents: DocumentLookup,
   nowMs: number,
 ): MemberAnnouncements<Member> {
-  const { member } = heard;
-  const at = heard.waiting.findLastIndex(({ hash }) => !hash || documents.find(hash) !== undefined);
+  const { member } = announcements;
+  const at = announcements.waiting.findLastIndex(
+    ({ hash }) => !hash || documents.find(hash) !== undefined,
+  );
   const next =
-    at < 0 ? heard : { member, shown: heard.waiting[at], waiting: heard.waiting.slice(at + 1) };
+    at < 0
+      ? announcements
+      : { member, shown: announcements.waiting[at], waiting: announcements.waiting.slice(at + 1) };
   if (next.waiting.length === 0) return next;
   const isRejected = documents.refusalOf(next.waiting.at(-1)?.hash ?? "") !== undefined;
   const isRequested = isRejected || next.waiting.some(({ hash = "" }) => documents.isAsked(hash));
@@ -213,19 +217,19 @@ function withLaterRestrictions<Member extends TaggedMember>(
     : { ...earlier, member: { ...member, status, tags: { ...member.tags, ...drains } } };
   // If the address has changed, treat the instances at the old address as failed. The member must
   // have gone down in order to move, even if no failure was observed.
-  const located = memberHost(later) === memberHost(member) ? drained : asFailed(drained);
-  if (readDocumentTag(later.tags)?.states.some(isUsableState) !== false) return located;
+  const restricted = memberHost(later) === memberHost(member) ? drained : asFailed(drained);
+  if (readDocumentTag(later.tags)?.states.some(isUsableState) !== false) return restricted;
   const spared = portTagInstances(later)
     .filter(({ fields, state }) => isUsableState(state) && !isStopped(earlier, fields.service))
     .map(({ fields }) => fields.service.toLowerCase());
-  return { ...located, spared };
+  return { ...restricted, spared };
 }
 
 function asFailed<Member extends TaggedMember>(
-  heard: HeardAnnouncement<Member>,
+  announcement: HeardAnnouncement<Member>,
 ): HeardAnnouncement<Member> {
-  if (heard.member.status !== "alive") return heard;
-  return { ...heard, member: { ...heard.member, status: "failed" } };
+  if (announcement.member.status !== "alive") return announcement;
+  return { ...announcement, member: { ...announcement.member, status: "failed" } };
 }
 
 /** Treats a missing member as failed. */

@@ -68,18 +68,18 @@ export function serialiseAnnouncements<Member extends TaggedMember>(
 /**
  * The inverse of `serialiseAnnouncements`.
  *
- * @param own - the importing catalogue's existing state for the member. If the serialised state has
- *   no `previous` announcement, consumers keep seeing the announcement in `own` until the newest
- *   document is available.
+ * @param existing - the importing catalogue's existing state for the member. If the serialised
+ *   state has no `previous` announcement, consumers keep seeing the announcement in `existing`
+ *   until the newest document is available.
  */
 export function restoreAnnouncements<Member extends TaggedMember>(
   { member, previous, askedAgoMs, isOverdue }: MemberMemory<Member>,
-  own: MemberAnnouncements<Member> | undefined,
+  existing: MemberAnnouncements<Member> | undefined,
   { documents, nowMs }: { readonly documents: DocumentLookup; readonly nowMs: number },
 ): MemberAnnouncements<Member> {
   const askedMs = askedAgoMs === undefined ? undefined : nowMs - askedAgoMs;
   return withRecord(
-    { member, shown: previous ?? own?.shown, waiting: [], askedMs, isOverdue },
+    { member, shown: previous ?? existing?.shown, waiting: [], askedMs, isOverdue },
     member,
     documents,
   );
@@ -100,7 +100,7 @@ export function serialiseFailure(
 export function restoreFailure(
   memory: MemberMemory<TaggedMember>,
   nowMs: number,
-): Omit<MemberFacts<never>, "heard"> {
+): Omit<MemberFacts<never>, "announcements"> {
   const { failedAgoMs, forgotten, refused, isAbsent, missedAgoMs = 0, isInherited } = memory;
   const failedMs = failedAgoMs === undefined ? undefined : nowMs - failedAgoMs;
   const missedMs = isAbsent === true ? nowMs - missedAgoMs : undefined;

@@ -25,7 +25,7 @@ const RECONNECT_TIMEOUT_MS = 86_400_000;
 
 /** The state from which a member's instances are derived. */
 export interface MemberFacts<Member extends TaggedMember> {
-  readonly heard: MemberAnnouncements<Member>;
+  readonly announcements: MemberAnnouncements<Member>;
   /**
    * When the member failed. This is also set for a live member whose previous instances are treated
    * as failed, for example because its new document timed out.
@@ -54,7 +54,7 @@ export interface MemberFacts<Member extends TaggedMember> {
 interface MemberEntry<Member extends TaggedMember> extends MemberFacts<Member> {
   readonly instances: readonly Instance<Member>[];
   /** The memoisation key: the inputs from which `instances` was built. */
-  readonly madeOf: readonly unknown[];
+  readonly memoKey: readonly unknown[];
 }
 
 /** The fields of `CatalogueOptions` that the member table needs. */
@@ -142,9 +142,10 @@ export class CatalogueMemberTable<Member extends TaggedMember> {
   }
 
   sorted(): readonly Member[] {
-    this.#sorted ??= Array.from(this.#entries.values(), ({ heard }) => heard.member).sort(
-      (left, right) => compare(left.name, right.name),
-    );
+    this.#sorted ??= Array.from(
+      this.#entries.values(),
+      ({ announcements }) => announcements.member,
+    ).sort((left, right) => compare(left.name, right.name));
     return this.#sorted;
   }
 
@@ -209,12 +210,12 @@ export class CatalogueMemberTable<Member extends TaggedMember> {
   }
 
   put(facts: MemberFacts<Member>, nowMs: number): void {
-    const { name, status } = facts.heard.member;
+    const { name, status } = facts.announcements.member;
     const before = this.#entries.get(name);
-    const newest = advanceAnnouncements(facts.heard, this.documentCache, nowMs);
+    const newest = advanceAnnouncements(facts.announcements, this.documentCache, nowMs);
     const next = this.#suspects.has(name) ? asSuspected(newest) : newest;
-    const heard = this.#settings.fetchesDocuments ? next : withoutWait(next);
-    const hasFailed = status === "failed" || heard.shown?.member.status === "failed";
+    const announcements = this.#settings.fetchesDocuments ? next : withoutDocumentWait(next);
+    const hasFailed = status === "failed" || announcements.shown?.member.status === "failed";
     // A live member can already have a `failedMs`, for example because its document timed out. If
     // the member itself now fails, replace that value with the current time.
     const failsNow =
@@ -228,11 +229,15 @@ export class CatalogueMemberTable<Member extends TaggedMember> {
     const presumedEndMs = (missedMs ?? failedMs ?? -Infinity) + PRESUMED_ALIVE_MS;
     const isRecentlyLost = status === "failed" && nowMs < presumedEndMs;
     if (isRecentlyLost !== this.recentlyLost.has(name)) this.change.members.add(name);
-    this.documentCache.updateReferences(name, hashesOf(before?.heard), hashesOf(heard));
+    this.documentCache.updateReferences(
+      name,
+      hashesOf(before?.announcements),
+      hashesOf(announcements),
+    );
     this.#deadlines.set(
       name,
       Math.min(
-        announcementDeadlineMs(heard, nowMs),
+        announcementDeadlineMs(announcements, nowMs),
         isRecentlyLost ? presumedEndMs : Infinity,
         expiresMs,
       ),
@@ -245,22 +250,22 @@ export class CatalogueMemberTable<Member extends TaggedMember> {
     setIncluded(
       this.awaitingDocument,
       name,
-      status === "alive" && heard.waiting.length > 0 && heard.isGivenUp !== true,
+      status === "alive" && announcements.waiting.length > 0 && announcements.isGivenUp !== true,
     );
-    if (heard.member !== before?.heard.member || missedMs !== before.missedMs) {
+    if (announcements.member !== before?.announcements.member || missedMs !== before.missedMs) {
       this.#sorted = undefined;
       this.change.members.add(name);
     }
-    const { instances = [], madeOf = [] } = before ?? {};
+    const { instances = [], memoKey = [] } = before ?? {};
     const { forgotten, refused } = hasFailed ? facts : {};
-    const known = { heard, failedMs, forgotten, refused, missedMs, isInherited };
-    this.#entries.set(name, this.#withInstances({ ...known, instances, madeOf }, nowMs));
+    const known = { announcements, failedMs, forgotten, refused, missedMs, isInherited };
+    this.#entries.set(name, this.#withInstances({ ...known, instances, memoKey }, nowMs));
   }
 
   remove(name: string, nowMs: number): void {
     const before = this.#entries.get(name);
     if (before === undefined) return;
-    this.documentCache.updateReferences(name, hashesOf(before.heard), []);
+    this.documentCache.updateReferences(name, hashesOf(before.announcements), []);
     this.#deadlines.set(name, Infinity);
     for (const names of [
       this.alive,
@@ -298,34 +303,37 @@ export class CatalogueMemberTable<Member extends TaggedMember> {
    * `sliceSize`, the member keeps its old instances until a later batch.
    */
   #withInstances(entry: MemberEntry<Member>, nowMs: number): MemberEntry<Member> {
-    const { heard, failedMs, forgotten, instances: before } = entry;
-    const { name } = heard.member;
+    const { announcements, failedMs, forgotten, instances: before } = entry;
+    const { name } = announcements.member;
     const isSuspected = this.#suspects.has(name);
-    const madeOf = [
-      heard.shown,
-      heard.isOverdue === true && heard.member,
+    const memoKey = [
+      announcements.shown,
+      announcements.isOverdue === true && announcements.member,
       isSuspected,
       forgotten?.length,
     ];
     const isCurrent =
-      madeOf.every((part, at) => part === entry.madeOf[at]) &&
+      memoKey.every((part, at) => part === entry.memoKey[at]) &&
       !(this.leftOut.has(name) && this.#hasRoom);
     setIncluded(this.deferred, name, !isCurrent && this.#isSliceFull);
     if (isCurrent || this.#isSliceFull) return entry;
-    const isLeftOut = !this.#hasRoom && name !== this.self && this.#countOf(heard) > before.length;
+    const isLeftOut =
+      !this.#hasRoom && name !== this.self && this.#countOf(announcements) > before.length;
     setIncluded(this.leftOut, name, isLeftOut);
-    const instances = isLeftOut ? [] : visibleInstances(heard, this.documentCache, { isSuspected });
+    const instances = isLeftOut
+      ? []
+      : visibleInstances(announcements, this.documentCache, { isSuspected });
     this.#builtInstanceCount += 1 + Math.max(instances.length, before.length);
     const failedMsFor = (service: string): number | undefined =>
-      !isStopped(heard.shown, service) && forgotten?.includes(service) !== true
+      !isStopped(announcements.shown, service) && forgotten?.includes(service) !== true
         ? failedMs
         : undefined;
     this.#services.replace(
-      { name, member: heard.member, before, instances, failedMsFor },
+      { name, member: announcements.member, before, instances, failedMsFor },
       this.change,
       nowMs,
     );
-    return { ...entry, instances, madeOf };
+    return { ...entry, instances, memoKey };
   }
 
   /** Estimates a member's instance count without building the instances. */
@@ -335,21 +343,23 @@ export class CatalogueMemberTable<Member extends TaggedMember> {
 }
 
 /** Returns the document hashes that a member's announcements reference. */
-function hashesOf(heard: MemberAnnouncements<TaggedMember> | undefined): readonly string[] {
-  return [heard?.shown, ...(heard?.waiting ?? [])].flatMap((each) => each?.hash ?? []);
+function hashesOf(announcements: MemberAnnouncements<TaggedMember> | undefined): readonly string[] {
+  return [announcements?.shown, ...(announcements?.waiting ?? [])].flatMap(
+    (each) => each?.hash ?? [],
+  );
 }
 
 /**
  * Makes the instances in a member's latest port tags visible without waiting for its document. This
  * is for catalogues that never fetch documents.
  */
-function withoutWait<Member extends TaggedMember>(
-  heard: MemberAnnouncements<Member>,
+function withoutDocumentWait<Member extends TaggedMember>(
+  announcements: MemberAnnouncements<Member>,
 ): MemberAnnouncements<Member> {
-  if (heard.waiting.length === 0) return heard;
+  if (announcements.waiting.length === 0) return announcements;
   return {
-    ...heard,
-    shown: heard.shown?.hash === undefined ? undefined : heard.shown,
+    ...announcements,
+    shown: announcements.shown?.hash === undefined ? undefined : announcements.shown,
     isOverdue: true,
   };
 }

@@ -35,7 +35,7 @@ export class ServiceTable<Member extends TaggedMember> {
   /** @param testLimit - the maximum number of tested instances. 0 disables connection tests. */
   constructor(testLimit: number, isRefused: (instance: Instance<Member>) => boolean) {
     this.connectionTests = new ConnectionTestPlanner(testLimit, {
-      isTaken: (instance) => this.#liveAddresses.isTaken(instance),
+      isAddressReused: (instance) => this.#liveAddresses.isAddressReused(instance),
       isRefused,
     });
   }

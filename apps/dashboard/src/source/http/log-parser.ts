@@ -33,14 +33,14 @@ export function readLogLine(line: string, timeMs?: number): Activity | undefined
     Number,
   );
   const atMs = timeMs ?? new Date(y, mo - 1, d, h, mi, s).getTime();
-  const [, event = "", forced, about = ""] =
+  const [, event = "", forced, subject = ""] =
     /^serf: (EventMember\w+)( \(forced\))?: (.*)$/s.exec(text) ?? [];
   const kind = Object.hasOwn(MEMBER_LINES, event) ? MEMBER_LINES[event] : undefined;
   if (kind !== undefined) {
     // Most lines end in "NAME ADDRESS", so strip the address. An update or reap line ends in just
     // the name, unless it is marked "(forced)".
-    const isBare = forced === undefined && (kind === "member-update" || kind === "member-reap");
-    return { kind, atMs, names: [isBare ? about : about.replace(/ \S+$/, "")] };
+    const isNameOnly = forced === undefined && (kind === "member-update" || kind === "member-reap");
+    return { kind, atMs, names: [isNameOnly ? subject : subject.replace(/ \S+$/, "")] };
   }
   const [, suspect] = /^memberlist: Suspect (.*) has failed, no acks received/s.exec(text) ?? [];
   if (suspect !== undefined) return { kind: "member-suspected", atMs, names: [suspect] };

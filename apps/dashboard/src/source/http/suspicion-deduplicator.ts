@@ -6,13 +6,13 @@
  */
 import type { Activity } from "../cluster-source.ts";
 
-const SAME_MS = 30_000;
+const DEDUP_WINDOW_MS = 30_000;
 
 export class SuspicionDeduplicator {
   /**
    * For each member, the time until which further log lines that suspect it count as duplicates.
    */
-  readonly #sameUntilMs = new Map<string, number>();
+  readonly #dedupUntilMs = new Map<string, number>();
 
   /**
    * Returns false if the event repeats a known suspicion, and true otherwise. Call this for every
@@ -22,11 +22,12 @@ export class SuspicionDeduplicator {
     if (!("names" in activity)) return true;
     const { atMs, kind, names } = activity;
     const [name = ""] = names;
-    if (kind === "member-failed") this.#sameUntilMs.set(name, Infinity);
-    if (kind === "member-join" || kind === "member-reap") this.#sameUntilMs.delete(name);
+    if (kind === "member-failed") this.#dedupUntilMs.set(name, Infinity);
+    if (kind === "member-join" || kind === "member-reap") this.#dedupUntilMs.delete(name);
     if (kind !== "member-suspected") return true;
-    const isSame = atMs < (this.#sameUntilMs.get(name) ?? 0);
-    if (this.#sameUntilMs.get(name) !== Infinity) this.#sameUntilMs.set(name, atMs + SAME_MS);
+    const isSame = atMs < (this.#dedupUntilMs.get(name) ?? 0);
+    if (this.#dedupUntilMs.get(name) !== Infinity)
+      this.#dedupUntilMs.set(name, atMs + DEDUP_WINDOW_MS);
     return !isSame;
   }
 }

@@ -6,7 +6,7 @@
  */
 import type { MemberActivity, SourceObserver } from "../cluster-source.ts";
 
-const LASTS_MS = 30_000;
+const SUSPICION_EXPIRY_MS = 30_000;
 
 export class SuspicionTracker {
   readonly #observer: SourceObserver;
@@ -30,10 +30,10 @@ export class SuspicionTracker {
     const end = (): void => {
       this.#timers.delete(name);
       this.#observer.happened(
-        { kind: "suspicion-refuted", atMs: activity.atMs + LASTS_MS, names: [name] },
+        { kind: "suspicion-refuted", atMs: activity.atMs + SUSPICION_EXPIRY_MS, names: [name] },
         false,
       );
     };
-    this.#timers.set(name, setTimeout(end, LASTS_MS));
+    this.#timers.set(name, setTimeout(end, SUSPICION_EXPIRY_MS));
   }
 }

@@ -51,7 +51,7 @@ class RecordingObserver implements SourceObserver {
   servicesListed(): void {}
   interrupted(): void {}
   happened(): void {}
-  coordinatesKnown(): void {}
+  coordinatesRead(): void {}
   statsRead(): void {}
   statusRead(): void {}
   logged(): void {}

@@ -50,8 +50,8 @@ describe("LogReader", () => {
   it("does not backfill a disconnection, since the event stream resumes by ID", () => {
     const model = new ClusterModel();
     const reader = new LogReader(model);
-    reader.eventsBegin(START_MS + 20_000);
-    reader.eventsBegin(START_MS + 90_000);
+    reader.noteEventStreamStart(START_MS + 20_000);
+    reader.noteEventStreamStart(START_MS + 90_000);
     for (const record of [JOIN, UPDATE, FAILURE]) reader.read(record, START_MS);
 
     expect(timelineOf(model)).toEqual(["node-1 joined"]);
@@ -60,7 +60,7 @@ describe("LogReader", () => {
   it("skips lines replayed after a gap but keeps lines that were logged twice", () => {
     const model = new ClusterModel();
     const reader = new LogReader(model);
-    reader.eventsBegin(START_MS + 20_000);
+    reader.noteEventStreamStart(START_MS + 20_000);
     for (const record of [JOIN, KEY, { event: "gap" }, JOIN, KEY, UPDATE, UPDATE]) {
       reader.read(record, START_MS);
     }

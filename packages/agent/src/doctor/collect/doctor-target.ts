@@ -16,7 +16,7 @@ export interface PathTestInput {
    * The members that acked a ping query gossiped to the whole cluster. The query runs concurrently
    * with the other tests.
    */
-  readonly heard: Promise<Acks>;
+  readonly gossipAcks: Promise<Acks>;
   /** The results of the TCP connection tests, by member name. */
   readonly contacts: Promise<ReadonlyMap<string, TcpOutcome>>;
 }
@@ -27,7 +27,7 @@ export interface DoctorTarget {
    * Whether the doctor runs on the agent's machine. Only then does a TCP connection from the doctor
    * show whether the agent can reach an address.
    */
-  readonly isHere: boolean;
+  readonly isOnAgentHost: boolean;
   /** The agent's operating system process. Undefined if it was not found on this machine. */
   readonly process: AgentProcess | undefined;
   readonly ask: Ask;

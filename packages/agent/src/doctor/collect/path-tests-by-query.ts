@@ -57,17 +57,17 @@ type Ping = (options: PingOptions) => Promise<Acks>;
  */
 export async function queryPaths(
   doctorTarget: Pick<DoctorTarget, "ask" | "log">,
-  { self, members, targets, heard }: PathTestInput,
+  { self, members, targets, gossipAcks }: PathTestInput,
 ): Promise<PathTests> {
   const alive = members.filter(isLiving).map(({ name }) => name);
   const ping: Ping = (options) => pingAll(doctorTarget.ask, alive, options);
   // Wait for each query to finish before sending the next. Gossip would pack concurrent queries
   // into the same packet, which would then not have the size that is being tested.
-  const direct = await heard;
+  const direct = await gossipAcks;
   const relayFactor = Math.min(RELAY_FACTOR, alive.length - 1);
   const relayed = alive.every((name) => direct.has(name)) ? direct : await ping({ relayFactor });
-  const prompt = alive.filter((name) => name !== self.name && isOnTime(direct, name));
-  const withoutLarge = await findLargeLosses(prompt, ping, self.name);
+  const ackedOnTime = alive.filter((name) => name !== self.name && isOnTime(direct, name));
+  const largePacketLosses = await findLargeLosses(ackedOnTime, ping, self.name);
 
   const log = readLog(doctorTarget.log());
   const [lostPings, otherKeys] = [failedPings(log), keyMismatchAddresses(log)];
@@ -82,7 +82,7 @@ export async function queryPaths(
       return { udp: "inward-lost", worksWithOthers: true };
     }
     if (arePingsLost) return { udp: "outward-lost", worksWithOthers: true };
-    const large = withoutLarge?.has(name) === true && { passingBytes: ASSUMED_PASSING_BYTES };
+    const large = largePacketLosses?.has(name) === true && { passingBytes: ASSUMED_PASSING_BYTES };
     return { udp: "works", delayMs: ack.delayMs, ...large };
   };
   const paths = new Map(
@@ -92,7 +92,8 @@ export async function queryPaths(
       return [member.name, hasOtherKey ? { ...path, refusal: "key" } : path];
     }),
   );
-  const sizes = withoutLarge === undefined ? "Large packets" : "Packets of more than 1,000 bytes";
+  const sizes =
+    largePacketLosses === undefined ? "Large packets" : "Packets of more than 1,000 bytes";
   const unchecked = [
     `${sizes}, and inbound TCP connections: this agent does not support these tests. Run serf doctor against a current TypeScript agent.`,
   ];

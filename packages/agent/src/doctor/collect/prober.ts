@@ -41,15 +41,15 @@ const PROBE_TIMEOUTS_MS: readonly number[] = [500, 700, 2_000];
  * member has shut down or cannot send queries.
  */
 export function createProber(serf: Pick<RunningSerf, "query">): Prober {
-  return async (names, { relayFactor = 0, timeoutsMs = PROBE_TIMEOUTS_MS, ...what }) => {
+  return async (names, { relayFactor = 0, timeoutsMs = PROBE_TIMEOUTS_MS, ...probeOptions }) => {
     const results = new Map<string, ProbeResult>();
     // An `outward` probe is a single datagram, whereas every other kind opens a TCP connection.
     // More `outward` probes can therefore run at once.
-    const batchSize = what.path === "outward" ? 2 * DIAL_PARALLELISM : DIAL_PARALLELISM;
+    const batchSize = probeOptions.path === "outward" ? 2 * DIAL_PARALLELISM : DIAL_PARALLELISM;
     for (const timeoutMs of timeoutsMs) {
       const silent = names.filter((name) => !results.has(name));
       for (let start = 0; start < silent.length; start += batchSize) {
-        const probe = { ...what, names: silent.slice(start, start + batchSize) };
+        const probe = { ...probeOptions, names: silent.slice(start, start + batchSize) };
         const startMs = performance.now();
         const options = { ack: true, timeoutMs, relayFactor, probe };
         for await (const answer of serf.query(PING_QUERY, undefined, options)) {

@@ -7,7 +7,7 @@
  */
 import { type Examination, isLiving, type Path } from "../facts/examination.ts";
 import { isOnEveryMachine } from "../facts/host-local-networks.ts";
-import { at } from "../facts/quoting.ts";
+import { formatEndpoint } from "../facts/quoting.ts";
 import type { Finding } from "./finding.ts";
 import { groupOf } from "./member-findings.ts";
 import { addressFlags } from "./local-agent-findings.ts";
@@ -72,7 +72,7 @@ export function findIpFamilyMismatch(
           ),
         }
       : {
-          problem: `This agent advertises an ${own} address, ${at(self)}, but some members probably have only ${other}: ${names}.`,
+          problem: `This agent advertises an ${own} address, ${formatEndpoint(self)}, but some members probably have only ${other}: ${names}.`,
           evidence: `They advertise ${other} addresses and accept TCP connections at ${places}, but no UDP packet came back from them.`,
           fix: remedy(
             [serf("leave", []), restartWith(...addressFlags(examination, address))],

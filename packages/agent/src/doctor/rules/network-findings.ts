@@ -101,14 +101,15 @@ export function networkFindings(
       (udp !== "lost" || tcp === "answers" || tcp === "untried"),
   );
   const isForbidden = symptom === "outward-lost" && isSendingForbidden(examination.log);
-  const isHere = running.every((path) => paths.includes(path)) && (paths.length > 1 || isForbidden);
-  const place = isHere ? "here" : "there";
+  const isLocalCause =
+    running.every((path) => paths.includes(path)) && (paths.length > 1 || isForbidden);
+  const place = isLocalCause ? "here" : "there";
   if (symptom === "large-lost") return [mtuFinding(examination, groupOf(paths), place)];
   if (symptom === "slow") return groupsOf(paths).map(slowFinding);
   const losses = LOSSES[symptom];
   if (losses === undefined) return [];
   const [here, there, seen] = losses;
-  if (isHere) {
+  if (isLocalCause) {
     const which =
       paths.length === 1 ? groupOf(paths).names : `any of the ${paths.length} other members`;
     return [localLoss(examination, here, `${seen} ${which}.`)];
@@ -119,12 +120,12 @@ export function networkFindings(
       return pathFinding(examination, group, symptom, evidence);
     }
     // With only one peer, the cause could be at either end.
-    const orHere =
+    const localCauseHint =
       running.length === 1 ? "; if that does not help, the cause is on this machine" : "";
     const [problem, ...rules] = there;
     const fix = remedy(
       openRemoteFirewall(group, rules),
-      `on ${group.names}; ${ELSEWHERE}${orHere}`,
+      `on ${group.names}; ${ELSEWHERE}${localCauseHint}`,
     );
     return {
       kind: kindOf(rules),
@@ -183,9 +184,12 @@ function openLocalFirewall(
   { network, paths, self }: Examination,
   rules: Rule[],
 ): readonly string[] {
-  const theirs = new Set(paths.flatMap(({ member }) => (isLiving(member) ? member.port : [])));
+  const peerPorts = new Set(paths.flatMap(({ member }) => (isLiving(member) ? member.port : [])));
   const openings = rules.flatMap((rule) =>
-    (rule === TCP_OUT ? [...theirs].slice(0, 3) : [self.port]).map((value) => ({ ...rule, value })),
+    (rule === TCP_OUT ? [...peerPorts].slice(0, 3) : [self.port]).map((value) => ({
+      ...rule,
+      value,
+    })),
   );
   return openFirewall(openings, network?.chains);
 }
@@ -214,12 +218,12 @@ function pathFinding(
   if (symptom === "outward-lost") {
     const problem = `${packets} from this agent do not reach ${names}, though packets from other members do.`;
     const commands = isAll
-      ? openFirewall([allFrom(examination.self)])
+      ? openFirewall([allTrafficFrom(examination.self)])
       : openRemoteFirewall(group, [UDP_IN]);
     const fix = remedy(commands, `on ${names}; ${ELSEWHERE}`);
     return { kind: "cannot-reach", member, problem, evidence, fix };
   }
-  const openings = paths.slice(0, 3).map((path) => allFrom(path.member));
+  const openings = paths.slice(0, 3).map((path) => allTrafficFrom(path.member));
   const commands = isAll
     ? openFirewall(openings, examination.network?.chains)
     : openLocalFirewall(examination, [UDP_IN]);
@@ -241,18 +245,18 @@ function pathFinding(
   };
 }
 
-function allFrom({ address: value }: { readonly address: string }): FirewallOpening {
+function allTrafficFrom({ address: value }: { readonly address: string }): FirewallOpening {
   return { hook: "input", protocol: value.includes(":") ? "ip6" : "ip", field: "saddr", value };
 }
 
 function mtuFinding(examination: Examination, group: Group, place: "here" | "there"): Finding {
-  const isHere = place === "here";
+  const isLocalCause = place === "here";
   const bytes = Math.min(...group.paths.map(({ passingBytes }) => passingBytes ?? Infinity));
   const streams = examination.areStreamsLost === true ? " Large TCP messages were lost too." : "";
   return {
     kind: "large-packets-lost",
-    member: isHere ? examination.self.name : group.member,
-    problem: `Large UDP packets between this machine and ${isHere ? "all other members" : group.names} are lost, which delays events and membership updates.`,
+    member: isLocalCause ? examination.self.name : group.member,
+    problem: `Large UDP packets between this machine and ${isLocalCause ? "all other members" : group.names} are lost, which delays events and membership updates.`,
     evidence: `Packets of ${bytes} bytes get through. The agents also send larger packets, and those were lost in every test.${streams}`,
     fix: mtuRemedy(examination, group, bytes),
   };
@@ -272,21 +276,21 @@ function mtuRemedy(
   const mtu = bytes + HEADER_BYTES[family];
   const flag = `-packet-size=${bytes}`;
   const place = "on every member; or fix the MTU of that path";
-  let flagLimit = "only affects UDP";
-  if (bytes < PACKET_BYTES.min) flagLimit = `cannot be below ${PACKET_BYTES.min}`;
-  else if (canShrinkPackets !== true) flagLimit = "is not supported by HashiCorp Serf";
+  let flagCaveat = "only affects UDP";
+  if (bytes < PACKET_BYTES.min) flagCaveat = `cannot be below ${PACKET_BYTES.min}`;
+  else if (canShrinkPackets !== true) flagCaveat = "is not supported by HashiCorp Serf";
   else if (areStreamsLost !== true) return remedy(restartWith(flag), place);
-  const aboutFlag = `The flag ${flag} (packet_size) ${flagLimit}`;
+  const flagNote = `The flag ${flag} (packet_size) ${flagCaveat}`;
   // Do not suggest an MTU that would disable IPv6 on an interface that the members reach over IPv6.
   if (family === 6 && mtu < MIN_IPV6_MTU) {
     return remedy(
       `ip route get ${printableShellWord(first?.member.address ?? "ADDRESS")}`,
-      `here, to see the first hop; every link on that path needs an MTU of at least ${MIN_IPV6_MTU} for IPv6. ${aboutFlag}`,
+      `here, to see the first hop; every link on that path needs an MTU of at least ${MIN_IPV6_MTU} for IPv6. ${flagNote}`,
     );
   }
   const device = printableShellWord(network?.interfaces.get(self.address) ?? "INTERFACE");
   const warning = mtu < MIN_IPV6_MTU ? `. This MTU disables IPv6 on ${device}` : "";
-  return remedy(`ip link set dev ${device} mtu ${mtu}`, `${place}. ${aboutFlag}${warning}`);
+  return remedy(`ip link set dev ${device} mtu ${mtu}`, `${place}. ${flagNote}${warning}`);
 }
 
 function slowFinding({ paths, member, names }: Group): Finding {

@@ -1,6 +1,6 @@
 /** Classifies the test results for each member into at most one symptom. */
 import { type Examination, isLiving, type Path } from "../facts/examination.ts";
-import { at } from "../facts/quoting.ts";
+import { formatEndpoint } from "../facts/quoting.ts";
 
 /** The symptoms in reporting order, with likely root causes first. */
 const SYMPTOMS = [
@@ -47,12 +47,12 @@ export function symptomsOf(examination: Examination): readonly (readonly [Sympto
       // require one of these:
       // - The UDP probe gets through, which it would not to an agent with a different name.
       // - The examined agent has tried to join that address.
-      const isSame = udp !== "lost" || joinAddresses.has(at(member));
+      const isSame = udp !== "lost" || joinAddresses.has(formatEndpoint(member));
       return tcp === "answers" && refusal === undefined && isSame ? "apart" : undefined;
     }
     if (member.status === "leaving") return undefined;
     // This agent has taken over the member's address, and the cluster has not noticed yet.
-    if (at(member) === at(examination.self)) return "gone";
+    if (formatEndpoint(member) === formatEndpoint(examination.self)) return "gone";
     if (refusal !== undefined) return `other-${refusal}`;
     // The member is unreachable directly but responds through other members. Report packet loss,
     // not a member that is down.

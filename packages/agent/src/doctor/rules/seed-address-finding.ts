@@ -9,7 +9,7 @@ import {
   unadvertisedSeeds,
 } from "../facts/examination.ts";
 import { hostLocalNetworkOf } from "../facts/host-local-networks.ts";
-import { at } from "../facts/quoting.ts";
+import { formatEndpoint } from "../facts/quoting.ts";
 import type { Finding } from "./finding.ts";
 import { groupOf } from "./member-findings.ts";
 import { remedy, restartWith } from "./remedies.ts";
@@ -26,7 +26,7 @@ export function seedAddressFinding(examination: Examination, path: Path): Findin
         ? "unreachable-address"
         : "private-address",
     member,
-    problem: `${names} advertises an address that this agent cannot reach: ${at(path.member)}.`,
+    problem: `${names} advertises an address that this agent cannot reach: ${formatEndpoint(path.member)}.`,
     evidence:
       path.seedAddress === undefined
         ? `That address does not respond, but the seed address ${seed} accepts connections. If that seed is a load balancer, ${names} may simply be down.`

@@ -19,8 +19,9 @@ export function ownAddress(advertised: string): string {
 }
 
 function isOnThisMachine(wanted: string): boolean {
-  const plain = (address: string): string => (isIPv6(address) ? urlHost(address) : address);
-  const isWanted = ({ address }: { address: string }): boolean => plain(address) === plain(wanted);
+  const canonical = (address: string): string => (isIPv6(address) ? urlHost(address) : address);
+  const isWanted = ({ address }: { address: string }): boolean =>
+    canonical(address) === canonical(wanted);
   try {
     const active = Object.values(networkInterfaces()).flatMap((addresses) => addresses ?? []);
     // Node omits interfaces that have no carrier yet.

@@ -15,7 +15,7 @@ import { encodeDetailsResponse } from "../instance-details-query.ts";
 import { now } from "./member-driver.ts";
 
 /** The parts of a query that determine the response. */
-export interface Question {
+export interface InstanceQuery {
   readonly name: string;
   readonly payload: Uint8Array;
 }
@@ -27,7 +27,7 @@ export interface Question {
  */
 export function instanceQueryResponse(
   { instances, drains }: Pick<MemberState, "instances"> & { readonly drains: readonly Drain[] },
-  { name, payload }: Question,
+  { name, payload }: InstanceQuery,
   byteLimit: number,
 ): Uint8Array | undefined {
   const asked = Buffer.from(payload).toString();

@@ -93,7 +93,7 @@ export class ServiceStore {
     const files = [this.#tags ?? [], this.#drains ?? [], this.#instances ?? []].flat();
     return stateFileErrorStats({
       unwritten: files.flatMap(({ path, fault }) => (fault === undefined ? [] : { path, fault })),
-      setAside: files
+      quarantined: files
         .map(({ path }) => path + QUARANTINE_SUFFIX)
         .filter((path) => existsSync(path)),
     });
@@ -104,12 +104,13 @@ export class ServiceStore {
    * file is renamed. If startup skipped only some entries of the instances file, that file is
    * copied and stays in use.
    */
-  async setAside({ hasSkipped }: { readonly hasSkipped: boolean }): Promise<void> {
-    const move = async (path: string, what: string, act: typeof rename): Promise<void> => {
-      const aside = path + QUARANTINE_SUFFIX;
-      const result = await act(path, aside).then(
-        () => `The original is saved as ${aside}`,
-        (error: unknown) => `The original cannot be saved as ${aside}: ${errnoText(error)}`,
+  async quarantine({ hasSkipped }: { readonly hasSkipped: boolean }): Promise<void> {
+    const move = async (path: string, what: string, renameOrCopy: typeof rename): Promise<void> => {
+      const quarantinePath = path + QUARANTINE_SUFFIX;
+      const result = await renameOrCopy(path, quarantinePath).then(
+        () => `The original is saved as ${quarantinePath}`,
+        (error: unknown) =>
+          `The original cannot be saved as ${quarantinePath}: ${errnoText(error)}`,
       );
       this.#log("ERR", `${path} ${what}. ${result}`);
     };

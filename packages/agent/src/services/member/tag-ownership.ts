@@ -121,7 +121,7 @@ export class TagOwnership {
       return { tags: { ...wanted, ...serfCheckTag(others, given) }, hasRoomForDrain };
     };
     const unique = [...new Set(names)];
-    const few = unique.filter((_, at) => unique.slice(0, at + 1).join().length <= LIST_LENGTH);
+    const fitting = unique.filter((_, at) => unique.slice(0, at + 1).join().length <= LIST_LENGTH);
     const needsDocument = (listed: readonly string[]): boolean => {
       try {
         return DOCUMENT_TAG in announce({ ...others, ...serfCheckTag(others, listed) }).tags;
@@ -131,7 +131,7 @@ export class TagOwnership {
       }
     };
     if (!needsDocument(unique)) return { ...announceFor(unique), isDocumentTaken: false };
-    const { tags, hasRoomForDrain } = announceFor(few);
+    const { tags, hasRoomForDrain } = announceFor(fitting);
     return { tags, hasRoomForDrain, isDocumentTaken: DOCUMENT_TAG in others };
   }
 
@@ -144,7 +144,7 @@ export class TagOwnership {
   }
 
   /** Records that these tags belong to this process. Call this before sending them to the agent. */
-  willSet(wanted: Tags): void {
+  claim(wanted: Tags): void {
     for (const [tag, value] of Object.entries(wanted)) {
       if (readServiceTag(tag, value) !== undefined) this.#portTags.add(tag);
     }
@@ -156,7 +156,7 @@ export class TagOwnership {
    * Releases the tags of removed services for other processes to use. Call this after the update
    * succeeds.
    */
-  hasSet(wanted: Tags): void {
+  releaseAllExcept(wanted: Tags): void {
     for (const tag of this.#portTags) if (!(tag in wanted)) this.#portTags.delete(tag);
     this.#hashes = this.#hashes.filter((hash) => hash === readDocumentTag(wanted)?.hash);
   }

@@ -66,9 +66,10 @@ export class ChangeLog {
    * Returns one page of the members that changed after `cursor`. An invalid or expired cursor
    * starts a full sync.
    *
-   * @param takes - called for each name in turn. Returning `false` ends the page before that name.
+   * @param fitsInPage - called for each name in turn. Returning `false` ends the page before that
+   *   name.
    */
-  after(cursor: string, takes: (name: string) => boolean): LoggedChanges {
+  after(cursor: string, fitsInPage: (name: string) => boolean): LoggedChanges {
     // A cursor has three parts:
     //
     // - `epoch`: the random ID of the log that issued the cursor.
@@ -87,7 +88,7 @@ export class ChangeLog {
     for (let at = isKnown ? this.#firstAfter(+offset) : 0; at < this.#entries.length; at += 1) {
       const { name = "", offset: entryOffset = 0 } = this.#entries[at] ?? {};
       if (this.#offsets.get(name) !== entryOffset) continue;
-      if (!takes(name)) {
+      if (!fitsInPage(name)) {
         return {
           isFirst: !isKnown,
           names,

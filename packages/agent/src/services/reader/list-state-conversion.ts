@@ -86,7 +86,7 @@ export function linkOf<Member extends TaggedMember>({
  * there is no need to wait, because nothing is loading or the list state is already `remembered` or
  * `complete`.
  */
-export function starting<Member extends TaggedMember>(
+export function whenLoaded<Member extends TaggedMember>(
   reader: CatalogueReader<Member>,
 ): Promise<void> | undefined {
   const isStarting = reader.state === "unknown" && (reader.expectsDocument || reader.isBusy);
@@ -98,7 +98,7 @@ export function starting<Member extends TaggedMember>(
  * takes about a minute at most. The list is temporarily incomplete while the agent knows only
  * itself, or while service documents are outstanding. Returns `undefined` if neither is the case.
  */
-export function completing<Member extends TaggedMember>(
+export function whenSettled<Member extends TaggedMember>(
   reader: CatalogueReader<Member>,
 ): Promise<void> | undefined {
   const isOver = (): boolean =>

@@ -32,7 +32,7 @@ async function findingsIfOther(
   const udp: UdpState = change === "stops" ? "lost" : "works";
   let hasJoined = change !== "joins";
   const examination = await examine({
-    isHere: true,
+    isOnAgentHost: true,
     process: undefined,
     ask: ({ name, payload, timeoutMs }) => serf.query(name, payload, { timeoutMs, ack: true }),
     members: async () => [
@@ -72,7 +72,7 @@ it("rejects an examination whose ping fails early, without an unhandled rejectio
   const { agent, port } = await agents.start("own");
 
   const examined = examine({
-    isHere: false,
+    isOnAgentHost: false,
     process: undefined,
     ask() {
       throw new Error("connection lost");
@@ -82,9 +82,9 @@ it("rejects an examination whose ping fails early, without an unhandled rejectio
     followServices: () => followServices(agent.serf),
     readiness: () => undefined,
     log: () => [],
-    async testPaths({ heard }) {
+    async testPaths({ gossipAcks }) {
       await setImmediate();
-      await heard;
+      await gossipAcks;
       return { paths: new Map(), unchecked: [] };
     },
   });

@@ -16,7 +16,7 @@ describe("the doctor's remedy", () => {
       const unwritable = [{ kind, path: "/data/snapshot", place: "/data", text: "error" }];
       const fileErrors = {
         unwritten: [{ path: "/data/snapshot.drain", fault: "error" }],
-        setAside: [],
+        quarantined: [],
       };
 
       expect(brief({ host: { ...host, unwritable }, stateFileErrors: fileErrors })).toEqual([

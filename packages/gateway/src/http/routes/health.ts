@@ -43,7 +43,7 @@ const statusRoute = route({
       schema: statusSchema,
     },
   },
-  async answer({ agent, rights }) {
+  async answer({ agent, permissions }) {
     const list = await withFallback(agent.serviceList(), undefined);
     const { link, stats, missing } = await agentState(agent);
     return jsonResponse({
@@ -58,7 +58,7 @@ const statusRoute = route({
       doubt: link.doubt,
       list: { state: list?.state ?? "unknown", reason: link.incomplete },
       missing: missing.map(({ name, address }) => ({ name, addr: address })),
-      may: { change: rights.change, keys: rights.keys, logs: rights.logs },
+      may: { change: permissions.change, keys: permissions.keys, logs: permissions.logs },
     });
   },
 });

@@ -154,13 +154,13 @@ async function allCoordinates(agent: ClusterAgent): Promise<readonly unknown[]> 
   const names = (await agent.members()).map(({ name }) => name);
   const coordinates: unknown[] = [];
   for (let index = 0; index < names.length; index += COORDINATE_CALLS) {
-    const some = names.slice(index, index + COORDINATE_CALLS).map(async (name) => {
+    const batch = names.slice(index, index + COORDINATE_CALLS).map(async (name) => {
       const coordinate = await agent.coordinate(name);
       if (coordinate === undefined) return [];
       const { vector, error, adjustment, height } = coordinate;
       return [{ name, vector: [...vector], error, adjustment, height }];
     });
-    coordinates.push(...(await Promise.all(some)).flat());
+    coordinates.push(...(await Promise.all(batch)).flat());
   }
   return coordinates;
 }

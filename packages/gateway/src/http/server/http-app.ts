@@ -102,7 +102,9 @@ export class HttpApp {
     const { headers, client, certificateExpiryMs } = request;
     const { route, params } = this.#routes.find(request.method, path);
     const isOpen = route.needs === "nothing";
-    const { role, rights, agent } = isOpen ? gate.admission("reader") : await this.#admit(request);
+    const { role, permissions, agent } = isOpen
+      ? gate.admission("reader")
+      : await this.#admit(request);
     gate.tokens.checkPermission(role, route.needs);
     const bodyText =
       route.method === "get" ? undefined : await readBody(request, gate.limits.bodyBytes);
@@ -117,7 +119,7 @@ export class HttpApp {
       agent,
       certificateExpiryMs,
       params,
-      rights,
+      permissions,
       accept: headerValue(headers, "accept") ?? "",
       lastEventId,
       waitForTimeSlice: () => gate.yieldThenWaitForTimeSlice(),

@@ -46,8 +46,8 @@ export function sendResponse(
   const end = (): Promise<void> => finish(response, connection, limits.idleMs);
   if (typeof body !== "string" && !(body instanceof Uint8Array)) {
     response.writeHead(status, { ...COMMON_HEADERS, ...headers }).flushHeaders();
-    const { gone } = connection;
-    return sendRecords(body, response, { gone, keepAliveMs: limits.keepAliveMs }).then(end);
+    const { disconnected } = connection;
+    return sendRecords(body, response, { disconnected, keepAliveMs: limits.keepAliveMs }).then(end);
   }
   const length = status === 204 ? {} : { "content-length": Buffer.byteLength(body) };
   response.writeHead(status, { ...COMMON_HEADERS, ...headers, ...length });
@@ -71,9 +71,13 @@ async function sendChunks(
 ): Promise<void> {
   const cancelTimeout = connection.destroyAfter(limitMs);
   try {
-    for (let start = 0; start < body.length && !connection.gone.aborted; start += CHUNK_LENGTH) {
+    for (
+      let start = 0;
+      start < body.length && !connection.disconnected.aborted;
+      start += CHUNK_LENGTH
+    ) {
       const piece = body.subarray(start, start + CHUNK_LENGTH);
-      if (!response.write(piece)) await until("drain", response, connection.gone);
+      if (!response.write(piece)) await until("drain", response, connection.disconnected);
       noteRead();
     }
   } finally {
@@ -93,7 +97,7 @@ async function finish(
   if (!response.writableEnded) response.end();
   if (!response.writableFinished) {
     const cancelTimeout = connection.destroyAfter(limitMs);
-    await until("finish", response, connection.gone);
+    await until("finish", response, connection.disconnected);
     cancelTimeout();
   }
   connection.response = undefined;
@@ -106,16 +110,16 @@ async function finish(
 function until(
   event: "drain" | "finish",
   response: ServerResponse,
-  gone: AbortSignal,
+  disconnected: AbortSignal,
 ): Promise<void> {
-  if (gone.aborted) return Promise.resolve();
+  if (disconnected.aborted) return Promise.resolve();
   return new Promise((resolve) => {
     const end = (): void => {
-      gone.removeEventListener("abort", end);
+      disconnected.removeEventListener("abort", end);
       resolve();
     };
     response.once(event, end);
-    gone.addEventListener("abort", end);
+    disconnected.addEventListener("abort", end);
   });
 }
 

@@ -21,10 +21,10 @@ interface StartOffsetProposal {
    * Whether `proposedOffset` may be too high. This is the case if the events just below it have
    * been evicted, and may have been sent after the peer joined.
    */
-  readonly isUnsure: boolean;
+  readonly mayBeTooHigh: boolean;
   /**
    * The timestamp of the last event that the peer will skip, just before `proposedOffset`.
-   * `-Infinity` if the peer skips no events, or if `isUnsure` is set.
+   * `-Infinity` if the peer skips no events, or if `mayBeTooHigh` is set.
    */
   readonly skippedMs: number;
 }
@@ -95,16 +95,18 @@ export class SessionTimestamps {
     window: { readonly next: number; readonly end: number },
   ): StartOffsetProposal {
     if (sinceMs <= this.beganMs)
-      return { proposedOffset: 1, isUnsure: false, skippedMs: -Infinity };
+      return { proposedOffset: 1, mayBeTooHigh: false, skippedMs: -Infinity };
     let proposedOffset = sinceMs > this.lastMs ? window.end : window.next;
     while ((this.#events.get(proposedOffset - 1)?.receivedMs ?? -Infinity) > sinceMs)
       proposedOffset -= 1;
     const skipped = this.#events.get(proposedOffset - 1);
-    const isUnsure = proposedOffset > 1 && skipped === undefined && this.#lastEvictedMs > sinceMs;
-    if (proposedOffset === 1 || isUnsure) return { proposedOffset, isUnsure, skippedMs: -Infinity };
+    const mayBeTooHigh =
+      proposedOffset > 1 && skipped === undefined && this.#lastEvictedMs > sinceMs;
+    if (proposedOffset === 1 || mayBeTooHigh)
+      return { proposedOffset, mayBeTooHigh, skippedMs: -Infinity };
     const skippedMs =
       proposedOffset === window.end ? this.lastMs : (skipped?.receivedMs ?? this.#lastEvictedMs);
-    return { proposedOffset, isUnsure, skippedMs };
+    return { proposedOffset, mayBeTooHigh, skippedMs };
   }
 
   /**
@@ -112,12 +114,12 @@ export class SessionTimestamps {
    * this member is unsure of the offset and another member may know it exactly.
    */
   shouldDeferToPeers(
-    { proposedOffset, isUnsure }: StartOffsetProposal,
+    { proposedOffset, mayBeTooHigh }: StartOffsetProposal,
     sinceMs: number,
     nowMs: number,
   ): boolean {
     // Other peers may still have the events that this member has evicted.
-    if (isUnsure && nowMs - this.#lastEvictedMs < EVENT_RETENTION_MS) return true;
+    if (mayBeTooHigh && nowMs - this.#lastEvictedMs < EVENT_RETENTION_MS) return true;
     // The last event that the peer would skip may have been sent before its sender joined. At the
     // join, the sender resets the timestamps of its events of the last minute, which can make that
     // event new to the peer. Only the sender knows the new timestamp, so let the sender choose the

@@ -44,9 +44,10 @@ interface ErrorFields {
 /** Classifies a thrown error for outlier ejection and retries. */
 export function errorOutcome(error: unknown): AttemptOutcome {
   if (hasCause(error, ({ code }) => INVALID_REQUEST.has(code))) return "cancelled";
-  if (hasCause(error, (each) => REFUSED.has(each.code) || says(each, DENO_REFUSED)))
+  if (hasCause(error, (each) => REFUSED.has(each.code) || messageMatches(each, DENO_REFUSED)))
     return "refused";
-  if (hasCause(error, (each) => RESET.has(each.code) || says(each, DENO_RESET))) return "reset";
+  if (hasCause(error, (each) => RESET.has(each.code) || messageMatches(each, DENO_RESET)))
+    return "reset";
   return hasCause(error, ({ code }) => code === "UND_ERR_HEADERS_TIMEOUT") ? "timeout" : "error";
 }
 
@@ -55,7 +56,9 @@ export function neverConnected(error: unknown): boolean {
   return hasCause(
     error,
     (each) =>
-      each.syscall === "connect" || NOT_CONNECTED.has(each.code) || says(each, DENO_NOT_CONNECTED),
+      each.syscall === "connect" ||
+      NOT_CONNECTED.has(each.code) ||
+      messageMatches(each, DENO_NOT_CONNECTED),
   );
 }
 
@@ -71,7 +74,7 @@ export function concernsOtherServer(error: unknown, url: string): boolean {
   });
 }
 
-function says({ message }: ErrorFields, pattern: RegExp): boolean {
+function messageMatches({ message }: ErrorFields, pattern: RegExp): boolean {
   return typeof message === "string" && pattern.test(message);
 }
 

@@ -44,9 +44,9 @@ export async function bindSamePort<First, Second>(
     } catch (error) {
       if (first !== undefined) options.release(first);
       // If the system cannot bind any port of its own choice, another port does not help.
-      const isPortToBlame =
+      const isPortUnavailable =
         PORT_UNAVAILABLE.has(errorCode(error)) && (first !== undefined || port !== 0);
-      if (options.bindPort !== 0 || !isPortToBlame || attempt === BIND_ATTEMPTS) throw error;
+      if (options.bindPort !== 0 || !isPortUnavailable || attempt === BIND_ATTEMPTS) throw error;
       // Windows reserves blocks of ports for each protocol, and allocates ports in ascending order,
       // so its next choice would be in the same block.
       if (errorCode(error) === "EACCES" || port !== 0) {
