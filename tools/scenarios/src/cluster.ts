@@ -224,6 +224,9 @@ export class Cluster {
   /**
    * Moves a member to a new address. The member leaves first, because it would otherwise conflict
    * with its own old record and lose the name conflict vote.
+   *
+   * A member that joined through it while it was isolated may know no other peer, and no peer knows
+   * that member. Gossip cannot repair this, so that member joins again at the new address.
    */
   move(name: string, via: string): void {
     this.leave(name, () => {
@@ -231,6 +234,8 @@ export class Cluster {
       this.#snapshots.delete(name);
       this.add(name);
       this.join(name, via);
+      for (const other of this.simulation.names)
+        if (other !== via && this.#knowsOnly(other, name)) this.join(other, name);
     });
   }
 
@@ -289,6 +294,14 @@ export class Cluster {
       .members()
       .map((member) => member.name)
       .toSorted();
+  }
+
+  /** Whether `peer` is the only other member that a running Serf member lists, in any status. */
+  #knowsOnly(name: string, peer: string): boolean {
+    const core = this.simulation.isRunning(name) && this.core(name);
+    if (!(core instanceof Serf)) return false;
+    const peers = core.members().filter((member) => member.name !== name);
+    return peers.length === 1 && peers[0]?.name === peer;
   }
 
   /** Stops a member that lost a name conflict vote, as a real agent would. */

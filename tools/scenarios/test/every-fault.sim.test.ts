@@ -7,11 +7,13 @@ import { runScenario } from "../src/run-scenario.ts";
 const RENAME_DURING_MOVE = 62457160;
 /** UDP is blocked, and a member needs five push/pull rounds to learn of the last join. */
 const SLOW_FORMATION = 62458726;
+/** A member joins through an isolated member, which then moves. */
+const JOIN_THROUGH_ISOLATED = 62460129;
 
 const campaign = new Campaign({
   file: "tools/scenarios/test/every-fault.sim.test.ts",
   seedCount: 100,
-  keptSeeds: [RENAME_DURING_MOVE, SLOW_FORMATION],
+  keptSeeds: [RENAME_DURING_MOVE, SLOW_FORMATION, JOIN_THROUGH_ISOLATED],
   environment: process.env,
 });
 
