@@ -195,6 +195,8 @@ describe("agent readiness", () => {
 
     await agent.serf.join(seed.address);
     await until("no missing member", () => agent.readiness.missingMembers.length === 0);
+    // The snapshot's entry expires on a separate timer.
+    await until("the snapshot's expiry", () => agent.serf.missingMembers?.length === 0);
     await agent.close();
 
     const next = await agents.start("balancer", { snapshotPath });
