@@ -18,6 +18,9 @@ import { RunningProgram } from "../../src/running-program.ts";
 const TOKEN = "s3cret-token";
 const POLL_INTERVAL_MS = 50;
 const DEREGISTER_AFTER_MS = 4_000;
+/** The documented time for which a restarted agent holds lookups. */
+const HOLD_MS = 1_500;
+const RESTART_ATTEMPTS = 5;
 const ours = ourProgram();
 
 /** Returns the ports of the healthy instances of `web`. Rejects if the interface is unavailable. */
@@ -100,6 +103,20 @@ async function proxyTo(port: number): Promise<string> {
   await once(server.listen(0, "127.0.0.1"), "listening");
   onTestFinished(() => void server.close());
   return `127.0.0.1:${(server.address() as AddressInfo).port}`;
+}
+
+/** Waits until a port accepts connections, and returns the last time at which it was closed. */
+async function lastClosedMs(port: number): Promise<number> {
+  let closedMs = performance.now();
+  await until(`port ${port} is open`, async () => {
+    const attemptMs = performance.now();
+    const socket = connect(port, "127.0.0.1");
+    await once(socket, "connect").catch(() => (closedMs = attemptMs));
+    const isOpen = !socket.destroyed;
+    socket.destroy();
+    return isOpen;
+  });
+  return closedMs;
 }
 
 /** Repeats every lookup until the test ends, and passes on each result. */
@@ -186,11 +203,12 @@ it("keeps untouched, healthy instances in every interface throughout restarts", 
   await using followed = await followServices(client);
   const followedPorts = () => followed.service("web")?.serving.map(({ port }) => port) ?? [];
 
-  let phase = "";
   let untouched: WebService[] = [];
-  const losses = new Set<string>();
+  /** The time at which each interface first omitted an untouched instance. */
+  const losses = new Map<string, number>();
   const check = (name: string, ports: Awaited<ReturnType<Lookup>>): void => {
-    if (untouched.some(({ port }) => !ports.includes(port))) losses.add(`${name} (${phase})`);
+    if (!losses.has(name) && untouched.some(({ port }) => !ports.includes(port)))
+      losses.set(name, performance.now());
   };
   followed.subscribe(() => check("subscriber", followedPorts()));
   const allList = watch(
@@ -205,7 +223,7 @@ it("keeps untouched, healthy instances in every interface throughout restarts", 
   await allList(3);
 
   // The application crash-loops for longer than its timeout, and registers once at each start.
-  [phase, untouched] = ["application", [local, remote]];
+  untouched = [local, remote];
   restarted.status = 503;
   await until("the application is critical", () => followedPorts().length === 2);
   for (const endMs = Date.now() + DEREGISTER_AFTER_MS; Date.now() < endMs; await delay(250))
@@ -213,24 +231,45 @@ it("keeps untouched, healthy instances in every interface throughout restarts", 
   restarted.status = 200;
   await allList(3);
   expect(peer.output).not.toContain("deregister_critical_service_after");
+  expect([...losses.keys()], "application restart").toEqual([]);
 
-  await until("the catalogue is saved", () => existsSync(`${snapshot}.catalogue`));
-  for (const signal of ["SIGTERM", "SIGKILL"] as const) {
-    [phase, untouched] = [signal, [local, remote, restarted]];
+  /** Returns false if the only losses came after the agent had missed the hold's deadline. */
+  const restartAgent = async (signal: NodeJS.Signals): Promise<boolean> => {
     await agent.kill(signal);
-    // The peer is slow: it responds only after the consumers have reached the restarted agent.
+    // The peer is slow: it responds only after the consumers have reached the restarted agent. On a
+    // busy machine it responds earlier, so that the agent can still rejoin during the hold.
     peer.signal("SIGSTOP");
     agent = await group.launch(ours, options);
+    // The hold starts only after the RPC port has opened.
+    const startMs = await lastClosedMs(options.rpcPort);
+    const resume = setTimeout(
+      () => peer.signal("SIGCONT"),
+      startMs + HOLD_MS / 3 - performance.now(),
+    );
     await until("the agent is rejoining", async () => {
-      if (followed.state !== "remembered") return false;
-      return (
-        (await Promise.all([inside.state(), sidecar.state()])).join() === "remembered,remembered"
-      );
+      const states = [await inside.state(), await sidecar.state(), followed.state];
+      return states[0] === "complete" || states.every((state) => state === "remembered");
     });
+    clearTimeout(resume);
     peer.signal("SIGCONT");
-    await until("the agent has rejoined", () => followed.state === "complete");
+    await until("the agent has rejoined", async () => (await inside.state()) === "complete");
+    await until("the follower has caught up", () => followed.state === "complete");
+    const rejoinedMs = performance.now();
+    // A change shows that no consumer still serves its list from before the restart.
+    await application.services.register([{ name: "web", id: "marker", port: 1 }]);
+    await allList(4);
+    await application.services.deregister("marker");
     await allList(3);
-  }
+    return losses.size === 0 || Math.min(rejoinedMs, ...losses.values()) < startMs + HOLD_MS;
+  };
 
-  expect([...losses]).toEqual([]);
+  await until("the catalogue is saved", () => existsSync(`${snapshot}.catalogue`));
+  untouched = [local, remote, restarted];
+  for (const signal of ["SIGTERM", "SIGKILL"] as const) {
+    // An overloaded machine can miss the deadline, after which partial lists are correct. Only such
+    // a restart is repeated, and the last one must lose nothing.
+    for (let attempt = 1; !(await restartAgent(signal)) && attempt < RESTART_ATTEMPTS; attempt++)
+      losses.clear();
+    expect([...losses.keys()], `agent restart with ${signal}`).toEqual([]);
+  }
 });
