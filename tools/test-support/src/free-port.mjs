@@ -51,7 +51,7 @@ function listenIfFree(port) {
   });
 }
 
-function acceptsConnections(port) {
+export function acceptsConnections(port) {
   return new Promise((resolve) => {
     const socket = connect(port, "127.0.0.1");
     socket.on("error", () => resolve(false));

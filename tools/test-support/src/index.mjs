@@ -1,6 +1,6 @@
 /** Shared test helpers. See `index.d.mts` for their documentation. */
 export { downloadEnv } from "./download-env.mjs";
-export { freePort } from "./free-port.mjs";
+export { acceptsConnections, freePort } from "./free-port.mjs";
 export { hasIpv6, loopback } from "./loopback.mjs";
 export { hashicorpSerf, programOnPath, reportMissing } from "./programs.mjs";
 export { recordedCommits, releasedCheckout, releasesSince, releasesToTest } from "./releases.mjs";

@@ -8,7 +8,7 @@ import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { connectRpc } from "@x/agent/rpc-client";
 import { followServices } from "@x/agent/services";
-import { freePort, until } from "@x/test-support";
+import { acceptsConnections, freePort, until } from "@x/test-support";
 import { expect, it, onTestFinished } from "vitest";
 import { AgentGroup } from "../../src/agent-process.ts";
 import { WebService } from "../../src/fake-web-service.ts";
@@ -110,10 +110,8 @@ async function lastClosedMs(port: number): Promise<number> {
   let closedMs = performance.now();
   await until(`port ${port} is open`, async () => {
     const attemptMs = performance.now();
-    const socket = connect(port, "127.0.0.1");
-    await once(socket, "connect").catch(() => (closedMs = attemptMs));
-    const isOpen = !socket.destroyed;
-    socket.destroy();
+    const isOpen = await acceptsConnections(port);
+    if (!isOpen) closedMs = attemptMs;
     return isOpen;
   });
   return closedMs;
