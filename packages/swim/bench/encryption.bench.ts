@@ -7,7 +7,8 @@
  */
 import { createCipheriv, createSecretKey, randomFillSync, webcrypto } from "node:crypto";
 import { bench, describe } from "vitest";
-import { nodeAead } from "../src/node/runtime/aes-gcm.ts";
+import { hedgedAead, nodeAead } from "../src/node/runtime/aes-gcm.ts";
+import { deriveNonce } from "../src/node/runtime/hedged-nonce.ts";
 import { fillRandom } from "../src/node/runtime/random-pool.ts";
 import { openPacket, sealPacket } from "../src/wire/packet.ts";
 import { packetSettings } from "../test/harness/packet-settings.ts";
@@ -22,7 +23,8 @@ const sink = {
 
 for (const size of [60, 1400]) {
   const part = new Uint8Array(size).fill(8);
-  const settings = { ...packetSettings({ keys: [new Uint8Array(32).fill(1)] }), fillRandom };
+  const keys = [new Uint8Array(32).fill(1)];
+  const settings = { ...packetSettings({ keys }), aead: hedgedAead, fillRandom };
   const unpooled = { ...settings, fillRandom: (bytes: Uint8Array) => void randomFillSync(bytes) };
   const packet = sealPacket([part], settings, options);
   describe(`AES-256-GCM, ${size} bytes`, () => {
@@ -37,6 +39,7 @@ for (const size of [60, 1400]) {
   const none = new Uint8Array(0);
   const sealed = nodeAead.seal(key, nonce, part, none);
   describe(`node:crypto alone, ${size} bytes`, () => {
+    bench("derive the nonce", () => void deriveNonce(nonce, part, none));
     bench("encrypt", () => void nodeAead.seal(key, nonce, part, none));
     bench("decrypt", () => void nodeAead.open(key, nonce, sealed, none));
   });
