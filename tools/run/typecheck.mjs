@@ -3,7 +3,7 @@
  * single `tsc` run is three times as fast as one run per package.
  */
 import { runTool } from "./prepare.mjs";
-import { packageFolders } from "./workspace.mjs";
+import { packageFolders } from "./bundle/workspace.mjs";
 
 const projects = packageFolders().map((directory) => `${directory}/test`);
 // `tsc` already checks the projects in parallel, so more checkers per project only repeat work.

@@ -9,7 +9,7 @@ import { root } from "./update-docs.ts";
 /** Packs the CLI and installs it with npm into a temporary directory. */
 export function installedProgram(): Program {
   const directory = temporaryFolder();
-  run(process.execPath, join(root, "tools/run/pack.mjs"), directory);
+  run(process.execPath, join(root, "tools/run/release/pack.mjs"), directory);
   const packed = readdirSync(directory).find((name) => name.startsWith("x-serf-cli-"));
   if (packed === undefined) throw new Error(`the program was not packed into ${directory}`);
   run("npm", "install", "--global", `--prefix=${directory}`, "--no-audit", join(directory, packed));

@@ -3,7 +3,7 @@ import { readdirSync, readFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { manifestOf, packageFolders, root } from "../../run/workspace.mjs";
+import { manifestOf, packageFolders, root } from "../../run/bundle/workspace.mjs";
 
 function read(...path: readonly string[]): string {
   return readFileSync(join(root, ...path), "utf8").replaceAll("\r\n", "\n");

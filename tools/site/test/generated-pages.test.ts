@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { format } from "oxfmt";
 import { expect, it } from "vitest";
 import site from "../../../docs/.vitepress/config.ts";
-import { root } from "../../run/workspace.mjs";
+import { root } from "../../run/bundle/workspace.mjs";
 import { files } from "../../tidy/test/project-files.ts";
 import { commandsBlocks } from "../src/commands-page.ts";
 import { httpBlocks } from "../src/http-page.ts";

@@ -2,7 +2,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
-import { root } from "../../run/workspace.mjs";
+import { root } from "../../run/bundle/workspace.mjs";
 import { files } from "./project-files.ts";
 
 /** Expands `a/{b,c}` to `a/b` and `a/c`. */

@@ -1,7 +1,7 @@
 /** Lists the project's files without Git, because a ZIP download has no repository. */
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { root } from "../../run/workspace.mjs";
+import { root } from "../../run/bundle/workspace.mjs";
 
 /**
  * Converts a pattern to the source of a regular expression, with `wildcard` in place of each `*`.

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
-import { root } from "../../run/workspace.mjs";
+import { root } from "../../run/bundle/workspace.mjs";
 import { recordedCommits } from "../../test-support/src/index.mjs";
 import { files } from "./project-files.ts";
 

@@ -15,7 +15,7 @@ import {
   runUsersTestInJest,
 } from "./node-program.mjs";
 import { tryServices } from "./node-services.mjs";
-import { packInto, withOurs } from "../../../run/pack.mjs";
+import { packInto, withOurs } from "../../../run/release/pack.mjs";
 import { root } from "../../../run/prepare.mjs";
 
 const JEST = "jest@30.5.2";

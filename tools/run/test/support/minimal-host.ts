@@ -4,7 +4,7 @@ import { mkdirSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { programOnPath } from "../../../e2e/src/programs.ts";
 import { RunningProgram } from "../../../e2e/src/running-program.ts";
-import { root } from "../../workspace.mjs";
+import { root } from "../../bundle/workspace.mjs";
 
 /** Utilities that macOS, slim container images and BusyBox all provide. */
 const UTILITIES =

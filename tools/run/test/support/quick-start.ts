@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { root } from "../../workspace.mjs";
+import { root } from "../../bundle/workspace.mjs";
 
 const [start = "", commands = "", test = ""] =
   readFileSync(join(root, "README.md"), "utf8").match(/(?<=```sh\n)[^`]+/g) ?? [];

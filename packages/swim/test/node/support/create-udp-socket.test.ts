@@ -1,4 +1,4 @@
-/** These tests matter most under Bun, where `node tools/run/test-executable.mjs` runs them. */
+/** These tests matter most under Bun, where `node tools/run/binary/test-executable.mjs` runs them. */
 import type { Socket } from "node:dgram";
 import { once } from "node:events";
 import { freePort, until } from "@x/test-support";

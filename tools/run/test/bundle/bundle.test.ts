@@ -1,0 +1,88 @@
+import fs from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { describe, expect, it, onTestFinished, vi } from "vitest";
+import { checkBundles, replaceFile } from "../../bundle/bundle.mjs";
+
+/** Describes a bundle as esbuild does, given the files that it loads or contains. */
+function output(entryPoint: string, ...files: readonly string[]) {
+  const sources = [entryPoint, ...files.filter((file) => file.endsWith(".ts"))];
+  return {
+    entryPoint,
+    inputs: Object.fromEntries(sources.map((file) => [file, {}])),
+    imports: files.filter((file) => !sources.includes(file)).map((path) => ({ path })),
+  };
+}
+
+function check(files: { readonly serf: string[]; readonly agent: string[] }): void {
+  const outputs = {
+    "serf.cjs": output("main.ts", ...files.serf),
+    "agent.cjs": output("agent.ts", ...files.agent),
+    "mdns.cjs": output("mdns.ts", "node:dgram"),
+  };
+  checkBundles(
+    Object.keys(outputs).map((name) => ({ name })),
+    outputs,
+  );
+}
+
+describe("the build", () => {
+  it("accepts a bundle that is loaded indirectly", () => {
+    expect(() => check({ serf: ["./agent.cjs"], agent: ["./mdns.cjs"] })).not.toThrow();
+  });
+
+  it("fails if nothing loads a bundle", () => {
+    expect(() => check({ serf: ["./agent.cjs"], agent: ["mdns.ts"] })).toThrow(
+      "nothing loads mdns.cjs",
+    );
+  });
+
+  it("fails if one bundle loads a module and another contains it", () => {
+    expect(() => check({ serf: ["./agent.cjs", "./mdns.cjs"], agent: ["mdns.ts"] })).toThrow(
+      "agent.cjs contains a copy of mdns.cjs",
+    );
+  });
+});
+
+/** Creates a bundle on a file system whose `fsync` fails with `code`, if one is given. */
+function oldBundle(code?: string) {
+  const directory = fs.mkdtempSync(join(tmpdir(), "bundle-"));
+  const file = join(directory, "serf.cjs");
+  fs.writeFileSync(file, "old");
+  const read = (): string => fs.readFileSync(file, "utf8");
+  const syncs: unknown[] = [];
+  const sync = vi.spyOn(fs, "fsyncSync").mockImplementation((descriptor) => {
+    if (code !== undefined) throw Object.assign(new Error(code), { code, syscall: "fsync" });
+    syncs.push({ bytes: fs.fstatSync(descriptor).size, installed: read() });
+  });
+  onTestFinished(() => {
+    sync.mockRestore();
+    fs.rmSync(directory, { recursive: true });
+  });
+  return { file, read, syncs };
+}
+
+describe("a new bundle", () => {
+  it("is synced before it replaces the old one", () => {
+    const { file, read, syncs } = oldBundle();
+
+    replaceFile(file, "newer");
+
+    expect([syncs, read()]).toEqual([[{ bytes: 5, installed: "old" }], "newer"]);
+  });
+
+  it.each(["EINVAL", "ENOSYS", "ENOTSUP", "EPERM"])("needs no support for fsync (%s)", (code) => {
+    const { file, read } = oldBundle(code);
+
+    replaceFile(file, "newer");
+
+    expect(read()).toBe("newer");
+  });
+
+  it.each(["EIO", "ENOSPC"])("does not replace the old one if fsync reports %s", (code) => {
+    const { file, read } = oldBundle(code);
+
+    expect(() => replaceFile(file, "newer")).toThrow(code);
+    expect(read()).toBe("old");
+  });
+});
