@@ -298,6 +298,17 @@ describe("removeFile", () => {
     expect(await readdir(directory)).toEqual(["link"]);
   });
 
+  it("removes a temporary file that is dated in the future", async () => {
+    const path = await oldFile();
+    const leftover = await oldFile(`file.${crypto.randomUUID()}.tmp`);
+    const inAnHour = Date.now() / 1000 + 3600;
+    await utimes(leftover, inAnHour, inAnHour);
+
+    await removeFile(path, "");
+
+    expect(await readdir(directory)).toEqual([]);
+  });
+
   it("syncs the directory after the removal", async () => {
     const path = await oldFile();
 
