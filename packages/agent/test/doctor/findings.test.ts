@@ -5,7 +5,7 @@ import type {
   JoinAttempt,
   ObservedMember,
 } from "../../src/doctor/facts/examination.ts";
-import { failedPings, loggedJoinAttempts, readLog } from "../../src/doctor/facts/log-parser.ts";
+import { failedPings, loggedJoinAttempts } from "../../src/doctor/facts/log-parser.ts";
 import {
   all,
   b,
@@ -14,19 +14,13 @@ import {
   d,
   diagnosis,
   find,
+  logOf,
   member,
   network,
   onlyB,
   path,
   self,
 } from "../support/doctor-fixtures.ts";
-
-function logOf(...lines: readonly string[]): Pick<Examination, "log"> {
-  const timed = lines.map((line) => (/^\d/.test(line) ? line : `10:00:00 ${line}`));
-  return {
-    log: readLog([...timed, "10:00:05 [DEBUG] agent: now"].map((line) => `2026/12/18 ${line}`)),
-  };
-}
 
 describe("connectivity diagnosis", () => {
   it("reports nothing for a healthy cluster, or for members that left", () => {

@@ -1,5 +1,6 @@
 /** Fixtures for testing the doctor's diagnostic rules without a network. */
 import type { Examination, Path, ObservedMember } from "../../src/doctor/facts/examination.ts";
+import { readLog } from "../../src/doctor/facts/log-parser.ts";
 import { diagnosisOf } from "../../src/doctor/rules/diagnosis.ts";
 import type { Diagnosis, Finding } from "../../src/doctor/rules/finding.ts";
 
@@ -27,6 +28,14 @@ export function path(to: ObservedMember, change: Partial<Path> = {}): Path {
 
 export const all = (change: Partial<Path>): Path[] => [b, c, d].map((to) => path(to, change));
 export const onlyB = (change: Partial<Path>): Path[] => [path(b, change), path(c), path(d)];
+
+/** Builds a log of recent lines. A line may start with its own time. */
+export function logOf(...lines: readonly string[]): Pick<Examination, "log"> {
+  const timed = lines.map((line) => (/^\d/.test(line) ? line : `10:00:00 ${line}`));
+  return {
+    log: readLog([...timed, "10:00:05 [DEBUG] agent: now"].map((line) => `2026/12/18 ${line}`)),
+  };
+}
 
 /**
  * Returns the doctor's diagnosis for member `a` in a healthy four-member cluster. `change`

@@ -25,6 +25,24 @@ describe("the doctor's remedy", () => {
     },
   );
 
+  it("inspects the directory of an unwritten file, which may not exist", () => {
+    const unwritten = [{ path: "/data/snapshot.drain", fault: "no space left on device" }];
+
+    expect(brief({ host, stateFileErrors: { unwritten, quarantined: [] } })).toEqual([
+      "file-not-writable a: ls -la /data && df -h /data && df -i /data",
+    ]);
+  });
+
+  it("finds a relative path in the agent's working directory", () => {
+    const certificate = { path: "cert.pem", startMs: 0, endMs: 1 };
+    const stateFileErrors = { unwritten: [], quarantined: ["tags.damaged"] };
+
+    expect(brief({ host: { ...host, certificate }, stateFileErrors })).toEqual([
+      "certificate a: openssl x509 -noout -dates -in /proc/7/cwd/cert.pem",
+      "damaged-file a: rm /proc/7/cwd/tags.damaged",
+    ]);
+  });
+
   it("raises the limits on open files and on the neighbour table", () => {
     const limits = {
       openFiles: { count: 900, limit: 1_024 },
