@@ -1,8 +1,9 @@
 import { createSocket } from "node:dgram";
 import { createServer } from "node:net";
 import type { AddressInfo } from "node:net";
+import { setImmediate as nextTurn } from "node:timers/promises";
 import { hasIpv6, until } from "@x/test-support";
-import { describe, expect, it } from "vitest";
+import { assert, describe, expect, it, onTestFinished, vi } from "vitest";
 import {
   METRIC_INTERVAL_LIMIT,
   METRIC_INTERVAL_MS,
@@ -110,6 +111,29 @@ describe("Metrics (agent specification §12)", () => {
     expect(sent).toEqual(["serf-agent.host.runtime.alloc_bytes"]);
     expect(metrics.snapshot().gauges).toEqual([
       { name: "serf-agent.runtime.alloc_bytes", value: 1 },
+    ]);
+  });
+
+  it.each([
+    ["throws", (): unknown => assert.fail("exporter is down")],
+    ["rejects", (): unknown => Promise.reject(new Error("exporter is down"))],
+  ])("warns once about a sink that %s, and still serves the other sinks", async (_, fail) => {
+    const emitted = vi.spyOn(process, "emitWarning").mockReturnValue();
+    onTestFinished(() => emitted.mockRestore());
+    const metrics = new Metrics(() => 0, "host");
+    const seen: string[] = [];
+    metrics.addSink({ write: fail, close: fail });
+    metrics.addSink({ write: (kind) => seen.push(kind), close: () => seen.push("closed") });
+
+    metrics.count(["a"]);
+    metrics.sample(["b"], 1);
+    metrics.gauge(["c"], 1);
+    metrics.close();
+    await nextTurn();
+
+    expect(seen).toEqual(["counter", "sample", "gauge", "closed"]);
+    expect(emitted.mock.calls).toEqual([
+      [expect.stringMatching(/metric sink.*exporter is down/), { code: "METRIC_SINK_FAILED" }],
     ]);
   });
 
