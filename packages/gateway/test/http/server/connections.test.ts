@@ -1,5 +1,6 @@
 /** Tests which keep-alive connections are evicted at the connection limit. */
 import { subscribe, unsubscribe } from "node:diagnostics_channel";
+import { EventEmitter } from "node:events";
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { connect, type Socket } from "node:net";
 import { tmpdir } from "node:os";
@@ -7,6 +8,7 @@ import { join } from "node:path";
 import { connect as connectTls } from "node:tls";
 import { until } from "@x/test-support";
 import { afterAll, describe, expect, it, onTestFinished, vi } from "vitest";
+import { Connections } from "../../../src/http/server/connections.ts";
 import { writeCertificate } from "../../support/certificates.ts";
 import { freezeTime } from "../../support/freeze-time.ts";
 import { type RawClient, rawClient, serve } from "../../support/http-harness.ts";
@@ -141,5 +143,39 @@ describe.each(["HTTP", "HTTPS"])("a full %s server", (protocol) => {
 
     expect(await statusOf(idle, READ_MEMBERS)).toBe("");
     expect([await statusOf(operator, MEMBERS), stream.isClosed()]).toEqual(["200", false]);
+  });
+});
+
+describe("Connections", () => {
+  const limits = { connections: 1, pipelinedRequests: 2, pipelinedBytes: 100, unreadBytes: 100 };
+
+  /** A socket whose `close` event has not been emitted yet when the next one is accepted. */
+  function socketFrom(remotePort: number): Socket {
+    const fields = { remoteAddress: "127.0.0.1", remotePort, bytesRead: 0, destroyed: false };
+    const socket = Object.assign(new EventEmitter(), fields, {
+      destroy: () => void (socket.destroyed = true),
+    });
+    return socket as unknown as Socket;
+  }
+
+  it("stays within the limit when several connections arrive at once", () => {
+    const connections = new Connections(limits);
+    const sockets = [1, 2, 3].map(socketFrom);
+
+    for (const socket of sockets) connections.of(socket);
+
+    expect(sockets.filter(({ destroyed }) => !destroyed)).toHaveLength(limits.connections);
+  });
+
+  it("keeps a connection whose pipelined request arrived before the last response", async () => {
+    const advance = freezeTime();
+    const connections = new Connections(limits);
+    const busy = connections.of(socketFrom(1));
+    busy?.takeRole("operator");
+    busy?.enqueue(() => Promise.resolve());
+    await new Promise<void>((started) => busy?.enqueue(() => new Promise(() => started())));
+    advance(5_000);
+
+    expect(connections.of(socketFrom(2))).toBeUndefined();
   });
 });
