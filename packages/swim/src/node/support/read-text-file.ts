@@ -6,14 +6,19 @@ import { type DecodedText, decodeText } from "./decode-text.ts";
 const LIMIT_MEBIBYTES = 16;
 const CHUNK_BYTES = 64 * 1024;
 
+/** Reads a file with `readSmallFile`, and decodes it as UTF-8 or UTF-16. */
+export function readTextFile(path: string): DecodedText {
+  return decodeText(readSmallFile(path));
+}
+
 /**
- * Reads a whole text file synchronously, and decodes it as UTF-8 or UTF-16.
+ * Reads a whole file synchronously.
  *
  * @param path - a file, or a pipe such as `/dev/stdin`.
  * @throws the system's error if the file cannot be opened or read.
  * @throws {RangeError} if the file is larger than 16 MiB. Reading stops at that limit.
  */
-export function readTextFile(path: string): DecodedText {
+export function readSmallFile(path: string): Buffer {
   const file = openSync(path, "r");
   try {
     const chunks: Uint8Array[] = [];
@@ -28,7 +33,7 @@ export function readTextFile(path: string): DecodedText {
         throw new RangeError(`the file exceeds the limit of ${LIMIT_MEBIBYTES} MiB`);
       }
     }
-    return decodeText(Buffer.concat(chunks));
+    return Buffer.concat(chunks);
   } finally {
     closeSync(file);
   }
