@@ -1,12 +1,23 @@
-/** Network and mount namespaces that let a test use any address. Requires Linux and root. */
+/** Network and mount namespaces that let a test use any address. Requires Linux, and usually root. */
 import { spawnSync } from "node:child_process";
 import { reportMissing } from "@x/test-support";
 import { outputOf, RunningProgram } from "./running-program.ts";
 
+interface NamespaceOptions {
+  /** Adds a user namespace in which the caller is root, so that an ordinary user can run the test. */
+  readonly isRootless?: boolean;
+}
+
+function unshareFlags({ isRootless = false }: NamespaceOptions): string[] {
+  return ["--net", "--mount", ...(isRootless ? ["--map-root-user"] : [])];
+}
+
 /** Checks whether namespaces can be created. If not, it warns, or throws in the full suite. */
-export function canCreateNamespaces(): boolean {
-  if (spawnSync("unshare", ["--net", "--mount", "true"]).status === 0) return true;
-  reportMissing("network namespaces (Linux and root)");
+export function canCreateNamespaces(options: NamespaceOptions = {}): boolean {
+  if (spawnSync("unshare", [...unshareFlags(options), "true"]).status === 0) return true;
+  reportMissing(
+    `network namespaces (Linux and ${options.isRootless ? "user namespaces" : "root"})`,
+  );
   return false;
 }
 
@@ -14,17 +25,19 @@ export function canCreateNamespaces(): boolean {
 export class NetworkNamespace {
   /** The process that keeps the namespaces alive. */
   readonly #holder: RunningProgram;
+  readonly #options: NamespaceOptions;
   readonly #programs: RunningProgram[] = [];
 
-  private constructor(holder: RunningProgram) {
+  private constructor(holder: RunningProgram, options: NamespaceOptions) {
+    this.#options = options;
     this.#holder = holder;
   }
 
-  static async open(): Promise<NetworkNamespace> {
+  static async open(options: NamespaceOptions = {}): Promise<NetworkNamespace> {
     const script = "ip link set lo up && echo ready && exec sleep 3600";
-    const holder = new RunningProgram("unshare", ["--net", "--mount", "sh", "-c", script]);
+    const holder = new RunningProgram("unshare", [...unshareFlags(options), "sh", "-c", script]);
     await holder.sees("ready");
-    return new NetworkNamespace(holder);
+    return new NetworkNamespace(holder, options);
   }
 
   /** Connects two namespaces with a veth pair. Both ends are named `eth0`. */
@@ -54,6 +67,7 @@ export class NetworkNamespace {
   }
 
   #enter(args: readonly string[]): readonly string[] {
-    return [`--target=${this.#holder.pid}`, "--net", "--mount", "--", ...args];
+    const user = this.#options.isRootless ? ["--user", "--preserve-credentials"] : [];
+    return [`--target=${this.#holder.pid}`, ...user, "--net", "--mount", "--", ...args];
   }
 }
