@@ -13,6 +13,11 @@ ask() {
 # field NAME HOST: prints one INFO field from the Redis server on HOST.
 field() { ask "$2" 6379 info server replication | tr -d '\r' | sed -n "s/^$1://p"; }
 
+# min_replicas HOST: prints how many replicas the Redis server on HOST needs to accept writes.
+min_replicas() {
+  setting=$(ask "$1" 6379 config get min-replicas-to-write) && echo "$setting" | tail -n 1
+}
+
 # primary_of HOST: prints the primary's address according to the Sentinel on HOST.
 # Fails unless the Redis server at that address confirms that it is a primary.
 primary_of() {

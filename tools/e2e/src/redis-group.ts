@@ -1,5 +1,5 @@
 /**
- * Runs a Redis replication group (Debian's Redis and Sentinel) on three machines in an isolated
+ * Runs a Redis replication group (Debian's Redis and Sentinel) on several machines in an isolated
  * network. A group either follows `examples/recipes/redis`, with authentication and encryption, or
  * runs without Serf as a baseline.
  */
@@ -13,16 +13,16 @@ import { commandsOf, recipes, root } from "./recipe-cluster.ts";
 const PASSWORD = "choose-a-long-one";
 const TOKEN = "a-token";
 const KEY = "5K9OtfP7efFrNKe5WCQvXvnaXJ5cWP0SvXiwe0kkjM4=";
-const NUMBERS = [1, 2, 3];
 /**
  * How long to wait for a failover. It allows for split votes among the Sentinels, each of which
  * delays the failover by 30 s.
  */
 export const FAILOVER_MS = 100_000;
 
-const [INSTALL = "", , SET_UP_FIRST = "", SET_UP_OTHER = ""] = commandsOf(
-  "examples/recipes/redis/README.md",
-);
+const [INSTALL = "", , SET_UP_FIRST = "", SET_UP_OTHER = "", REQUIRE_TWO_REPLICAS = ""] =
+  commandsOf("examples/recipes/redis/README.md");
+
+type TwoOrMore<T> = [T, T, ...T[]];
 
 /** Checks the prerequisites of the Redis tests. */
 export async function canRunRedis(): Promise<boolean> {
@@ -73,6 +73,11 @@ export class RedisMachine {
    */
   setUp(place: "first" | "other"): Promise<string> {
     return this.shell(place === "first" ? SET_UP_FIRST : SET_UP_OTHER);
+  }
+
+  /** Runs the commands that the recipe's README gives for a group of five or six machines. */
+  requireTwoReplicas(): Promise<string> {
+    return this.shell(REQUIRE_TWO_REPLICAS);
   }
 
   /** Simulates a boot by starting Sentinel, Redis and, if the group uses Serf, the agent. */
@@ -131,7 +136,7 @@ export class RedisMachine {
       `-node=ip-10-77-0-${this.#number}.eu-west-1.compute.internal`,
       `-config-file=${network.folder}/secrets.json`,
       "-retry-interval=1s",
-      ...NUMBERS.filter((n) => n !== this.#number).map((n) => `-retry-join=${network.address(n)}`),
+      ...this.#group.othersThan(this).map(({ address }) => `-retry-join=${address}`),
     ];
     this.#agents =
       this.#number === 2
@@ -149,7 +154,7 @@ export class RedisMachine {
   }
 }
 
-/** A Redis replication group of three machines. */
+/** A Redis replication group of three or more machines. */
 export class RedisGroup implements AsyncDisposable {
   readonly network: PodNetwork;
   readonly hasSerf: boolean;
@@ -164,15 +169,15 @@ export class RedisGroup implements AsyncDisposable {
    * Creates a group in which the recipe's files are installed, and Redis, Sentinel and the agents
    * are running. `setup.sh` has not run yet.
    */
-  static async withRecipe(): Promise<RedisGroup> {
-    const group = await RedisGroup.#install({ hasSerf: true });
+  static async withRecipe(size = 3): Promise<RedisGroup> {
+    const group = await RedisGroup.#install({ hasSerf: true, size });
     await Promise.all(group.machines.map((machine) => machine.boot()));
     return group;
   }
 
   /** Creates a baseline group without Serf, copying the Redis and Sentinel settings of `model`. */
   static async plainLike(model: RedisGroup): Promise<RedisGroup> {
-    const group = await RedisGroup.#install({ hasSerf: false });
+    const group = await RedisGroup.#install({ hasSerf: false, size: model.machines.length });
     const files = `${group.network.folder}/settings.tar`;
     for (const [index, machine] of group.machines.entries()) {
       await model.machines[index]?.shell(`tar -C /etc/redis -cf ${files} redis.conf sentinel.conf`);
@@ -182,7 +187,13 @@ export class RedisGroup implements AsyncDisposable {
     return group;
   }
 
-  static async #install({ hasSerf }: { readonly hasSerf: boolean }): Promise<RedisGroup> {
+  static async #install({
+    hasSerf,
+    size,
+  }: {
+    readonly hasSerf: boolean;
+    readonly size: number;
+  }): Promise<RedisGroup> {
     const network = await PodNetwork.start("IPv4");
     const bin = join(network.folder, "bin");
     mkdirSync(bin);
@@ -191,29 +202,40 @@ export class RedisGroup implements AsyncDisposable {
     const secrets = JSON.stringify({ encrypt_key: KEY, rpc_auth: TOKEN });
     writeFileSync(join(network.folder, "secrets.json"), secrets);
     const group = new RedisGroup(network, hasSerf);
-    for (const number of NUMBERS) {
+    for (let number = 1; number <= size; number += 1) {
       group.machines.push(new RedisMachine(group, number, await network.addPod(number)));
     }
     await Promise.all(group.machines.map((machine) => machine.install()));
     return group;
   }
 
-  othersThan(machine: RedisMachine): [RedisMachine, RedisMachine] {
-    return this.machines.filter((each) => each !== machine) as [RedisMachine, RedisMachine];
+  /** Runs `setup.sh` on every machine, starting with the first. */
+  async setUp(): Promise<void> {
+    const first = this.machines[0] as RedisMachine;
+    await first.setUp("first");
+    for (const machine of this.othersThan(first)) {
+      await slowly("it is known", async () => (await machine.resolve("redis-sentinel")).length > 0);
+      await machine.setUp("other");
+    }
   }
 
-  /** Waits until all machines agree on one primary with two replicas, and returns the primary. */
+  othersThan(machine: RedisMachine): TwoOrMore<RedisMachine> {
+    return this.machines.filter((each) => each !== machine) as TwoOrMore<RedisMachine>;
+  }
+
+  /** Waits until all machines agree on one primary that all others replicate, and returns it. */
   async healthyPrimary(): Promise<RedisMachine> {
+    const size = this.machines.length;
     let primary = "";
     const isHealthy = async (machine: RedisMachine): Promise<boolean> => {
       const state = await machine.ask("-p 26379 sentinel replicas redis");
       return (
-        state.match(/^flags\nslave$/gm)?.length === 2 &&
-        state.match(/^master-link-status\nok$/gm)?.length === 2 &&
+        state.match(/^flags\nslave$/gm)?.length === size - 1 &&
+        state.match(/^master-link-status\nok$/gm)?.length === size - 1 &&
         (await machine.primaryAddresses()).join() === primary &&
-        (!this.hasSerf || (await machine.resolve("redis")).length === 3) &&
-        (await machine.ask("-p 26379 sentinel ckquorum redis")).startsWith("OK 3") &&
-        (await machine.ask(`-h ${primary} info replication`)).includes("good_slaves:2")
+        (!this.hasSerf || (await machine.resolve("redis")).length === size) &&
+        (await machine.ask("-p 26379 sentinel ckquorum redis")).startsWith(`OK ${size}`) &&
+        (await machine.ask(`-h ${primary} info replication`)).includes(`good_slaves:${size - 1}`)
       );
     };
     await slowly("the group is healthy", async () => {
