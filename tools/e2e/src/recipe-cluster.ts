@@ -7,7 +7,7 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { freePort } from "@x/test-support";
 import { type AgentGroup, type AgentProcess, waitForMemberLists } from "./agent-process.ts";
-import { ourProgram, type Program } from "./programs.ts";
+import { ourCommand, ourProgram, type Program } from "./programs.ts";
 import { RunningProgram } from "./running-program.ts";
 
 export const root: string = fileURLToPath(new URL("../../../", import.meta.url));
@@ -23,7 +23,7 @@ export function recipeEnvironment(program: Program, rpcPort: number): Record<str
 }
 
 function commandOf(program: Program): string {
-  return program.name === "ours" ? join(root, "serf") : program.executable;
+  return program.name === "ours" ? ourCommand() : program.executable;
 }
 
 export interface RecipeMember {

@@ -7,7 +7,13 @@ import { mkdirSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { until } from "@x/test-support";
 import { canRunPods, type Pod, PodNetwork, type PodProcess } from "./pod-network.ts";
-import { ourProgram, type Program, programOnPath, referenceProgram } from "./programs.ts";
+import {
+  ourCommand,
+  ourProgram,
+  type Program,
+  programOnPath,
+  referenceProgram,
+} from "./programs.ts";
 import { commandsOf, recipes, root } from "./recipe-cluster.ts";
 
 const PASSWORD = "choose-a-long-one";
@@ -198,7 +204,7 @@ export class RedisGroup implements AsyncDisposable {
     const bin = join(network.folder, "bin");
     mkdirSync(bin);
     symlinkSync(join(root, "tools/e2e/src/stand-in-systemctl.sh"), join(bin, "systemctl"));
-    writeFileSync(join(bin, "serf"), `#!/bin/sh\nexec '${root}serf' "$@"`, { mode: 0o755 });
+    writeFileSync(join(bin, "serf"), `#!/bin/sh\nexec '${ourCommand()}' "$@"`, { mode: 0o755 });
     const secrets = JSON.stringify({ encrypt_key: KEY, rpc_auth: TOKEN });
     writeFileSync(join(network.folder, "secrets.json"), secrets);
     const group = new RedisGroup(network, hasSerf);

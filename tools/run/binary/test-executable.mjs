@@ -13,4 +13,8 @@ const file = given === undefined ? undefined : resolve(given);
 if (file !== undefined && !existsSync(file)) fail(`${file} does not exist.`);
 await prepare();
 const reports = new TestReports((line) => console.log(line));
-process.exit(reports.finish(testExecutable(reports, ["tools/e2e", "apps/cli"], file)));
+process.exit(
+  reports.finish(
+    testExecutable(reports, ["tools/e2e", "apps/agent/test/lifecycle", "apps/cli"], file),
+  ),
+);

@@ -145,7 +145,8 @@ describe("stopping the agent", () => {
   });
 
   it("ends on a second signal while the disk hangs", async () => {
-    const machine = new Machine({ snapshot_path: "snapshot", services: ["web:1"] });
+    const config = { snapshot_path: "snapshot", services: ["web:1"] };
+    const machine = new Machine(config, { needsDiskFaults: true });
     const agent = await machine.start();
     execFileSync("mkfifo", ["pipe"], { cwd: machine.directory });
     machine.write("fault", "hung");

@@ -8,19 +8,36 @@ import { fileURLToPath } from "node:url";
 import { connectRpc } from "@x/agent/rpc-client";
 import { until } from "@x/test-support";
 import { onTestFinished } from "vitest";
+import {
+  ourBinary,
+  ourProgram,
+  ourProgramWithPreload,
+} from "../../../../tools/e2e/src/programs.ts";
 
 const PROGRAM = fileURLToPath(new URL("../../bin/serf-agent.cjs", import.meta.url));
-const FAULTS = new URL("disk-faults.mjs", import.meta.url).href;
+const FAULTS = new URL("disk-faults.mjs", import.meta.url);
 const FLAGS = ["-node=foo", "-bind=127.0.0.1:0", "-rpc-addr=127.0.0.1:0", "-rpc-auth-file=token"];
 const TOKEN = "full";
 
 export type AgentProcess = Awaited<ReturnType<Machine["start"]>>;
 
+/**
+ * Returns the command line that starts the agent. The standalone binary cannot preload the disk
+ * faults, so it ignores them, and a test that needs them runs on the binary's runtime instead.
+ */
+function agentCommand(needsDiskFaults: boolean): readonly [string, ...string[]] {
+  if (ourBinary() === undefined) return [process.execPath, "--import", FAULTS.href, PROGRAM];
+  const program = needsDiskFaults ? ourProgramWithPreload(fileURLToPath(FAULTS)) : ourProgram();
+  return [program.executable, ...program.words, "agent"];
+}
+
 /** The files of one agent, which outlive its restarts. Everything is removed after the test. */
 export class Machine {
   readonly directory: string = mkdtempSync(join(tmpdir(), "lifecycle-"));
+  readonly #command: readonly [string, ...string[]];
 
-  constructor(config: object) {
+  constructor(config: object, { needsDiskFaults = false } = {}) {
+    this.#command = agentCommand(needsDiskFaults);
     onTestFinished(() => rmSync(this.directory, { recursive: true, maxRetries: 3 }));
     this.write("fault", "");
     this.write("token", TOKEN);
@@ -40,8 +57,9 @@ export class Machine {
   }
 
   spawn(...flags: string[]) {
-    const args = ["--import", FAULTS, PROGRAM, ...FLAGS, ...flags, "-config-file=agent.json"];
-    const child = spawn(process.execPath, args, { cwd: this.directory });
+    const [executable, ...words] = this.#command;
+    const args = [...words, ...FLAGS, ...flags, "-config-file=agent.json"];
+    const child = spawn(executable, args, { cwd: this.directory });
     let output = "";
     for (const stream of [child.stdout, child.stderr])
       stream.on("data", (text) => (output += text));

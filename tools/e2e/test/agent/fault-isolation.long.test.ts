@@ -12,7 +12,7 @@ import { connectRpc, type RpcClient } from "@x/agent/rpc-client";
 import { until } from "@x/test-support";
 import { afterEach, beforeEach, describe, expect, it, onTestFinished } from "vitest";
 import { AgentGroup } from "../../src/agent-process.ts";
-import { ourProgram, type Program } from "../../src/programs.ts";
+import { ourBinary, ourProgram, ourProgramWithPreload, type Program } from "../../src/programs.ts";
 import { RunningProgram } from "../../src/running-program.ts";
 
 const cliDirectory = fileURLToPath(new URL("../../../../apps/cli", import.meta.url));
@@ -29,24 +29,27 @@ afterEach(async () => {
   rmSync(directory, { recursive: true });
 });
 
-/** Copies the build into a temporary installation, and returns the path of its entry script. */
-function install(): string {
+/** Copies the program into a temporary installation. */
+function install(): Program {
+  const binary = ourBinary();
+  if (binary !== undefined) {
+    cpSync(binary, join(directory, "serf", "serf"));
+    return { ...ours, executable: join(directory, "serf", "serf") };
+  }
   for (const part of ["bin", "dist/bundle"]) {
     cpSync(join(cliDirectory, part), join(directory, "serf", part), { recursive: true });
   }
-  return join(directory, "serf", "bin", "serf.js");
+  return { ...ours, words: [join(directory, "serf", "bin", "serf.js")] };
 }
 
-/**
- * Returns a `Program` that runs our CLI as the user `nobody`, with a copy of Node that this user
- * can execute.
- */
+/** Returns a `Program` that runs as the user `nobody`, from a copy that this user can execute. */
 function asNobody(): Program {
-  const node = join(directory, "node");
-  copyFileSync(process.execPath, node);
+  const { executable, words } = install();
+  const copy = join(directory, "executable");
+  copyFileSync(executable, copy);
   chmodSync(directory, 0o755);
   const userFlags = ["--reuid=65534", "--regid=65534", "--clear-groups"];
-  return { name: "ours", executable: "setpriv", words: [...userFlags, node, install()] };
+  return { name: "ours", executable: "setpriv", words: [...userFlags, copy, ...words] };
 }
 
 /** Sends a query whose tag filter requires the regex engine. Returns the members that ack it. */
@@ -108,23 +111,43 @@ describe.runIf(process.platform === "linux" && process.getuid?.() === 0)("an age
       job,
       `process.on("SIGUSR2", () => { Promise.reject(new Error("rejected")); throw new Error("thrown"); });`,
     );
-    const program: Program = {
-      name: "ours",
-      executable: process.execPath,
-      words: ["-r", job, install()],
-    };
-    const agent = await agents.start(program, { node: "a" });
+    const agent = await agents.start(ourProgramWithPreload(job), { node: "a" });
 
     agent.signal("SIGUSR2");
 
     await agent.sees(/\[ERR\] agent: A background task failed.*Error: thrown/);
     await agent.sees(/\[ERR\] agent: A background task failed.*Error: rejected/);
     expect(await agent.members()).toEqual(new Map([["a", "alive"]]));
+    agent.signal("SIGTERM");
+    await agent.ends();
+    expect(agent.output.match(/A background task failed/g)).toHaveLength(2);
+  });
+
+  it("does not print its key when it crashes in native code", async () => {
+    const program = {
+      ...ours,
+      executable: "prlimit",
+      words: ["--core=0", ours.executable, ...ours.words],
+    };
+    // Bun's crash report truncates the command line, so the key comes first.
+    const agent = RunningProgram.serf(program, [
+      "agent",
+      `-encrypt=${KEY}`,
+      "-bind=127.0.0.1:0",
+      "-rpc-addr=127.0.0.1:0",
+    ]);
+    onTestFinished(async () => void (await agent.kill()));
+    await agent.sees("Log data will now stream in");
+
+    agent.signal("SIGSEGV");
+    await agent.ends();
+
+    expect(agent.output.includes("Args:")).toBe(ourBinary() !== undefined);
+    expect(agent.output).not.toContain("-encrypt");
   });
 
   it("evaluates its first regex filter even after an upgrade has removed the installed files", async () => {
-    const program: Program = { name: "ours", executable: process.execPath, words: [install()] };
-    const agent = await agents.start(program, { node: "a", flags: ["-tag=role=web"] });
+    const agent = await agents.start(install(), { node: "a", flags: ["-tag=role=web"] });
     await using client = await connectRpc({ address: agent.rpc });
 
     rmSync(join(directory, "serf"), { recursive: true });
@@ -160,7 +183,7 @@ describe.runIf(process.platform === "linux" && process.getuid?.() === 0)("an age
 
   it("hides its key when an ordinary user runs it with file capabilities", async () => {
     const program = asNobody();
-    execFileSync("setcap", ["cap_net_bind_service=+ep", join(directory, "node")]);
+    execFileSync("setcap", ["cap_net_bind_service=+ep", join(directory, "executable")]);
 
     const agent = await agents.start(program, { node: "a", flags: [`-encrypt=${KEY}`] });
 

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, afterEach, describe, expect, it, onTestFinished } from "vitest";
 import { AgentGroup, runCommand } from "../../src/agent-process.ts";
-import { ourProgram, referenceProgram } from "../../src/programs.ts";
+import { ourBinary, ourProgram, referenceProgram } from "../../src/programs.ts";
 import { RunningProgram } from "../../src/running-program.ts";
 import { WebService } from "../../src/fake-web-service.ts";
 
@@ -152,6 +152,7 @@ describe.skipIf(reference === undefined)("an operator of a mixed cluster", () =>
         { name: "telling", program: "HashiCorp Serf or other", version: theirVersion },
       ],
     });
+    expect(text.stdout).toMatch(ourBinary() ? / bun v\S+ \((AOT|JIT)\)$/m : / node v\S+$/m);
     expect(text.stdout).toMatch(/^plain +\S+ +HashiCorp Serf or other +unknown$/m);
     expect(text.stdout).toMatch(new RegExp(`\\n1  TypeScript Serf ${ownVersion}\\+[\\da-f]{8}\\n`));
   });
