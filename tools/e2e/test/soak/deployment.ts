@@ -10,6 +10,7 @@ import { join } from "node:path";
 import { pipeline } from "node:stream";
 import { connectRpc, type RpcClient } from "@x/agent/rpc-client";
 import { freePort, until } from "@x/test-support";
+import { AgentGroup, type AgentProcess } from "../../src/agent-process.ts";
 import { ourProgram, type Program } from "../../src/programs.ts";
 import { MeasuredProcess } from "./measured-process.ts";
 
@@ -28,6 +29,11 @@ const APPLICATION: Program = {
 const ENCRYPT_KEY = "5K9OtfP7efFrNKe5WCQvXvnaXJ5cWP0SvXiwe0kkjM4=";
 /** Departed members are reaped after this time instead of after a day. */
 const REAP_AFTER_MS = 1_000;
+const CLUSTER_SETTINGS = {
+  encrypt_key: ENCRYPT_KEY,
+  reconnect_timeout: `${REAP_AFTER_MS}ms`,
+  tombstone_timeout: `${REAP_AFTER_MS}ms`,
+};
 const START_TIMEOUT_MS = 180_000;
 const TEMPLATE = `{% for member in members %}{{ member.name }} {{ member.tags.version }}{% endfor %}
 {% for instance in services.web %}{{ instance.id }}{% endfor %}`;
@@ -58,7 +64,14 @@ export class Deployment {
   /** Consumers reach the agent through this proxy, so that a test can drop their connections. */
   readonly #proxy = createServer({ noDelay: true }, (socket) => this.#forward(socket));
   readonly #proxied = new Set<Socket>();
+  readonly #peers = new AgentGroup();
+  readonly #hasProbes: boolean;
   #client: RpcClient | undefined;
+
+  /** Without probes, the processes run exactly as in production, and cannot report their heaps. */
+  constructor({ hasProbes }: { readonly hasProbes: boolean }) {
+    this.#hasProbes = hasProbes;
+  }
 
   get client(): RpcClient {
     if (this.#client === undefined) throw new Error("the agent has not been started");
@@ -103,6 +116,7 @@ export class Deployment {
   writeConfig(version: string): string {
     const check = { http: `http://${this.address("backend")}/${version}`, timeout: "20s" };
     const config = {
+      ...CLUSTER_SETTINGS,
       node_name: "agent",
       bind: this.address("gossip"),
       rpc_addr: this.address("rpc"),
@@ -110,10 +124,7 @@ export class Deployment {
       consul_addr: this.address("consul"),
       dns_addr: this.address("dns"),
       statsd_addr: this.address("closed"),
-      encrypt_key: ENCRYPT_KEY,
       snapshot_path: join(this.#directory, "snapshot"),
-      reconnect_timeout: `${REAP_AFTER_MS}ms`,
-      tombstone_timeout: `${REAP_AFTER_MS}ms`,
       tags: { version },
       event_handlers: ["query:cat=cat", `user:${version}=true`],
       services: [
@@ -122,6 +133,20 @@ export class Deployment {
       ],
     };
     return this.#writeFile("agent.json", JSON.stringify(config));
+  }
+
+  /** Starts another agent, which joins the first one and announces a service. */
+  startPeer(node: string): Promise<AgentProcess> {
+    const config = JSON.stringify({
+      ...CLUSTER_SETTINGS,
+      start_join: [this.address("gossip")],
+      // The test keeps all of a peer's output in memory.
+      log_level: "warn",
+      tags: { version: "initial" },
+      services: [{ name: node, port: 80 }],
+    });
+    const flags = [`-config-file=${this.#writeFile(`${node}.json`, config)}`];
+    return this.#peers.start(SERF, { node, flags });
   }
 
   /** Runs a command of `application.mjs`. */
@@ -143,6 +168,7 @@ export class Deployment {
   async close(): Promise<void> {
     await this.#client?.close();
     await Promise.all(this.processes.map((each) => each.kill()));
+    await this.#peers.close();
     this.#backend.close();
     this.#proxy.close();
     rmSync(this.#directory, { recursive: true, force: true });
@@ -181,7 +207,7 @@ export class Deployment {
     words: readonly string[],
     isReady: (output: string) => boolean,
   ): Promise<void> {
-    const child = new MeasuredProcess(name, program, words);
+    const child = new MeasuredProcess(name, program, words, this.#hasProbes);
     this.processes.push(child);
     return until(`${name} starts`, () => isReady(child.output), START_TIMEOUT_MS);
   }
