@@ -1,7 +1,7 @@
 /** Decides whether a series of measurements has levelled off. */
 import type { KernelUsage } from "./kernel-usage.ts";
 
-/** A series needs this many values, so that each of its thirds has a meaningful median. */
+/** A series needs this many values, so that each of its thirds has several values. */
 export const MINIMUM_LENGTH = 9;
 
 /** How much a series may still rise. The larger of the two limits applies. */
@@ -20,28 +20,31 @@ export const TOLERANCES: Readonly<Record<keyof KernelUsage, Tolerance>> = {
 };
 
 export interface Trend {
-  /** The median of the middle third. */
+  /** The baseline of the middle third. */
   readonly earlier: number;
-  /** The median of the last third. */
+  /** The baseline of the last third. */
   readonly later: number;
   readonly hasPlateau: boolean;
 }
 
 /**
  * Compares the last two thirds of a series that was sampled at regular intervals. The first third
- * is the warm-up, in which caches fill and the heap finds its size. Medians ignore the sawtooth
- * pattern of garbage collection.
+ * is the warm-up, in which caches fill and the heap finds its size.
  */
 export function trendOf(series: readonly number[], { absolute, relative }: Tolerance): Trend {
   if (series.length < MINIMUM_LENGTH) {
     throw new RangeError(`a trend needs at least ${MINIMUM_LENGTH} values, got ${series.length}`);
   }
   const third = Math.floor(series.length / 3);
-  const earlier = median(series.slice(-2 * third, -third));
-  const later = median(series.slice(-third));
+  const earlier = baseline(series.slice(-2 * third, -third));
+  const later = baseline(series.slice(-third));
   return { earlier, later, hasPlateau: later - earlier <= Math.max(absolute, relative * earlier) };
 }
 
-function median(values: readonly number[]): number {
-  return values.toSorted((a, b) => a - b)[values.length >> 1] ?? NaN;
+/**
+ * Returns the 10th percentile. Garbage can accumulate for minutes between full collections, so only
+ * the low values show how much a process retains.
+ */
+function baseline(values: readonly number[]): number {
+  return values.toSorted((a, b) => a - b)[Math.floor(values.length / 10)] ?? NaN;
 }
