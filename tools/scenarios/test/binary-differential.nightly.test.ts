@@ -10,7 +10,7 @@ import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { allSurfaces } from "../src/binary-differential/all-surfaces.ts";
-import { firstDifference, recordTranscript } from "../src/binary-differential/transcript.ts";
+import { compareTranscripts, recordTranscript } from "../src/binary-differential/transcript.ts";
 
 function binaryIn(variable: string, build: string): string {
   const path = process.env[variable];
@@ -47,11 +47,13 @@ describe(`the AOT binaries with seed ${seed}`, { timeout: batchCount * 600_000 }
     // Agents that rejected every input would also respond alike.
     const { success } = make();
     expect(expected.some(({ outcome }) => success.test(outcome))).toBe(true);
-    console.log(`${surface}: ${expected.length} compared inputs`);
 
     for (const binary of [AOT, PROOF_CHECKS]) {
       const actual = await recordTranscript(binary, campaign);
-      expect.soft(firstDifference(expected, actual), binary).toBeUndefined();
+      const { comparedCount, difference } = compareTranscripts(expected, actual);
+      console.log(`${binary}: compared ${comparedCount} of ${expected.length} outcomes`);
+      expect.soft(difference, binary).toBeUndefined();
+      expect(comparedCount, "outcomes that were in time").toBeGreaterThan(expected.length / 2);
     }
   });
 });
@@ -62,12 +64,12 @@ describe("the differential test", { timeout: 600_000 }, () => {
   it("detects a binary in which one character is altered", async () => {
     const altered = alteredBinary("Unsupported command", "Unsupported commanD");
 
-    const [expected, actual] =
-      firstDifference(
-        await recordTranscript(BYTECODE, campaign),
-        await recordTranscript(altered, campaign),
-      ) ?? [];
+    const { difference } = compareTranscripts(
+      await recordTranscript(BYTECODE, campaign),
+      await recordTranscript(altered, campaign),
+    );
 
+    const [expected, actual] = difference ?? [];
     expect(expected?.outcome).toContain("Unsupported command");
     expect(actual?.outcome).toContain("Unsupported commanD");
   });

@@ -11,11 +11,17 @@ import { SubjectAgent } from "./subject-agent.ts";
 import { type Batch, drawBatch, type Surface } from "./surface.ts";
 
 const HEX_BYTES_SHOWN = 4_096;
+/**
+ * From the age of 30 s, an agent expires records on timers that no setting controls. A batch takes
+ * that long only on an overloaded machine, and the rest of its inputs are then not compared.
+ */
+const COMPARED_FOR_MS = 25_000;
 
 const hex = (bytes: Uint8Array): string =>
   Buffer.from(bytes.subarray(0, HEX_BYTES_SHOWN)).toString("hex");
 
 async function play(binary: string, surface: Surface, batch: Batch, title: string): Promise<void> {
+  const endMs = performance.now() + COMPARED_FOR_MS;
   const agent = new SubjectAgent(binary, surface.isEncrypted);
   try {
     await agent.started();
@@ -23,7 +29,7 @@ async function play(binary: string, surface: Surface, batch: Batch, title: strin
     for (const [index, bytes] of batch.compared.entries()) {
       const input = `${title}, input ${index} (${hex(bytes)})`;
       const outcome = canonical(await agent.survives(input, () => session.observe(bytes)));
-      console.log(JSON.stringify({ input, outcome }));
+      console.log(JSON.stringify({ input, outcome, isLate: performance.now() > endMs }));
     }
     for (const [index, bytes] of batch.timed.entries()) {
       await agent.survives(`${title}, timed input ${index} (${hex(bytes)})`, () =>
