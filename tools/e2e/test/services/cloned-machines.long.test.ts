@@ -114,6 +114,33 @@ it("a container that is recreated with its volume keeps its list, even after a k
   expect(await outputOf(recreated, "services", "db")).toContain(":5432");
 });
 
+it.each(["a key rotation", "a reload of its seeds"])(
+  "a container that crashes after %s keeps its list when it is recreated",
+  async (change) => {
+    const services = write("services.json", { services: [{ name: "db", port: 5432 }] });
+    const db = await start("db-1", PRODUCTION_KEY, `-config-file=${services}`);
+    const seeds = `-config-file=${write("seeds.json", { retry_join: [db.bind] })}`;
+    const app = await start("app-1", PRODUCTION_KEY, seeds);
+    const saved = (): string => readFileSync(join(directory, "app-1/snapshot.catalogue"), "utf8");
+    const savedHash = (): string | undefined => /"cluster":"(\w+)/.exec(saved())?.[1];
+    await expect.poll(saved).toContain("5432");
+    const hashBefore = savedHash();
+
+    if (change === "a key rotation") {
+      for (const step of ["-install", "-use"]) await app.command(ours, ["keys", step, OTHER_KEY]);
+    } else {
+      write("seeds.json", { retry_join: [db.bind, `127.0.0.1:${await freePort()}`] });
+      await app.command(ours, ["reload"]);
+    }
+    await expect.poll(savedHash).not.toBe(hashBefore);
+    await Promise.all([app.kill(), db.kill()]);
+    cpSync(join(directory, "app-1"), join(directory, "3f9c1a7be204"), { recursive: true });
+    const recreated = await start("3f9c1a7be204", undefined, seeds);
+
+    expect(await outputOf(recreated, "services", "db")).toContain(":5432");
+  },
+);
+
 it("a clone keeps the original's run-time state, and warns about it once", async () => {
   const services = [{ name: "job", port: 9000, check: { ttl: "1h" } }];
   const original = await start("original", PRODUCTION_KEY);
