@@ -5,9 +5,11 @@ import { describe, expect, it, onTestFinished } from "vitest";
 import { withDirectImports } from "../../binary/direct-imports.mjs";
 
 const FILES = {
-  "index.ts": `export { a, type T, b as c } from "./inner.ts";
-export { join } from "node:path";
-export * from "./rest.ts";`,
+  "index.ts": [
+    'export { a, type T, b as c } from "./inner.ts";',
+    'export { join } from "node:path";',
+    'export * from "./rest.ts";',
+  ].join("\n"),
   "inner.ts": 'export {\n  a,\n  original as b,\n} from "./leaf.ts";\nexport type T = 1;',
   "leaf.ts": "export const a = 1;\nexport const original = 2;",
 };
