@@ -47,7 +47,7 @@ async function startAgent(program: Program, name: string, ...flags: string[]) {
 beforeAll(() => {
   const binary = join(directory, "binary");
   build("executable.mjs", "--target=linux-arm64", binary);
-  debianPackage = build("debian.mjs", binary);
+  debianPackage = build("binary/debian.mjs", binary);
   execFileSync("dpkg-deb", ["-x", debianPackage, directory]);
 }, 900_000);
 
