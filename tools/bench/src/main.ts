@@ -151,11 +151,11 @@ async function programsFor(chosen: readonly Measurement[], reference: Program): 
   const node = { name: "ours", executable: process.execPath, words: [bareNode] } as const;
   const ours = installedProgram();
   let programs: Programs = { ours, tuned: ours, reference, node };
-  if (chosen.some(({ subjects }) => subjects?.includes("one-file"))) {
+  if (chosen.some((each) => subjectsOf(each).includes("one-file"))) {
     try {
       programs = { ...programs, "one-file": standaloneProgram() };
     } catch (error) {
-      warn(`The program as one file is left out: ${String(error)}`);
+      warn(`The standalone binary is left out: ${String(error)}`);
     }
   }
   useNodeDefaults();

@@ -105,7 +105,8 @@ const FIGURES = {
 
   "cpu-at-rest": cost("CPU time per member per minute, idle", "ms"),
   "cpu-at-10": cost("CPU time per member per minute at 10 events/s", "ms"),
-  "memory-at-10": cost("Memory per member at 10 events/s", "MiB"),
+  "memory-at-10": cost("RSS per member at 10 events/s", "MiB"),
+  "private-memory-at-10": cost("Private memory per member at 10 events/s", "MiB"),
   "datagrams-at-rest": cost("Datagrams per member per minute, idle", ""),
   "datagrams-at-1": cost("Datagrams per member per minute at 1 event/s", ""),
   "datagrams-at-10": cost("Datagrams per member per minute at 10 events/s", ""),
@@ -115,7 +116,8 @@ const FIGURES = {
 
   start: { section: "start", unit: "ms", title: "Agent startup time" },
   command: { section: "start", unit: "ms", title: "Run time of `serf members`" },
-  memory: { section: "start", unit: "MiB", title: "Memory of an idle agent" },
+  memory: { section: "start", unit: "MiB", title: "RSS of an idle agent" },
+  "private-memory": { section: "start", unit: "MiB", title: "Private memory of an idle agent" },
 } as const satisfies Readonly<Record<string, Figure>>;
 
 export type FigureName = keyof typeof FIGURES;
@@ -134,6 +136,7 @@ export const headline: readonly FigureName[] = [
   "handler-event",
   "delivered-at-300",
   "join",
+  "restart",
   "killed",
   "frozen",
   "machine-killed",
@@ -142,5 +145,6 @@ export const headline: readonly FigureName[] = [
   "cpu-at-rest",
   "cpu-at-10",
   "memory-at-10",
+  "private-memory-at-10",
   "start",
 ];

@@ -16,8 +16,17 @@ export function cpuMs(pid: number): number {
 
 /** Resident memory in MiB. */
 export function residentMib(pid: number): number {
+  return statusMib(pid, "VmRSS");
+}
+
+/** Resident anonymous memory in MiB. It excludes the program's code, which processes share. */
+export function privateMib(pid: number): number {
+  return statusMib(pid, "RssAnon");
+}
+
+function statusMib(pid: number, field: string): number {
   const status = readFileSync(`/proc/${pid}/status`, "utf8");
-  return Number(/^VmRSS:\s+(\d+) kB/m.exec(status)?.[1] ?? Number.NaN) / 1024;
+  return Number(new RegExp(`^${field}:\\s+(\\d+) kB`, "m").exec(status)?.[1] ?? Number.NaN) / 1024;
 }
 
 /** Samples system-wide CPU usage for two seconds. */

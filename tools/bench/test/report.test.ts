@@ -58,24 +58,26 @@ describe("the benchmark documentation", () => {
   });
 
   it("keeps the tuned result out of the README's table", () => {
-    const values = { "handler-event": { ours: [1_200], tuned: [300], reference: [1_300] } };
+    const values = {
+      "handler-event": { "one-file": [1_100], ours: [1_200], tuned: [300], reference: [1_300] },
+    };
     const blocks = pagesOf({ ...saved, handlers: { ...saved.handlers, values } })["README.md"];
 
-    expect(blocks?.["headline"]).toContain("to handlers, 16 members | 1,200 ms | 1,300 ms |");
+    expect(blocks?.["headline"]).toContain(
+      "to handlers, 16 members | 1,100 ms | 1,200 ms | 1,300 ms |",
+    );
     expect(blocks?.["headline"]).toMatch(/^Tuned with .* 300 ms\.$/m);
   });
 
-  it("compares each README row with one peer, and includes the binary's memory", () => {
+  it("compares each README row with one peer, and leaves no cell empty", () => {
     const lines = (pagesOf(saved)["README.md"]?.["headline"] ?? "").split("\n");
     const rows = lines
       .filter((line) => line.startsWith("| ") && !/^\| (Measurement|---) /.test(line))
       .map((line) => line.slice(2, -2).split(" | "));
     const titles = headline.map((name) => figures[name].headlineTitle ?? figures[name].title);
 
-    expect(rows.map(([title = ""]) => title).toSorted()).toEqual(
-      [...titles, `${figures["memory-at-10"].title}, standalone binary`].toSorted(),
-    );
-    expect(rows.filter((cells) => cells.length !== 3 || cells.includes("–"))).toEqual([]);
+    expect(rows.map(([title = ""]) => title).toSorted()).toEqual(titles.toSorted());
+    expect(rows.filter((cells) => cells.includes("–"))).toEqual([]);
   });
 
   it("has every result for this project and for a peer", () => {
@@ -88,9 +90,12 @@ describe("the benchmark documentation", () => {
     expect(incomplete).toEqual([]);
   });
 
-  it.each(["ours", "reference"] as const)("has enough join samples for %s", (subject) => {
-    expect(saved.cluster.values.join?.[subject]?.length).toBeGreaterThanOrEqual(20);
-  });
+  it.each(["ours", "one-file", "reference"] as const)(
+    "has enough join samples for %s",
+    (subject) => {
+      expect(saved.cluster.values.join?.[subject]?.length).toBeGreaterThanOrEqual(20);
+    },
+  );
 
   it.each(["detection", "handlers", "fault-injection"] as const)(
     "has enough runs for each result in %s.json",
@@ -119,16 +124,20 @@ describe("the cluster benchmark page", () => {
   it("summarises the metrics that are worse", () => {
     const { summary } = blocksOf({
       event: { ours: [10], reference: [400] },
-      start: { ours: [150], reference: [20] },
+      join: { "one-file": [100], ours: [600], reference: [300] },
+      start: { "one-file": [60], ours: [10], reference: [20] },
     });
 
-    expect(summary).toBe("- Agent startup time");
+    expect(summary?.split("\n").slice(2)).toEqual([
+      "| Convergence after 16 members join | 3.0 × better | 2.0 × worse |",
+      "| Agent startup time | 3.0 × worse | 2.0 × better |",
+    ]);
   });
 
   it("distinguishes timeouts and missing values from measured times", () => {
-    const { members } = blocksOf({ restart: { ours: [1_500, 2_500], reference: [10_000] } });
+    const { members } = blocksOf({ restart: { "one-file": [1_500, 2_500], reference: [10_000] } });
 
-    expect(members).toContain("| 2,000 ms (1,500 to 2,500) | over 10,000 ms | better |");
+    expect(members).toContain("| 2,000 ms (1,500 to 2,500) | – | over 10,000 ms | better |");
     expect(members).toContain("| Convergence after 16 members join | – | – |");
   });
 
@@ -137,7 +146,7 @@ describe("the cluster benchmark page", () => {
       "memory-at-10": { ours: [75], "one-file": [90], reference: [15] },
     });
 
-    expect(cost).toContain("| 75 MiB | 90 MiB | 15 MiB | 5.0 × worse |");
+    expect(cost).toContain("| 90 MiB | 75 MiB | 15 MiB | 6.0 × worse |");
   });
 });
 

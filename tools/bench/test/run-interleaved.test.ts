@@ -39,6 +39,6 @@ it("retries a failed measurement once", async () => {
   await expect(runInterleaved(counting([2, 3]), programs, false)).rejects.toThrow("port taken");
 });
 
-it("estimates less than 35 minutes for the whole suite", () => {
-  expect(suites.cluster.reduce((sum, each) => sum + secondsOf(each), 0)).toBeLessThan(35 * 60);
+it("estimates less than 45 minutes for the whole suite", () => {
+  expect(suites.cluster.reduce((sum, each) => sum + secondsOf(each), 0)).toBeLessThan(45 * 60);
 });

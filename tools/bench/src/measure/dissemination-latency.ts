@@ -18,7 +18,7 @@ export const spread: Measurement = {
   name: "spread",
   runs: 2,
   runSeconds:
-    2 * (2 + SETTLE_MS / 1_000) +
+    3 * (2 + SETTLE_MS / 1_000) +
     estimateSeconds(COUNTS.events + COUNTS.queries + COUNTS.tags, 0.4),
   measure: ({ program, scaled }) =>
     BenchCluster.during({ program, memberCount: 16 }, async (cluster) => {
@@ -34,7 +34,7 @@ export const spread: Measurement = {
 export const spreadOf100: Measurement = {
   name: "spread-100",
   runs: 1,
-  runSeconds: 2 * (25 + (2 * SETTLE_MS) / 1_000) + estimateSeconds(COUNTS.events, 0.7),
+  runSeconds: 3 * (20 + (2 * SETTLE_MS) / 1_000) + estimateSeconds(COUNTS.events, 0.7),
   measure: ({ program, scaled }) =>
     BenchCluster.during({ program, memberCount: scaled(100) }, async (cluster) => {
       await wait(scaled(2 * SETTLE_MS));
@@ -45,13 +45,12 @@ export const spreadOf100: Measurement = {
 };
 
 /**
- * Estimates how many seconds it takes to collect `count` samples from both our agent and HashiCorp
- * Serf.
+ * Estimates how many seconds it takes to collect `count` samples from all three programs.
  *
- * @param combinedLatencyS - our expected latency plus HashiCorp Serf's, in seconds.
+ * @param combinedLatencyS - the sum of their expected latencies, in seconds.
  */
 function estimateSeconds(count: number, combinedLatencyS: number): number {
-  return (count + 3 * WARM_UP_COUNT) * (combinedLatencyS + (3 * ROUND_MS) / 1_000);
+  return (count + 3 * WARM_UP_COUNT) * (combinedLatencyS + (4.5 * ROUND_MS) / 1_000);
 }
 
 async function oneByOne(

@@ -21,7 +21,7 @@ export const eventDelivery: Measurement = {
   name: "delivery",
   runs: 3,
   // HashiCorp Serf delivers its last events about 45 s late.
-  runSeconds: 2 * (SETTLE_MS / 1_000 + SENDING_S) + QUIET_MS / 1_000 + 45,
+  runSeconds: 3 * (SETTLE_MS / 1_000 + SENDING_S) + QUIET_MS / 1_000 + 45,
   measure: ({ program, scaled }) =>
     BenchCluster.during({ program, memberCount: 4 }, async (cluster) => {
       await wait(scaled(SETTLE_MS));

@@ -25,8 +25,8 @@ let directory: string | undefined;
 export const handlerLatency: Measurement = {
   name: "handlers",
   runs: 4,
-  runSeconds: 135,
-  subjects: ["ours", "tuned", "reference"],
+  runSeconds: 170,
+  subjects: ["ours", "one-file", "tuned", "reference"],
   measure({ program, scaled, subject }) {
     directory ??= temporaryFolder();
     const log = join(directory, "handlers.log");

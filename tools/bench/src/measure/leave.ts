@@ -14,7 +14,7 @@ const PAUSE_MS = 2_000;
 export const leave: Measurement = {
   name: "leave",
   runs: 1,
-  runSeconds: 2 * (2 + (SETTLE_MS + LEAVER_COUNT * PAUSE_MS) / 1_000) + LEAVER_COUNT * 2,
+  runSeconds: 3 * (2 + (SETTLE_MS + LEAVER_COUNT * PAUSE_MS) / 1_000) + LEAVER_COUNT * 2,
   measure: ({ program, scaled }) =>
     BenchCluster.during({ program, memberCount: MEMBER_COUNT }, async (cluster) => {
       await wait(scaled(SETTLE_MS));

@@ -27,7 +27,7 @@ export interface Measurement {
   readonly runs: number;
   /** Estimated seconds to measure every subject once, on two idle cores. */
   readonly runSeconds: number;
-  /** The agent variants to compare. Defaults to our npm package and HashiCorp Serf. */
+  /** The agent variants to compare. Defaults to our npm package, our binary and HashiCorp Serf. */
   readonly subjects?: readonly Subject[];
   /**
    * Whether to measure all subjects at the same time, each in its own namespace. This suits
@@ -44,7 +44,7 @@ export interface Measurement {
 export const waitTimeoutMs = 60_000;
 
 export function subjectsOf({ subjects }: Measurement): readonly Subject[] {
-  return subjects ?? ["ours", "reference"];
+  return subjects ?? ["ours", "one-file", "reference"];
 }
 
 export function wait(ms: number): Promise<void> {

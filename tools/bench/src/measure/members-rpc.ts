@@ -9,7 +9,7 @@ const SETTLE_MS = 2_000;
 export const memberCalls: Measurement = {
   name: "member-calls",
   runs: 2,
-  runSeconds: 2 * (2 + SETTLE_MS / 1_000 + 4),
+  runSeconds: 3 * (2 + SETTLE_MS / 1_000 + 4),
   measure: ({ program, scaled }) =>
     BenchCluster.during({ program, memberCount: 16 }, async (cluster) => {
       await wait(scaled(SETTLE_MS));

@@ -26,7 +26,7 @@ export const restart: Measurement = {
   runs: 3,
   // The estimate includes all of `RESTART_LIMIT_MS`, because HashiCorp Serf times out in the
   // variant without a seed.
-  runSeconds: 2 * 7 + 2 * 3 + RESTART_LIMIT_MS / 1_000,
+  runSeconds: 2 * 7 + 4 * 3 + RESTART_LIMIT_MS / 1_000,
   measure: async ({ program }) => ({
     restart: [await restartMs(program, true)],
     "restart-alone": [await restartMs(program, false)],

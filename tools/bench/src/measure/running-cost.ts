@@ -1,7 +1,7 @@
 /** Measures per-member CPU time, traffic, memory and event latency, when idle and under load. */
 import { randomBytes } from "node:crypto";
 import { BenchCluster } from "../bench-cluster.ts";
-import { cpuMs, networkCounters, residentMib } from "../resource-usage.ts";
+import { cpuMs, networkCounters, privateMib, residentMib } from "../resource-usage.ts";
 import type { Subject } from "../results.ts";
 import { PAYLOAD_BYTES, sendEvent, startEventClock } from "./event-latency.ts";
 import { wait, type Measurement } from "./measurement.ts";
@@ -56,6 +56,7 @@ export const runningCost: Measurement = {
       };
       await send(10, WARM_UP_MS);
       const memory = cluster.members.map(({ agent }) => residentMib(agent.pid));
+      const privateMemory = cluster.members.map(({ agent }) => privateMib(agent.pid));
       const at10 = await windows(() => send(10), untilOwnSlot);
       await wait(scaled(SETTLE_MS));
       const atRest = await windows(() => wait(scaled(WINDOW_MS)));
@@ -68,6 +69,7 @@ export const runningCost: Measurement = {
         "cpu-at-rest": atRest.map((cost) => cost.cpuMs),
         "cpu-at-10": at10.map((cost) => cost.cpuMs),
         "memory-at-10": memory,
+        "private-memory-at-10": privateMemory,
         "datagrams-at-rest": atRest.map((cost) => cost.datagrams),
         "datagrams-at-1": at1.map((cost) => cost.datagrams),
         "datagrams-at-10": at10.map((cost) => cost.datagrams),

@@ -3,7 +3,7 @@ import { connect } from "node:net";
 import { connectRpc } from "@x/agent/rpc-client";
 import { freePort } from "@x/test-support";
 import { AgentProcess } from "../../../e2e/src/agent-process.ts";
-import { residentMib } from "../resource-usage.ts";
+import { privateMib, residentMib } from "../resource-usage.ts";
 import { type Figures, type Measurement, waitTimeoutMs, type Turn, wait } from "./measurement.ts";
 
 const subjects = ["ours", "reference", "one-file", "node"] as const;
@@ -41,7 +41,7 @@ export const memory: Measurement = {
   measure: (turn) =>
     withAgent(turn, async (agent) => {
       await wait(turn.scaled(IDLE_MS));
-      return { memory: [residentMib(agent.pid)] };
+      return { memory: [residentMib(agent.pid)], "private-memory": [privateMib(agent.pid)] };
     }),
 };
 
