@@ -227,9 +227,12 @@ export class Cluster {
    *
    * A member that joined through it while it was isolated may know no other peer, and no peer knows
    * that member. Gossip cannot repair this, so that member joins again at the new address.
+   *
+   * @param chooseSeed - returns the member to join through. Called once the leave has finished.
    */
-  move(name: string, via: string): void {
+  move(name: string, chooseSeed: () => string): void {
     this.leave(name, () => {
+      const via = chooseSeed();
       this.simulation.removeMember(name);
       this.#snapshots.delete(name);
       this.add(name);

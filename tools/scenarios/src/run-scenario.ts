@@ -5,7 +5,7 @@
  */
 import { injectFaults, smallestFailing, type Checker, type LatencyModel } from "@x/simulator";
 import { Serf } from "@x/serf";
-import { Cluster, type Core } from "./cluster.ts";
+import { Cluster, type Core, swimOf } from "./cluster.ts";
 import { Measurements } from "./measurements.ts";
 import type { Scenario, ScenarioFault, Work } from "./scenario.ts";
 
@@ -237,7 +237,7 @@ class Run {
     if (fault.kind === "disk") return cluster.breakDisk(member, fault.error, fault.forMs);
     if (fault.kind !== "crash") this.#measurements.gone(member);
     if (fault.kind === "rename") return cluster.rename(member, fault.to, this.#seedFor(member));
-    if (fault.kind === "move") return cluster.move(member, this.#seedFor(member));
+    if (fault.kind === "move") return cluster.move(member, () => this.#seedFor(member));
     cluster.crash(member, fault.scope);
     this.#measurements.crashed(member, cluster.nowMs);
     if (fault.restartAfterMs === undefined) return;
@@ -305,10 +305,17 @@ class Run {
     });
   }
 
-  /** Returns a running member other than `except` to use as a seed. */
+  /**
+   * Returns a running member other than `except` to use as a seed. It prefers one that has a peer,
+   * because two new members that join only each other form a separate cluster.
+   */
   #seedFor(except: string): string {
     const { simulation } = this.#cluster;
-    return simulation.names.find((name) => name !== except && simulation.isRunning(name)) ?? "m0";
+    const running = simulation.names.filter(
+      (name) => name !== except && simulation.isRunning(name),
+    );
+    const hasPeer = (name: string): boolean => swimOf(this.#cluster.core(name)).memberCount > 1;
+    return running.find(hasPeer) ?? running[0] ?? "m0";
   }
 
   #checkExpectations(formedMs: number | undefined, agreedMs: number | undefined): string[] {

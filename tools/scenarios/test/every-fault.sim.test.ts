@@ -3,17 +3,19 @@ import { describe, expect, it } from "vitest";
 import { FAULT_KINDS, runSeed, scenarioOf } from "../src/explore/random-scenario.ts";
 import { runScenario } from "../src/run-scenario.ts";
 
-/** A member moves, and the member that it will rejoin through is renamed in the meantime. */
+/** A member moves, and the first running member is renamed in the meantime. */
 const RENAME_DURING_MOVE = 62457160;
 /** UDP is blocked, and a member needs five push/pull rounds to learn of the last join. */
 const SLOW_FORMATION = 62458726;
 /** A member joins through an isolated member, which then moves. */
 const JOIN_THROUGH_ISOLATED = 62460129;
+/** Two members move at the same time, and each could choose the other as its seed. */
+const SIMULTANEOUS_MOVES = 62464027;
 
 const campaign = new Campaign({
   file: "tools/scenarios/test/every-fault.sim.test.ts",
   seedCount: 100,
-  keptSeeds: [RENAME_DURING_MOVE, SLOW_FORMATION, JOIN_THROUGH_ISOLATED],
+  keptSeeds: [RENAME_DURING_MOVE, SLOW_FORMATION, JOIN_THROUGH_ISOLATED, SIMULTANEOUS_MOVES],
   environment: process.env,
 });
 

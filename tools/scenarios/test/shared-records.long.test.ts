@@ -17,7 +17,7 @@ function eventfulRun(layer: Layer, seed: number, sharesRecords: boolean): Cluste
   cluster.setTags("m7", { role: "x".repeat(200) });
   cluster.restart("m8", { snapshot: "lost", via: "m1" });
   cluster.crash("m10");
-  cluster.move("m11", "m1");
+  cluster.move("m11", () => "m1");
   cluster.rename("m12", "other", "m1");
   cluster.simulation.runFor(20_000);
   return cluster;
