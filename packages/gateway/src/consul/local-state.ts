@@ -12,7 +12,13 @@ import { StaleIfErrorCache } from "../agent/stale-if-error-cache.ts";
 import { currentList } from "../agent/list-state-policy.ts";
 import { HttpProblem } from "../http/problem-details.ts";
 import type { LocalChecks } from "./catalogue-view.ts";
-import { MAINTENANCE_IDS, type LocalNode, type LocalService, summary } from "./health-checks.ts";
+import {
+  MAINTENANCE_IDS,
+  type LocalNode,
+  type LocalService,
+  sortedChecks,
+  summary,
+} from "./health-checks.ts";
 
 type Listing = Awaited<ReturnType<ServiceCalls["list"]>>;
 
@@ -183,7 +189,7 @@ function checkTexts(
   return new Map(
     [...instances, { id: "", service: "", checks: [] }].map(({ id, service, checks }) => {
       const text = JSON.stringify(
-        [...checks, ...memberChecks].map((check) => ({ ...check, output: "" })),
+        sortedChecks([...checks, ...memberChecks]).map((check) => ({ ...check, output: "" })),
       );
       return [id, { service, text }];
     }),
