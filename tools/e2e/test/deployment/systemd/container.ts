@@ -4,8 +4,8 @@
  */
 import { execFile } from "node:child_process";
 import { createHash } from "node:crypto";
-import { existsSync, mkdirSync, readFileSync, renameSync, rmSync } from "node:fs";
-import { basename, join } from "node:path";
+import { existsSync, mkdirSync, readFileSync } from "node:fs";
+import { basename, dirname, join } from "node:path";
 import { promisify } from "node:util";
 import { until } from "@x/test-support";
 import type { Pod, PodNetwork, PodProcess } from "../../../src/pod-network.ts";
@@ -18,6 +18,16 @@ const DEBOOTSTRAP_ARGUMENTS = [
   "--include=systemd,systemd-sysv,dbus,haproxy,procps,openssl,curl,iproute2,sudo",
   "bookworm",
 ];
+/**
+ * Builds the archive `$0`. It runs under `flock`, so that concurrent test files build only once.
+ * The mount namespace keeps an interrupted debootstrap from leaving /proc mounted.
+ */
+const BUILD_IMAGE = `if [ -e "$0" ]; then exit; fi
+  rm -rf "$0.d"
+  unshare --mount debootstrap "$@" "$0.d"
+  tar -cf "$0.partial" --exclude='*.deb' -C "$0.d" .
+  mv "$0.partial" "$0"
+  rm -r "$0.d"`;
 const COMMAND_TIMEOUT_MS = 180_000;
 /** With `--keep-unit`, systemd-nspawn exits with this code instead of rebooting by itself. */
 const REBOOT_EXIT_CODE = 133;
@@ -28,15 +38,9 @@ const REBOOT_EXIT_CODE = 133;
 async function debianImage(): Promise<string> {
   const hash = createHash("sha256").update(DEBOOTSTRAP_ARGUMENTS.join(" ")).digest("hex");
   const image = join(root, ".cache", `debian-${hash.slice(0, 8)}.tar`);
-  if (existsSync(image)) return image;
-  const directory = `${image}.d`;
-  rmSync(directory, { recursive: true, force: true });
-  mkdirSync(directory, { recursive: true });
-  // The mount namespace keeps an interrupted debootstrap from leaving /proc mounted.
-  await execute("unshare", ["--mount", "debootstrap", ...DEBOOTSTRAP_ARGUMENTS, directory]);
-  await execute("tar", ["-cf", `${image}.partial`, "--exclude=*.deb", "-C", directory, "."]);
-  renameSync(`${image}.partial`, image);
-  rmSync(directory, { recursive: true });
+  mkdirSync(dirname(image), { recursive: true });
+  const build = ["sh", "-ec", BUILD_IMAGE, image, ...DEBOOTSTRAP_ARGUMENTS];
+  await execute("flock", [`${image}.lock`, ...build]);
   return image;
 }
 
