@@ -82,6 +82,21 @@ describe("an agent call made with the read token", () => {
 
     expect(page).toEqual({ self: "a", knowledge: { reason: "nobody at exec:(hidden)" } });
   });
+
+  it.each([
+    ["alone (ci-exec:7946 is down)", "alone (ci-exec:7946 is down)"],
+    ["alone (ci.exec:7946 is down)", "alone (ci.exec:7946 is down)"],
+    ["alone (exec:seeds secret fails)", "alone (exec:(hidden)"],
+    ["alone (ci-exec:7946 is down; exec: a\nsecret)", "alone (ci-exec:7946 is down; exec:(hidden)"],
+    ['"exec:seeds secret" fails', '"exec:(hidden)'],
+  ])("distinguishes a command from a host name in %j", async (reason, shown) => {
+    const agent = new ScriptedAgent();
+    agent.callResult = { self: "a", knowledge: { reason } };
+
+    const page = await redactedAgent(agent).call("catalogue", { Cursor: "", Wait: false });
+
+    expect(page).toEqual({ self: "a", knowledge: { reason: shown } });
+  });
 });
 
 describe("a client without a token", () => {

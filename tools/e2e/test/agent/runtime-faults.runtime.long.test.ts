@@ -6,6 +6,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { connect } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { connectRpc } from "@x/agent/rpc-client";
 import { until } from "@x/test-support";
 import { afterEach, beforeEach, describe, expect, it, onTestFinished } from "vitest";
 import { writeCertificate } from "../../../../packages/gateway/test/support/certificates.ts";
@@ -94,6 +95,44 @@ describe.runIf(canCreateNamespaces() && programOnPath("dnsmasq", "dnsmasq-base")
       await expect
         .poll(() => serf("services", "db"), { timeout: 20_000, interval: 500 })
         .toContain("passing");
+    });
+
+    it("keeps healthy services passing while it has no descriptors for their checks", async () => {
+      const files = writeCertificate(directory, "web");
+      const server = `const [cert, key] = process.argv.slice(1).map((path) => fs.readFileSync(path));
+        http2.createServer((_, response) => {
+          response.addTrailers({ "grpc-status": "0" });
+          response.end(Buffer.of(0, 0, 0, 0, 2, 8, 1));
+        }).listen(8081, "127.0.0.1");
+        http.createServer((_, response) => response.end()).listen(8080, "127.0.0.1");
+        https.createServer({ cert, key }, (_, response) => response.end())
+          .listen(8443, "127.0.0.1", () => console.log("listening"));`;
+      await network
+        .start(process.execPath, "--eval", server, files.httpCertFile, files.httpKeyFile)
+        .sees("listening");
+      const services = [
+        { tcp: "127.0.0.1:8080" },
+        { http: "http://localhost:8080/" },
+        { http: "https://127.0.0.1:8443/", tls_skip_verify: true },
+        { grpc: "127.0.0.1:8081" },
+        { args: ["/bin/true"] },
+      ].map((check, at) => ({
+        name: `service-${at}`,
+        check: { ...check, interval: "200ms", timeout: "30s", fall: 1 },
+      }));
+      const address = `unix:${join(directory, "rpc")}`;
+      const agent = await startAgent({ rpc_addr: address, services });
+      await using client = await connectRpc({ address });
+      const expectAll = (expected: object): Promise<void> =>
+        expect
+          .poll(async () => (await client.services.list()).instances, { timeout: 20_000 })
+          .toMatchObject(services.map(() => expected));
+      await expectAll({ state: "passing" });
+
+      await outputOf("prlimit", [`--pid=${agent.pid}`, "--nofile=3:"]);
+
+      const output = expect.stringMatching(/EMFILE|too many open files/i) as string;
+      await expectAll({ state: "passing", checks: [{ state: "passing", output }] });
     });
 
     it("does not spin while it has no descriptors to accept connections with", async () => {
