@@ -5,13 +5,14 @@ import { connectRpc } from "../../../src/rpc/client/index.ts";
 import { followServices } from "../../../src/services/reader/follow-services.ts";
 import { RunningAgents } from "../../support/running-agents.ts";
 
-async function watch() {
+/** @param retryJoin - seeds that never respond, which keep the list state `unknown`. */
+async function watch(retryJoin: readonly string[] = []) {
   const [agents, address] = [new RunningAgents(), `127.0.0.1:${await freePort()}`];
   const emitted = vi.spyOn(process, "emitWarning").mockReturnValue();
   const restart = async (token: string, port: number): Promise<void> => {
     await agents.close();
     const tags = { role: "web", port: `${port}` };
-    await (await agents.start("a", { rpcAddress: address, tags })).agent.startRpc(token);
+    await (await agents.start("a", { rpcAddress: address, tags, retryJoin })).agent.startRpc(token);
   };
   onTestFinished(async () => {
     await agents.close();
@@ -19,9 +20,9 @@ async function watch() {
   });
   await restart("first-secret", 1);
   const client = await connectRpc({ address, authKey: "first-secret" });
-  const services = await followServices(client);
+  const services = await followServices(client, { waitMs: 0 });
   onTestFinished(() => services.close());
-  await expect.poll(() => services.state).toBe("complete");
+  await expect.poll(() => services.state).toBe(retryJoin.length > 0 ? "unknown" : "complete");
   /** Stops the agent, and waits until the watcher has failed to reconnect. */
   const stop = async (): Promise<void> => {
     await agents.close();
@@ -57,4 +58,12 @@ it("reports the list as remembered from a rejection until the agent accepts the 
   await restart("first-secret", 3);
   await expect.poll(status).toEqual(["complete", "", 3]);
   expect(emitted.mock.calls).toEqual([[expect.any(String), { code: "AGENT_REFUSED" }]]);
+});
+
+it("keeps an unknown list unknown during a rejection", async () => {
+  const { restart, status } = await watch(["127.0.0.1:1"]);
+
+  await restart("second-secret", 2);
+
+  await expect.poll(status).toEqual(["unknown", expect.stringContaining("rejects this client"), 1]);
 });

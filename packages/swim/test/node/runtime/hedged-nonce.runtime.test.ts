@@ -35,6 +35,12 @@ describe("hedged nonces", () => {
     expect(nonceOf(changes)).not.toEqual(nonceOf());
   });
 
+  it.each([1_400, 100_000])("depend on the last of %i bytes of plaintext", (length) => {
+    const plaintext = new Uint8Array(length);
+
+    expect(nonceOf({ plaintext: plaintext.with(-1, 1) })).not.toEqual(nonceOf({ plaintext }));
+  });
+
   it("depend on where the additional data ends, up to its longest length", () => {
     const zeros = new Uint8Array(300);
     const nonces = Array.from({ length: 261 }, (_, end) =>
