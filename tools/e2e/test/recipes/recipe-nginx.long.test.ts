@@ -1,6 +1,6 @@
 /** Runs the nginx recipe's files in front of web servers that drop connections or stop. */
 import { once } from "node:events";
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { createServer, type Server } from "node:http";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -8,13 +8,19 @@ import { freePort, until } from "@x/test-support";
 import { expect, it, onTestFinished } from "vitest";
 import { AgentProcess } from "../../src/agent-process.ts";
 import { ourProgram, programOnPath } from "../../src/programs.ts";
-import { adapted, recipes } from "../../src/recipe-cluster.ts";
+import { adapted, recipes, root } from "../../src/recipe-cluster.ts";
 import { curl, RunningProgram } from "../../src/running-program.ts";
 
 const ours = ourProgram();
 const nginx = programOnPath("nginx", "nginx-light");
 const SERVER_COUNT = 3;
 const ALL_SUCCEED = Array.from({ length: 2 * SERVER_COUNT }, () => 200);
+
+const GUIDE = readFileSync(join(root, "docs/guides/templates.md"), "utf8");
+const TEMPLATES = {
+  recipe: readFileSync(join(recipes, "nginx/upstream.conf.liquid"), "utf8"),
+  "template guide": /```liquid\n(.*?)```/s.exec(GUIDE)?.[1] ?? "",
+};
 
 /** Starts a server that responds with its port, and drops the connection of a request for `/drop`. */
 async function startWebServer(port: number): Promise<Server> {
@@ -27,7 +33,10 @@ async function startWebServer(port: number): Promise<Server> {
 }
 
 /** Starts nginx in front of web servers that are registered with the given address. */
-async function startSite(address: string): Promise<{ url: string; servers: Server[] }> {
+async function startSite(
+  address: string,
+  liquid: string,
+): Promise<{ url: string; servers: Server[] }> {
   const directory = mkdtempSync(join(tmpdir(), "recipe-nginx-"));
   onTestFinished(() => rmSync(directory, { recursive: true }));
   const ports = await Promise.all(Array.from({ length: SERVER_COUNT }, () => freePort()));
@@ -57,7 +66,8 @@ async function startSite(address: string): Promise<{ url: string; servers: Serve
   const firstWorker = await proxy.sees(/start worker process (\d+)\n/);
 
   const reload = `${recipes}/nginx/reload.sh ${directory}`;
-  const template = `-template=${recipes}/nginx/upstream.conf.liquid:${upstream}:${reload}`;
+  writeFileSync(join(directory, "upstream.liquid"), liquid);
+  const template = `-template=${directory}/upstream.liquid:${upstream}:${reload}`;
   const render = ["render", "-once", template, `-check=${recipes}/nginx/check.sh {}`];
   expect(await agent.command(ours, render)).toMatchObject({ exitCode: 0 });
   await proxy.sees(`worker process ${firstWorker} exited`);
@@ -75,10 +85,14 @@ async function statusesOf(url: string): Promise<number[]> {
   return statuses;
 }
 
-it.skipIf(nginx === undefined).each(["127.0.0.1", "localhost"])(
-  "nginx keeps serving after a dropped request, and while stopped servers are listed at %s",
-  async (address) => {
-    const { url, servers } = await startSite(address);
+it.skipIf(nginx === undefined).each([
+  ["127.0.0.1", "recipe"],
+  ["localhost", "recipe"],
+  ["127.0.0.1", "template guide"],
+] as const)(
+  "nginx keeps serving after a dropped request, and while stopped servers are listed at %s (%s)",
+  async (address, source) => {
+    const { url, servers } = await startSite(address, TEMPLATES[source]);
 
     expect((await curl(`${url}/drop`)).status).toBe(502);
     expect(await statusesOf(url)).toEqual(ALL_SUCCEED);
