@@ -119,7 +119,7 @@ export async function awaitConfirmations(
     [...progress].flatMap(([name, each]) => (test(each) ? name : []));
   const payload = encodeConfirmRequest(request);
   const availableBytes = QUERY_BYTES - payload.length - Buffer.byteLength(request.member);
-  const startMs = nowMs();
+  let startMs = nowMs();
   let timeoutMs = FIRST_TIMEOUT_MS;
   for (let roundMs = FIRST_ROUND_MS; ; roundMs = Math.min(2 * roundMs, MAX_ROUND_MS)) {
     const sentMs = nowMs();
@@ -129,6 +129,8 @@ export async function awaitConfirmations(
         collect(ports.ask({ ...query, ...filters }), names, progress),
       ),
     );
+    // Do not count the time for which the agent stalled or this process was suspended.
+    startMs += Math.max(0, nowMs() - sentMs - 2 * timeoutMs);
     const limitMs = namesWhere(isSilent).length > 0 ? SILENCE_TIMEOUT_MS : CONVERGENCE_TIMEOUT_MS;
     const remainingMs = startMs + limitMs - nowMs();
     if (namesWhere(isPending).length === 0 || remainingMs <= 0) break;
@@ -136,7 +138,9 @@ export async function awaitConfirmations(
       timeoutMs = Math.min(2 * timeoutMs, MAX_TIMEOUT_MS);
     // Shorten the last query, so that it does not run far beyond the limit.
     timeoutMs = Math.min(timeoutMs, Math.max(FIRST_TIMEOUT_MS, Math.ceil(remainingMs)));
-    await ports.pause(Math.max(0, sentMs + roundMs - nowMs()));
+    const resumeMs = Math.max(nowMs(), sentMs + roundMs);
+    await ports.pause(Math.max(0, resumeMs - nowMs()));
+    startMs += Math.max(0, nowMs() - resumeMs);
   }
   return {
     confirmed: namesWhere(

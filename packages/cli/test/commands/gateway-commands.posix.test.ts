@@ -53,6 +53,22 @@ describe("serf top", () => {
     ]);
   });
 
+  it("lists the least healthy services first", async () => {
+    const tags = (cache: string) => ({
+      "service.api": "80:passing",
+      "service.cache": `81:${cache}`,
+      "service.web": "82:critical",
+    });
+    agent.memberList = [
+      member("a", { tags: tags("critical") }),
+      member("b", { tags: tags("passing") }),
+    ];
+
+    const { stdout } = await agent.serf(["top"], authorized);
+
+    expect(stdout.split("\n")[0]).toBe("Services web 0/2, cache 1/2, api 2/2");
+  });
+
   it("shows that a held instance receives traffic as a last resort", async () => {
     const tags = { "service.web": "80:critical", "serf.withheld": "web:held" };
     agent.memberList = [member("b", { tags })];

@@ -67,6 +67,27 @@ describe("awaitConfirmations", () => {
     expect(outcome.queries.length).toBeLessThan(30);
   });
 
+  it.each(["query", "pause"])("does not count a suspension during a %s", async (during) => {
+    let nowMs = 0;
+    let suspensionMs = 600_000;
+    const wait = (what: string, ms: number): void => {
+      nowMs += ms + (what === during ? suspensionMs : 0);
+      if (what === during) suspensionMs = 0;
+    };
+
+    const { acknowledged, faults } = await awaitConfirmations({ member: "a" }, [{ names: ["b"] }], {
+      async *ask({ timeoutMs = 0 }) {
+        yield { kind: "ack", from: "b" };
+        wait("query", timeoutMs);
+      },
+      statusOf: () => "alive",
+      nowMs: () => nowMs,
+      pause: async (ms) => wait("pause", ms),
+    });
+
+    expect({ acknowledged, faults }).toEqual({ acknowledged: ["b"], faults: [] });
+  });
+
   it("waits for an agent that restarts", async () => {
     const outcome = await confirmDrain({ a: (nowMs) => (nowMs < 6_000 ? "silent" : APPLIED) });
 

@@ -11,6 +11,8 @@ export class OptionalCommands {
   readonly #session: RpcSession;
   readonly #openConnection: ((options: Cancellable) => Promise<RpcSession>) | undefined;
   readonly #isSupported = new Map<CommandName, boolean>();
+  /** Cancels each of the calls that are using a second connection. */
+  readonly #trials = new Set<AbortController>();
 
   constructor(session: RpcSession, connectAgain?: (options: Cancellable) => Promise<RpcSession>) {
     this.#session = session;
@@ -39,15 +41,41 @@ export class OptionalCommands {
     }
     const isSupported = this.#isSupported.get(command);
     if (isSupported === false) return undefined;
-    const trial = isSupported === true ? undefined : await this.#openConnection?.(options);
+    const open = this.#openConnection;
+    const { error, body } = await (isSupported === true || open === undefined
+      ? this.#session.call(command, request, options)
+      : this.#onSecondConnection(open, options, (session, cancellable) =>
+          session.call(command, request, cancellable),
+        ));
+    this.#isSupported.set(command, refusalOf(error) !== "unsupported-command");
+    if (this.#isSupported.get(command) === false) return undefined;
+    if (error !== "" || body === undefined || body === null) throw new RpcError("remote", error);
+    return body;
+  }
+
+  /** Fails the calls that are using a second connection, which closing the first does not. */
+  abort(reason: RpcError): void {
+    for (const trial of this.#trials) trial.abort(reason);
+  }
+
+  async #onSecondConnection<Result>(
+    open: (options: Cancellable) => Promise<RpcSession>,
+    { signal }: Cancellable,
+    call: (session: RpcSession, options: Cancellable) => Promise<Result>,
+  ): Promise<Result> {
+    signal?.throwIfAborted();
+    const trial = new AbortController();
+    const abort = (): void => trial.abort(signal?.reason);
+    signal?.addEventListener("abort", abort);
+    this.#trials.add(trial);
+    let session: RpcSession | undefined;
     try {
-      const { error, body } = await (trial ?? this.#session).call(command, request, options);
-      this.#isSupported.set(command, refusalOf(error) !== "unsupported-command");
-      if (this.#isSupported.get(command) === false) return undefined;
-      if (error !== "" || body === undefined || body === null) throw new RpcError("remote", error);
-      return body;
+      session = await open({ signal: trial.signal });
+      return await call(session, { signal: trial.signal });
     } finally {
-      await trial?.close();
+      this.#trials.delete(trial);
+      signal?.removeEventListener("abort", abort);
+      await session?.close();
     }
   }
 }
