@@ -6,7 +6,7 @@
  * script would fail with `EAGAIN`. Making the pipe blocking again is no remedy, because an agent
  * that logs to the same pipe would then freeze when the reader stalls.
  */
-import { fstatSync, write, writeSync } from "node:fs";
+import { fstat, fstatSync, write, writeSync } from "node:fs";
 
 /** The bounds of the exponential backoff while a non-blocking pipe is full. */
 const FIRST_RETRY_MS = 1;
@@ -15,15 +15,6 @@ const MAX_RETRY_MS = 64;
 /** Standard output or standard error. */
 type Descriptor = 1 | 2;
 
-interface CommandOutputOptions {
-  /**
-   * Whether to write to pipes on an I/O thread, so that signals and the agent's records are still
-   * handled while the reader stalls. A synchronous write is faster, and works at the task limit.
-   */
-  readonly usesThread: () => boolean;
-  readonly onError: (error: NodeJS.ErrnoException) => void;
-}
-
 /** Consecutive writes to one descriptor. */
 interface Batch {
   readonly descriptor: Descriptor;
@@ -31,15 +22,26 @@ interface Batch {
 }
 
 export class CommandOutput {
-  readonly #options: CommandOutputOptions;
+  readonly #onError: (error: NodeJS.ErrnoException) => void;
   readonly #isPipe: { [key in Descriptor]?: boolean } = {};
   readonly #lastStreamWrites = new Map<NodeJS.WriteStream, Promise<unknown>>();
   /** Both descriptors share this queue, so that `2>&1` keeps their order. */
   #queue: Batch[] = [];
   #flushing: Promise<void> | undefined;
+  #usesThread = false;
 
-  constructor(options: CommandOutputOptions) {
-    this.#options = options;
+  constructor(onError: (error: NodeJS.ErrnoException) => void) {
+    this.#onError = onError;
+  }
+
+  /**
+   * Writes to pipes on an I/O thread from now on, so that signals and the agent's records are still
+   * handled while the reader stalls. A synchronous write is faster, and works at the task limit.
+   */
+  useThread(): void {
+    this.#usesThread = true;
+    // Bun exits if it cannot start the thread. That must happen before the command has any effect.
+    if (this.isPipe(1) || this.isPipe(2)) fstat(1, () => {});
   }
 
   /** Whether a descriptor is a pipe or socket. Always false on Windows, which has no such mode. */
@@ -56,7 +58,7 @@ export class CommandOutput {
   write(descriptor: Descriptor, bytes: Uint8Array): void {
     const stream = this.streamOf(descriptor);
     if (stream !== undefined) {
-      if (!this.#lastStreamWrites.has(stream)) stream.on("error", this.#options.onError);
+      if (!this.#lastStreamWrites.has(stream)) stream.on("error", this.#onError);
       this.#lastStreamWrites.set(stream, new Promise((resolve) => stream.write(bytes, resolve)));
       return;
     }
@@ -74,7 +76,7 @@ export class CommandOutput {
   async #flush(): Promise<void> {
     while (this.#queue.length > 0) {
       for (const { descriptor, chunks } of this.#queue.splice(0))
-        await this.#writeToPipe(descriptor, Buffer.concat(chunks)).catch(this.#options.onError);
+        await this.#writeToPipe(descriptor, Buffer.concat(chunks)).catch(this.#onError);
     }
     this.#flushing = undefined;
   }
@@ -83,7 +85,7 @@ export class CommandOutput {
     let retryMs = FIRST_RETRY_MS;
     for (let rest = bytes; rest.length > 0;) {
       try {
-        const count = this.#options.usesThread()
+        const count = this.#usesThread
           ? await writeOnThread(descriptor, rest)
           : writeSync(descriptor, rest);
         rest = rest.subarray(count);
