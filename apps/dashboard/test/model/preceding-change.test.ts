@@ -1,6 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { ClusterModel } from "../../src/model/cluster-model.ts";
 import { changeBeforeCheck, changeBeforeFailure } from "../../src/model/preceding-change.ts";
+import { TIMELINE_LIMIT } from "../../src/model/timeline.ts";
 import type { MemberActivityKind, MemberStatus } from "../../src/source/cluster-source.ts";
 import { record, servicesJson } from "../support/member-records.ts";
 
@@ -145,6 +146,17 @@ describe("the change before a member's failure", () => {
     expect(changeAfter(["gap", "pause", "backup", "c passing joins"])).toMatchObject({
       names: ["c"],
     });
+  });
+
+  it("is not an older change if the last one has been evicted", () => {
+    const model = modelAfter(["c passing joins", "deploy", "a passing fails"]);
+    const change = () => changeBeforeFailure(model, model.members.get("a"));
+    expect(change()).toMatchObject({ name: "deploy" });
+
+    for (let index = 0; index < TIMELINE_LIMIT; index += 1)
+      model.happened({ kind: "user", atMs: 9_000, name: "tick", payload: String(index) }, false);
+
+    expect(change()).toBeUndefined();
   });
 
   it("is not older than the member's recovery from a partition", () => {
