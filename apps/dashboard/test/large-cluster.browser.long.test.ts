@@ -1,7 +1,7 @@
 /** Browser test with 2,000 members, covering responsiveness and the escaping of hostile strings. */
 import type { Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { PANEL, seriousFindings } from "./support/accessibility.ts";
+import { PANEL, violations } from "./support/accessibility.ts";
 import { chromiumPath, closePanel, headline, TestBrowser } from "./support/browser.ts";
 import { crowd, FakeGateway } from "./support/fake-gateway.ts";
 import { takeScreenshot } from "./support/screenshots.ts";
@@ -67,7 +67,7 @@ describe.skipIf(chromiumPath === undefined)("the dashboard with 2,000 members", 
     expect(width).toBe(390);
     const names = await page.getByRole("columnheader", { name: "Name" }).boundingBox();
     expect(names?.width).toBeGreaterThan(110);
-    expect(await seriousFindings(page)).toEqual([]);
+    expect(await violations(page)).toEqual([]);
     await page.emulateMedia({ colorScheme: "light" });
     await page.setViewportSize({ width: 1440, height: 900 });
   });
@@ -76,7 +76,7 @@ describe.skipIf(chromiumPath === undefined)("the dashboard with 2,000 members", 
     await page.emulateMedia({ colorScheme: "dark" });
     await page.getByRole("button", { name: "Doctor" }).click();
     await page.getByRole("dialog").getByText("serf force-leave node-1").waitFor();
-    expect(await seriousFindings(page, PANEL)).toEqual([]);
+    expect(await violations(page, PANEL)).toEqual([]);
     await closePanel(page);
     await page.emulateMedia({ colorScheme: "light" });
   });

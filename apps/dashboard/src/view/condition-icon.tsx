@@ -1,15 +1,6 @@
 /** Shows a member's condition as an icon and a label, since colour alone is not accessible. */
 import type { ComponentChild } from "preact";
-import type { Condition } from "../model/member-view.ts";
-
-export const conditionWords: Readonly<Record<Condition, string>> = {
-  alive: "alive",
-  suspect: "not responding",
-  failed: "failed",
-  missing: "missing",
-  leaving: "leaving",
-  left: "left",
-};
+import { type Condition, conditionWords } from "../model/member-view.ts";
 
 const SHAPES: Readonly<Record<Condition, ComponentChild>> = {
   alive: <circle cx="8" cy="8" r="4.5" fill="currentColor" />,

@@ -15,13 +15,14 @@ interface DoctorDrawerProps {
   readonly source: ClusterSource;
   readonly close: () => void;
   /** If set, the checks wait for a click, because they probe members. */
-  readonly isFromUrl: boolean;
+  readonly waitsForClick: boolean;
 }
 
-export function DoctorDrawer({ source, close, isFromUrl }: DoctorDrawerProps): ComponentChild {
+export function DoctorDrawer({ source, close, waitsForClick }: DoctorDrawerProps): ComponentChild {
   const [{ findings, unchecked }, setDiagnosis] = useState(EMPTY_DIAGNOSIS);
   const [state, run] = useAction();
   const examine = (): void => {
+    if (state.kind === "running") return;
     setDiagnosis(EMPTY_DIAGNOSIS);
     void run(async () => {
       const found = (await source.examine?.()) ?? EMPTY_DIAGNOSIS;
@@ -31,8 +32,8 @@ export function DoctorDrawer({ source, close, isFromUrl }: DoctorDrawerProps): C
     });
   };
   useEffect(() => {
-    if (!isFromUrl) examine();
-  }, [isFromUrl]);
+    if (!waitsForClick) examine();
+  }, [waitsForClick]);
   return (
     <Drawer title="Doctor" close={close}>
       <p class="soft">
@@ -56,7 +57,7 @@ export function DoctorDrawer({ source, close, isFromUrl }: DoctorDrawerProps): C
           Not checked: <bdi>{check}</bdi>
         </p>
       ))}
-      <button type="button" disabled={state.kind === "running"} onClick={examine}>
+      <button type="button" aria-disabled={state.kind === "running"} onClick={examine}>
         {state.kind === "idle" ? "Run the checks" : "Check again"}
       </button>
     </Drawer>

@@ -22,7 +22,7 @@ export function LogDrawer({ model, close }: LogDrawerProps): ComponentChild {
   const [paused, setPaused] = useState<readonly LogLine[]>();
   const lines = linesWith(paused ?? model.log.newestFirst(), { level, text });
   return (
-    <Drawer title="Log" close={close} isWide>
+    <Drawer title="Log" close={close}>
       <div class="log-filter">
         <input
           data-first
@@ -53,7 +53,7 @@ export function LogDrawer({ model, close }: LogDrawerProps): ComponentChild {
       {lines.length === 0 ? (
         <p class="empty">No matching lines.</p>
       ) : (
-        <ol class="log" tabIndex={0} aria-label="Lines, newest first">
+        <ol class="log" aria-label="Lines, newest first">
           {lines.map((line) => (
             <li key={line.id} class={`log-${line.level.toLowerCase()}`}>
               <bdi>{line.text}</bdi>

@@ -12,6 +12,8 @@ export type Side = (
 ) & {
   /** Set if a URL opened the panel, which must then perform no action until the user asks. */
   readonly isFromUrl?: boolean;
+  /** Set if a single key opened the panel, which may have been pressed by accident. */
+  readonly isFromKey?: boolean;
 };
 
 export const PANEL_LABELS: Readonly<Record<PanelKind, string>> = {

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { ClusterModel } from "../../src/model/cluster-model.ts";
 import { memberFilter } from "../../src/model/member-filter.ts";
-import { record } from "../support/member-records.ts";
+import { record, servicesJson } from "../support/member-records.ts";
 
 const model = new ClusterModel();
 model.membersListed(
@@ -24,8 +24,78 @@ describe("memberFilter", () => {
     ["fe80::7", ["db-1"]],
     ["constructor", []],
   ])("%j finds %j", (text, names) => {
-    expect(
-      model.memberList.filter(memberFilter(text, model.services)).map(({ name }) => name),
-    ).toEqual(names);
+    expect(memberFilter(text)(model.memberList, model.services).map(({ name }) => name)).toEqual(
+      names,
+    );
+  });
+
+  const web = { "service.web": "8080:passing" };
+  const members = [
+    record("a", { tags: { ...web, version: "1.2", "aws:zone": "eu-1", backup: "failed" } }),
+    record("b", { tags: { ...web, version: "1.20", "serf.drain": "new disk" } }),
+    record("c", { tags: { ...web, owner: "Jane Doe" }, status: "failed" }),
+    record("d", { tags: { "service.web-admin": "81:critical" }, isSuspect: true }),
+  ];
+  const documents: Readonly<Record<string, object>> = {
+    a: { id: "blue", service_tags: ["api=v1"], meta: { build: "2.3.9" } },
+    b: { service_tags: ["canary", "api=v10"], meta: { build: "2.3.91" } },
+  };
+  const withServices = new ClusterModel();
+  withServices.membersListed(members, 0);
+  withServices.servicesListed(
+    servicesJson(members).map((service) => ({
+      ...service,
+      instances: service.instances.map((each) => ({ ...each, ...documents[each.name] })),
+    })),
+    0,
+  );
+
+  it.each([
+    ["passing", "a"],
+    ["draining", "b"],
+    ["crit", "d"],
+    ["failed", "c"],
+    ["backup=failed", "a"],
+    ["suspect", "d"],
+    ["not responding", "d"],
+    ["web", "abcd"],
+    ["service:web", "abc"],
+    ["service=web:draining", "b"],
+    ["service.web-admin:critical", "d"],
+    ["version", "ab"],
+    ["version:", "ab"],
+    ["version:1.2", "ab"],
+    ["version=1.2", "a"],
+    ["build:2.3.9", "ab"],
+    ["build=2.3.9", "a"],
+    ["api:v1", "ab"],
+    ["api=v1", "a"],
+    ["aws:zone=eu-1", "a"],
+    ["aws:zone=eu", ""],
+    ["owner=Jane Doe", "c"],
+    ["canary", "b"],
+    ["blue 8080", "a"],
+    ["disk", "b"],
+  ])("%j finds exactly %j among members with services", (text, names) => {
+    const found = memberFilter(text)(withServices.memberList, withServices.services);
+    expect(found.map(({ name }) => name).join("")).toBe(names);
+  });
+
+  it("follows changes to a member and to its instances", () => {
+    const changing = new ClusterModel();
+    const find = memberFilter("passing dc=oslo");
+    const countAfter = (dc: string, state: string): number => {
+      changing.membersListed([record("a", { tags: { dc } })], 0);
+      changing.servicesListed(
+        servicesJson([record("a", { tags: { "service.web": `80:${state}` } })]),
+        0,
+      );
+      return find(changing.memberList, changing.services).length;
+    };
+
+    expect(countAfter("oslo", "passing")).toBe(1);
+    expect(countAfter("oslo", "critical")).toBe(0);
+    expect(countAfter("oslo", "passing")).toBe(1);
+    expect(countAfter("paris", "passing")).toBe(0);
   });
 });

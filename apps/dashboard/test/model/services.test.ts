@@ -72,7 +72,7 @@ describe("services in the dashboard", () => {
 
   it("can be searched by state", () => {
     const { memberList, services } = modelOf(passing, critical, drained);
-    const found = memberList.filter(memberFilter("service:web:draining", services));
+    const found = memberFilter("service:web:draining")(memberList, services);
 
     expect(found.map(({ name }) => name)).toEqual(["m2"]);
   });
@@ -113,9 +113,10 @@ describe("services in the dashboard", () => {
       { tags: { role: "web2" } },
     );
 
-    expect(
-      memberList.filter(memberFilter("service:web", services)).map(({ name }) => name),
-    ).toEqual(["m0", "m2"]);
+    expect(memberFilter("service:web")(memberList, services).map(({ name }) => name)).toEqual([
+      "m0",
+      "m2",
+    ]);
   });
 });
 

@@ -29,6 +29,7 @@ const FINDING = {
   evidence: "no answer to a direct ping, nor through three others",
   fix: "serf force-leave node-1",
 };
+const KEY = Buffer.alloc(32, 1).toString("base64");
 const CENTRES = ["frankfurt", "virginia", "singapore", "sydney", "paulo"];
 
 let page: ReturnType<typeof dashboardFiles> | undefined;
@@ -68,6 +69,7 @@ export class FakeGateway {
         return undefined;
       }
       if (path === "/v1/dashboard/changes") return void this.#sendChanges(url, response);
+      if (path === "/v1/queries") return void this.#sendResponses(response);
       const body = this.#bodyFor(path);
       response.writeHead(body === undefined ? 404 : 200, { "content-type": "application/json" });
       response.end(JSON.stringify(body ?? { detail: "not in this test" }));
@@ -147,6 +149,15 @@ export class FakeGateway {
     response.end(JSON.stringify({ time: new Date(), log, events, catalogue }));
   }
 
+  /** Streams the same response to a query from the first twenty members. */
+  #sendResponses(response: ServerResponse): void {
+    for (const { name } of this.members.slice(0, 20))
+      response.write(
+        `${JSON.stringify({ event: "response", from: name, payload: "up 3 days" })}\n`,
+      );
+    response.end(`${JSON.stringify({ event: "done" })}\n`);
+  }
+
   async #sendFile(name: string, response: ServerResponse): Promise<void> {
     const { files } = await (page ??= dashboardFiles());
     const type = TYPES[name.replace(/.*\./, "")] ?? "text/plain";
@@ -164,6 +175,10 @@ export class FakeGateway {
     }
     if (path === "/v1/status") return { agent: { answers: this.agent === "there", fault: "gone" } };
     if (path === "/v1/doctor") return { findings: [FINDING] };
+    if (path.startsWith("/v1/keys")) {
+      const count = this.members.length;
+      return { keys: { [KEY]: count }, members: count, responses: count, errors: 0 };
+    }
     if (path !== "/v1/coordinates") return undefined;
     return { coordinates: this.members.map(({ name }, index) => ({ name, ...placeOf(index) })) };
   }
