@@ -59,7 +59,14 @@ export class CommandOutput {
     const stream = this.streamOf(descriptor);
     if (stream !== undefined) {
       if (!this.#lastStreamWrites.has(stream)) stream.on("error", this.#onError);
-      this.#lastStreamWrites.set(stream, new Promise((resolve) => stream.write(bytes, resolve)));
+      // On Bun, the `error` event can come too late for the exit code.
+      const written = new Promise<Error | null | undefined>((resolve) =>
+        stream.write(bytes, resolve),
+      );
+      this.#lastStreamWrites.set(
+        stream,
+        written.then((error) => error && this.#onError(error)),
+      );
       return;
     }
     const last = this.#queue.at(-1);

@@ -58,9 +58,13 @@ function readProcSelf(file: "cmdline" | "comm"): string | undefined {
  * Returns the arguments with the encryption key inlined: the value of `-encrypt=@PATH` is replaced
  * with the key from that file, and the value of `-encrypt=-` with the key from standard input.
  *
+ * @param readFile - reads a file. Default: `readInputFile`.
  * @throws if the key cannot be read, is empty, or is neither UTF-8 nor UTF-16.
  */
-export async function readEncryptWord(words: readonly string[]): Promise<readonly string[]> {
+export async function readEncryptWord(
+  words: readonly string[],
+  readFile?: (path: string, limitBytes: number) => Promise<Uint8Array>,
+): Promise<readonly string[]> {
   const index = words.findLastIndex((word) => /^--?encrypt(?:=|$)/.test(word));
   const [flag = "", ...rest] = (words[index] ?? "").split("=");
   if (index < 0) return words;
@@ -68,5 +72,5 @@ export async function readEncryptWord(words: readonly string[]): Promise<readonl
   const value = isPair ? rest.join("=") : (words[index + 1] ?? "");
   if (!isSecretSource(value)) return words;
   const tail = words.slice(index + (isPair ? 1 : 2));
-  return [...words.slice(0, index), `${flag}=${await readSecret(value)}`, ...tail];
+  return [...words.slice(0, index), `${flag}=${await readSecret(value, readFile)}`, ...tail];
 }

@@ -5,7 +5,7 @@ import { covers, DOCUMENT_TAG, findById, serviceTagName, targetKey } from "@x/se
 import { type LocalList, poll, stateLine, statesOf } from "./instance-health.ts";
 
 /** The minimum time that the agent gets to respond, even at the end of the wait. */
-const RESPONSE_TIMEOUT_MS = 5_000;
+const RESPONSE_TIMEOUT_MS = 10_000;
 
 /** A standby is healthy, although it receives no traffic. */
 const HEALTHY_STATES: ReadonlySet<string> = new Set(["passing", "warning", "standby"]);

@@ -62,11 +62,12 @@ describe("serf top", () => {
     agent.memberList = [
       member("a", { tags: tags("critical") }),
       member("b", { tags: tags("passing") }),
+      member("c", { status: "left", tags: { "service.old": "83:passing" } }),
     ];
 
     const { stdout } = await agent.serf(["top"], authorized);
 
-    expect(stdout.split("\n")[0]).toBe("Services web 0/2, cache 1/2, api 2/2");
+    expect(stdout.split("\n")[0]).toBe("Services web 0/2, cache 1/2, api 2/2, old 0/0");
   });
 
   it("shows that a held instance receives traffic as a last resort", async () => {

@@ -1,4 +1,4 @@
-import type { RpcClient } from "@x/agent/rpc-client";
+import { type RpcClient, RpcError } from "@x/agent/rpc-client";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import { HangTimeout, watchAgent } from "../../src/connection/agent-watch.ts";
 
@@ -39,6 +39,18 @@ describe("watchAgent", () => {
 
       expect(seen.splice(0)).toEqual([expect.closeTo(pausedMs, -3.5), "recovered"]);
     }
+  });
+
+  it("takes an error from the agent for a response", async () => {
+    const agent = pausable();
+    agent.stats.mockRejectedValueOnce(new RpcError("remote", "Authentication required"));
+    agent.pause();
+    const onHang = vi.fn<() => void>();
+    using _ = watchAgent(agent.client, { onHang });
+
+    await vi.advanceTimersByTimeAsync(60_000);
+
+    expect(onHang).toHaveBeenCalledOnce();
   });
 
   it("sends a hung agent only one heartbeat, and stops when it is disposed", async () => {
@@ -84,6 +96,19 @@ describe("HangTimeout", () => {
     await vi.advanceTimersByTimeAsync(2_000);
 
     expect(agent.abort).toHaveBeenCalledTimes(recovers ? 0 : 1);
+  });
+
+  it("reads a response that is waiting when the postponement ends", async () => {
+    const agent = pausable();
+    using timeout = new HangTimeout(agent.client);
+    timeout.postpone(60_000);
+
+    agent.pause();
+    await vi.advanceTimersByTimeAsync(60_000);
+    agent.resume();
+    await vi.advanceTimersByTimeAsync(60_000);
+
+    expect(agent.abort).not.toHaveBeenCalled();
   });
 
   it("leaves the client alone once it is disposed", async () => {

@@ -2,7 +2,7 @@
 import { setTimeout as delay } from "node:timers/promises";
 import { isDeepStrictEqual } from "node:util";
 import { freePort, until } from "@x/test-support";
-import { afterAll, describe, expect, it } from "vitest";
+import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { RunningAgents } from "../../../agent/test/support/running-agents.ts";
 import { withoutColours } from "../../src/format/live-display.ts";
 import { runCli } from "../../src/main.ts";
@@ -11,6 +11,11 @@ import { StallingProxy } from "../support/stalling-proxy.ts";
 
 const agents = new RunningAgents();
 afterAll(() => agents.close());
+/** A port on which a TCP check passes. */
+let healthyPort = "";
+beforeAll(async () => {
+  healthyPort = (await startAgent()).replace(/.*:/, "");
+});
 
 /** Starts an agent, and returns its RPC address. */
 async function startAgent(): Promise<string> {
@@ -35,7 +40,8 @@ class SignalTerminal extends FakeTerminal {
 
 function serf(line: string, { address }: { address: string }, options: FakeTerminalOptions = {}) {
   const terminal = new SignalTerminal({ ...options, environment: { SERF_RPC_ADDR: address } });
-  return { terminal, exitCode: runCli(line.split(" "), terminal) };
+  const words = line.replace("PORT", healthyPort).split(" ");
+  return { terminal, exitCode: runCli(words, terminal) };
 }
 
 /** Calls `test` for each request of the command, with a proxy that stalls at that request. */
@@ -74,6 +80,7 @@ describe.concurrent("wherever the agent stalls", () => {
     "drain -confirm-node=a -wait=10ms",
     "drain -off",
     "reachability",
+    "register -wait=3s -service=web:PORT",
     "services",
     "top",
     "versions",
@@ -103,27 +110,34 @@ describe.concurrent("wherever the agent stalls", () => {
 
 describe("Ctrl-C", () => {
   const REQUEST_COUNT = 14;
+  const hasPrinted = ({ stdout }: FakeTerminal): boolean => /to exit|\[INFO\]/.test(stdout);
 
   it.each(["doctor", "members -watch", "monitor", "query uptime", "reachability", "top"])(
     "ends serf %s wherever the agent hangs",
     async (line) => {
       const target = await startAgent();
+      let pressCount = 0;
       await Promise.all(
         Array.from({ length: REQUEST_COUNT }, async (_, index) => {
           await using proxy = await StallingProxy.start(target, index + 1);
           const { terminal, exitCode } = serf(line, proxy, { isInteractive: true });
           let hasEnded = false;
           void exitCode.then(() => (hasEnded = true));
-          // A command that follows a stream may never send this many requests.
-          await Promise.race([stalls(proxy, exitCode), delay(1_000)]);
+          // A command that follows a stream sends no more requests once it has printed.
+          await until(
+            "the command waits",
+            () => proxy.isStalled || hasPrinted(terminal) || hasEnded,
+          );
           if (!terminal.handlesInterrupt) return;
 
           terminal.pressInterrupt();
+          pressCount += 1;
 
           // This is less than the timeouts that would end the command anyway.
           await until(`the command ends at request ${index + 1}`, () => hasEnded, 8_000);
         }),
       );
+      expect(pressCount).toBeGreaterThan(1);
     },
   );
 });
@@ -144,6 +158,32 @@ describe.concurrent("a stall that ends within the command's own time", () => {
     },
   );
 });
+
+it("serf drain -confirm-node fails if the agent hangs during the wait", async () => {
+  await using proxy = await StallingProxy.start(await startAgent());
+  const { terminal, exitCode } = serf("drain -confirm-node=a -wait=3s", proxy);
+  await until("the command waits", () => terminal.stdout.includes("Waiting"));
+
+  proxy.stall();
+
+  expect(await exitCode).toBe(1);
+  expect(terminal.stdout).toMatch(/cannot verify the drain: .*not responded.*\nAny drain stays/);
+});
+
+it("serf top outlasts a long stall at any request of its first view", () =>
+  atEveryRequest("top", async (proxy, _, label) => {
+    const { terminal, exitCode } = serf("top", proxy, { isInteractive: true });
+    await until("it stalls or draws", () => proxy.isStalled || terminal.stdout.includes("healthy"));
+    // A hang before the handshake fails every command.
+    if (!terminal.handlesInterrupt) return;
+    await delay(11_000);
+    terminal.stdout = "";
+    proxy.resume();
+
+    await until(`the view is live after ${label}`, () => /healthy|Error/.test(terminal.stdout));
+    terminal.pressInterrupt();
+    expect(await exitCode, terminal.stdout).toBe(0);
+  }));
 
 describe.concurrent("a live view", () => {
   it.for([

@@ -33,6 +33,10 @@ export class StallingProxy implements AsyncDisposable {
     return `127.0.0.1:${(this.#server.address() as AddressInfo).port}`;
   }
 
+  get isStalled(): boolean {
+    return this.#held !== undefined;
+  }
+
   stall(): void {
     this.#held ??= [];
     this.#onStall();
