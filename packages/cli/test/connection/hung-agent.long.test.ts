@@ -182,7 +182,7 @@ it("serf top outlasts a long stall at any request of its first view", () =>
 
     await until(`the view is live after ${label}`, () => /healthy|Error/.test(terminal.stdout));
     terminal.pressInterrupt();
-    expect(await exitCode, terminal.stdout).toBe(0);
+    expect(await exitCode, `${terminal.stdout}`).toBe(0);
   }));
 
 describe.concurrent("a live view", () => {
