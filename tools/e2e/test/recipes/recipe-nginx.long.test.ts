@@ -42,6 +42,9 @@ async function startSite(
   const ports = await Promise.all(Array.from({ length: SERVER_COUNT }, () => freePort()));
   const servers = await Promise.all(ports.map(startWebServer));
   const services = ports.map((port) => ({ name: "web", id: `web-${port}`, address, port }));
+  // nginx would reject its whole configuration because of this instance.
+  if (liquid !== TEMPLATES.recipe)
+    services.push({ name: "web", id: "named", address: "gone.invalid", port: 80 });
   const definitions = join(directory, "services.json");
   writeFileSync(definitions, JSON.stringify({ services }));
   const agent = await AgentProcess.start(ours, {
