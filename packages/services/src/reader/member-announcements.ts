@@ -7,6 +7,7 @@
  * the matching document. The previous announcement therefore stays visible until the new document
  * arrives. Only changes that take a whole member or service out of rotation apply immediately.
  */
+import { dictionaryOf } from "@x/swim/support/internal";
 import type { ServiceDocument } from "../announcement/service-document.ts";
 import { byName, listedInstances, portTagInstances } from "../announcement/instances-from-tags.ts";
 import { readDocumentTag } from "../announcement/state-tags.ts";
@@ -212,9 +213,11 @@ function withLaterRestrictions<Member extends TaggedMember>(
   );
   const status = later.status === "alive" ? member.status : later.status;
   const isSame = status === member.status && Object.keys(drains).length === 0;
+  const withDrains = () =>
+    dictionaryOf([member.tags, drains].flatMap((tags) => Object.entries(tags)));
   const drained = isSame
     ? earlier
-    : { ...earlier, member: { ...member, status, tags: { ...member.tags, ...drains } } };
+    : { ...earlier, member: { ...member, status, tags: withDrains() } };
   // If the address has changed, treat the instances at the old address as failed. The member must
   // have gone down in order to move, even if no failure was observed.
   const restricted = memberHost(later) === memberHost(member) ? drained : asFailed(drained);

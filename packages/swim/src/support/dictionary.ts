@@ -1,0 +1,69 @@
+/**
+ * Builds objects whose property names come from peers or clients, such as tags and metadata.
+ *
+ * A JavaScript engine creates a shape (hidden class) for each property that it adds to an object,
+ * unless an earlier object got the same names in the same order. Bun keeps shapes in a region of
+ * fixed size, and aborts when that region is full. Only a limited number of name sequences therefore
+ * get shapes. Any other object is a hash table, which needs one shape however many names it has.
+ */
+
+/** The maximum number of names in all the sequences that share shapes. */
+const SHARED_NAME_LIMIT = 8_192;
+/** Longer names never share shapes, so that the remembered names take little memory. */
+const SHARED_LENGTH_LIMIT = 128;
+/** JavaScriptCore turns an object into a hash table after 128 additions and deletions. */
+const CHANGES_TO_HASH_TABLE = 130;
+const SCRATCH = Symbol("scratch");
+
+type NameTrie = Map<string, NameTrie>;
+
+const sharedNames: NameTrie = new Map();
+let sharedNameCount = 0;
+
+/**
+ * Like `Object.fromEntries`, but creates a bounded number of shapes.
+ *
+ * @param target - the empty object to fill, for example one without a prototype.
+ */
+export function dictionaryOf<Value>(
+  entries: readonly (readonly [string, Value])[],
+  target: Record<string, Value> = {},
+): Record<string, Value> {
+  boundShapes(target, entries);
+  for (const [name, value] of entries) {
+    // Assigning to an inherited name such as `__proto__` would not create a property.
+    if (name in target) {
+      const descriptor = { value, configurable: true, enumerable: true, writable: true };
+      Object.defineProperty(target, name, descriptor);
+    } else target[name] = value;
+  }
+  return target;
+}
+
+/** Prepares a new object, to which the caller then adds properties with the entries' names. */
+export function boundShapes(
+  target: object,
+  entries: readonly (readonly [string, unknown])[],
+): void {
+  if (shareShapes(entries)) return;
+  for (let count = 0; count < CHANGES_TO_HASH_TABLE; count += 2) {
+    Reflect.set(target, SCRATCH, true);
+    Reflect.deleteProperty(target, SCRATCH);
+  }
+}
+
+/** Remembers a sequence of names. Returns false if that would exceed a limit. */
+function shareShapes(entries: readonly (readonly [string, unknown])[]): boolean {
+  let trie = sharedNames;
+  for (const [name] of entries) {
+    let next = trie.get(name);
+    if (next === undefined) {
+      if (sharedNameCount === SHARED_NAME_LIMIT || name.length > SHARED_LENGTH_LIMIT) return false;
+      sharedNameCount += 1;
+      next = new Map();
+      trie.set(name, next);
+    }
+    trie = next;
+  }
+  return true;
+}
