@@ -16,15 +16,29 @@ interface BunFfi {
     library: string,
     symbols: Readonly<Record<string, Signature>>,
   ): { readonly symbols: unknown };
+  ptr(bytes: Uint8Array): number;
 }
 
 const SIGNATURES = {
+  execv: { args: ["ptr", "ptr"], returns: "i32" },
+  fcntl: { args: ["i32", "i32", "i32"], returns: "i32" },
   madvise: { args: ["u64", "u64", "i32"], returns: "i32" },
   memcpy: { args: ["u64", "ptr", "u64"], returns: "u64" },
+  setenv: { args: ["ptr", "ptr", "i32"], returns: "i32" },
 };
 
 /** The C library functions that the standalone binary calls. */
 interface Libc {
+  /**
+   * Replaces this process with a program. Returns only on failure.
+   *
+   * @param args - the addresses of the arguments, followed by 0.
+   */
+  execv(path: Uint8Array, args: BigUint64Array): number;
+  /** Controls a file descriptor. Returns -1 on failure. */
+  fcntl(descriptor: number, command: number, argument: number): number;
+  /** Sets a variable in the environment that `execv` passes on. Returns -1 on failure. */
+  setenv(name: Uint8Array, value: Uint8Array, overwrite: 0 | 1): number;
   /**
    * Copies bytes to an address in this process.
    *
@@ -51,7 +65,15 @@ export function libc(): Libc {
   return opened;
 }
 
+/** Returns the address of the first byte, which is valid for as long as `bytes` is reachable. */
+export function addressOf(bytes: Uint8Array): bigint {
+  return BigInt(ffi().ptr(bytes));
+}
+
 function open(): Libc {
-  const ffi = process.getBuiltinModule("bun:ffi") as unknown as BunFfi;
-  return ffi.dlopen("libc.so.6", SIGNATURES).symbols as Libc;
+  return ffi().dlopen("libc.so.6", SIGNATURES).symbols as Libc;
+}
+
+function ffi(): BunFfi {
+  return process.getBuiltinModule("bun:ffi") as unknown as BunFfi;
 }

@@ -7,7 +7,18 @@ import { createSocket } from "node:dgram";
 import { once } from "node:events";
 import { createServer } from "node:net";
 import { setTimeout as delay } from "node:timers/promises";
+import type { Tags } from "../../../../packages/serf/src/member.ts";
+import {
+  decodeSerfMessage,
+  encodeSerfMessage,
+} from "../../../../packages/serf/src/wire/message-codec.ts";
 import { encodeTags } from "../../../../packages/serf/src/wire/tag-codec.ts";
+import {
+  DOCUMENT_QUERY,
+  documentAnswer,
+  type HashedDocument,
+  requestedHash,
+} from "../../../../packages/services/src/announcement/document-query.ts";
 import {
   defaultWireLimits,
   encodeMessage,
@@ -33,8 +44,18 @@ const SETTINGS: PacketSettings = {
 };
 const MESSAGES_PER_PACKET = 8;
 const PACKET_INTERVAL_MS = 5;
+const PAGE_BYTES = 60_000;
+
+/** Returns the tags of a live member. */
+type TagsOf = (index: number, condition: Condition) => Tags;
+
+const portTags: TagsOf = (index, condition) =>
+  Object.fromEntries(servicesOf(index).map((name) => [`service.${name}`, `8000:${condition}`]));
 
 export class EmulatedMembers {
+  /** The service documents that the members serve, and the name of each one's member, by hash. */
+  readonly documents: Map<string, HashedDocument & { readonly member: string }> = new Map();
+  readonly #tagsOf: TagsOf;
   readonly #socket = createSocket({ type: "udp4", recvBufferSize: 4 << 20 });
   readonly #listener = createServer((socket) =>
     socket.on("error", () => socket.destroy()).resume(),
@@ -46,7 +67,8 @@ export class EmulatedMembers {
   #sequenceNumber = 0;
 
   /** @param agentPort - the real agent's gossip port on 127.0.0.1. */
-  constructor(port: number, agentPort: number) {
+  constructor(port: number, agentPort: number, tagsOf: TagsOf = portTags) {
+    this.#tagsOf = tagsOf;
     this.#port = port;
     this.#agentPort = agentPort;
     this.#listener.listen(port, "0.0.0.0");
@@ -85,6 +107,7 @@ export class EmulatedMembers {
 
   #receive(message: Message): void {
     if (message.kind === "ack") this.#socket.emit(`ack-${message.sequenceNumber}`);
+    if (message.kind === "user") this.#serveDocument(message.payload);
     if (message.kind !== "ping" && message.kind !== "suspect") return;
     const member = this.#members.get(message.node);
     if (member?.condition !== "passing" && member?.condition !== "critical") return;
@@ -95,6 +118,20 @@ export class EmulatedMembers {
     ]);
   }
 
+  #serveDocument(encoded: Uint8Array): void {
+    if (this.documents.size === 0) return;
+    const query = decodeSerfMessage(encoded);
+    if (query.kind !== "query" || query.name !== DOCUMENT_QUERY || !query.payload) return;
+    const document = this.documents.get(requestedHash(query.payload));
+    if (document === undefined) return;
+    const { lamportTime, id } = query;
+    const payload = documentAnswer(query.payload, document, PAGE_BYTES);
+    const response = { lamportTime, id, from: document.member, flags: 0, payload };
+    this.#send([
+      { kind: "user", payload: encodeSerfMessage({ kind: "query-response", ...response }) },
+    ]);
+  }
+
   #claim(index: number, condition: Condition): Message {
     const node = nameOf(index);
     const incarnation = (this.#incarnation += 1);
@@ -102,14 +139,13 @@ export class EmulatedMembers {
     if (condition === "suspect" || condition === "dead") {
       return { kind: condition, node, incarnation, from: nameOf(0) };
     }
-    const tags = servicesOf(index).map((name) => [`service.${name}`, `8000:${condition}`] as const);
     return {
       kind: "alive",
       incarnation,
       node,
       address: addressOf(index),
       port: this.#port,
-      meta: encodeTags(Object.fromEntries(tags), 5),
+      meta: encodeTags(this.#tagsOf(index, condition), 5),
       versions: Uint8Array.of(1, 5, 2, 2, 5, 5),
     };
   }
