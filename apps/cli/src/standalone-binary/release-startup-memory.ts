@@ -1,7 +1,7 @@
 /**
  * Reduces resident memory by releasing the code pages that were needed only during startup.
  *
- * The standalone binary is 110 MiB, and the kernel maps its code on demand, 16 pages at a time.
+ * The standalone binary is about 70 MiB, and the kernel maps its code on demand, 16 pages at a time.
  * After startup, 35 MiB of the binary are resident, although an idle agent needs only a third of
  * that. Accessing a released page again costs a page fault but no disk read, because the binary
  * stays in the page cache.
