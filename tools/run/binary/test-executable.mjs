@@ -1,20 +1,25 @@
 /**
  * `node tools/run/binary/test-executable.mjs [FILE]`: runs the I/O unit tests under Bun, and the CLI and
  * end-to-end tests against the standalone binary FILE. Without FILE, it builds the binary first.
+ * With `--core`, only the tests that depend most on the runtime run against the binary.
  */
 import { existsSync } from "node:fs";
 import { resolve } from "node:path";
-import { testExecutable } from "./executable-suites.mjs";
+import { parseArgs } from "node:util";
+import { CORE_PROGRAM_TESTS, testExecutable } from "./executable-suites.mjs";
 import { fail, prepare } from "../prepare.mjs";
 import { TestReports } from "../testing/test-reports.mjs";
 
-const [, , given] = process.argv;
+const ALL_PROGRAM_TESTS = ["tools/e2e", "apps/agent/test/lifecycle", "apps/cli"];
+
+const { values, positionals } = parseArgs({
+  options: { core: { type: "boolean" } },
+  allowPositionals: true,
+});
+const [given] = positionals;
 const file = given === undefined ? undefined : resolve(given);
 if (file !== undefined && !existsSync(file)) fail(`${file} does not exist.`);
 await prepare();
 const reports = new TestReports((line) => console.log(line));
-process.exit(
-  reports.finish(
-    testExecutable(reports, ["tools/e2e", "apps/agent/test/lifecycle", "apps/cli"], file),
-  ),
-);
+const tests = values.core ? CORE_PROGRAM_TESTS : ALL_PROGRAM_TESTS;
+process.exit(reports.finish(testExecutable(reports, tests, file)));
