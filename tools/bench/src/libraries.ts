@@ -9,6 +9,7 @@ import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { machine, root, formatNumber, table, today, writeBlocks } from "./update-docs.ts";
+import { goVersion, measureGo } from "./go-benchmarks.ts";
 import { requireIdleMachine } from "./run-conditions.ts";
 import { summarize } from "./statistics.ts";
 
@@ -67,16 +68,6 @@ const comparisons: readonly Comparison[] = [
     ours: ["lzw", "LZW of 100 kB, members", "expand"],
     go: "LzwExpand",
   },
-  {
-    what: "Encrypt a 1,400-byte packet",
-    ours: ["encryption", "AES-256-GCM, 1400", "seal a packet"],
-    go: "Seal1400",
-  },
-  {
-    what: "Decrypt a 1,400-byte packet",
-    ours: ["encryption", "AES-256-GCM, 1400", "open a packet"],
-    go: "Open1400",
-  },
 ];
 
 interface BenchReport {
@@ -92,25 +83,12 @@ interface BenchReport {
 function measureOurs(): BenchReport {
   const directory = mkdtempSync(join(tmpdir(), "serf-bench-"));
   const report = join(directory, "report.json");
-  const files = ["observe-rtt", "take-broadcasts", "packet-codec", "lzw", "encryption"];
+  const files = ["observe-rtt", "take-broadcasts", "packet-codec", "lzw"];
   const args = ["vitest", "bench", "--run", `--outputJson=${report}`, ...files];
   execFileSync("npx", args, { cwd: root, stdio: ["ignore", "ignore", "inherit"] });
   const text = readFileSync(report, "utf8");
   rmSync(directory, { recursive: true });
   return JSON.parse(text) as BenchReport;
-}
-
-/** Returns each Go benchmark's results in nanoseconds per operation, one value per run. */
-function measureGo(): Map<string, number[]> {
-  const rounds = new Map<string, number[]>();
-  const args = ["test", "-bench=.", "-benchtime=0.2s", "-count=3", "."];
-  const environment = { ...process.env, GO111MODULE: "off", GOPATH: "/usr/share/gocode" };
-  const directory = join(root, "tools", "bench", "go");
-  const output = execFileSync("go", args, { cwd: directory, env: environment, encoding: "utf8" });
-  for (const [, name = "", ns] of output.matchAll(/^Benchmark(\w+)\S*\s+\d+\s+([\d.]+) ns/gm)) {
-    rounds.set(name, [...(rounds.get(name) ?? []), Number(ns)]);
-  }
-  return rounds;
 }
 
 /**
@@ -134,15 +112,14 @@ const ROUND_COUNT = 3;
 await requireIdleMachine();
 const rounds = Array.from({ length: ROUND_COUNT }, () => ({
   ours: measureOurs(),
-  go: measureGo(),
+  go: measureGo(comparisons.map(({ go }) => go)),
 }));
-const goVersion = execFileSync("go", ["env", "GOVERSION"], { encoding: "utf8" }).trim();
 const rows = comparisons.map((comparison) => {
   const ours = summarize(rounds.map((round) => ourMicroseconds(round.ours, comparison))).median;
   const theirs = summarize(rounds.flatMap(({ go }) => go.get(comparison.go) ?? [])).median / 1_000;
   return [comparison.what, formatNumber(ours), formatNumber(theirs), (ours / theirs).toFixed(2)];
 });
 const head = ["Operation", "This project (µs)", "HashiCorp's Go library (µs)", "Ratio"];
-const libraries = `${table([head, ...rows])}\n\nMeasured on ${today()} on ${machine()}, ${goVersion}. Results are medians of ${ROUND_COUNT} alternating rounds.`;
+const libraries = `${table([head, ...rows])}\n\nMeasured on ${today()} on ${machine()}, ${goVersion()}. Results are medians of ${ROUND_COUNT} alternating rounds.`;
 console.log(libraries);
 await writeBlocks("docs/internals/benchmarks/libraries.md", { libraries });

@@ -7,10 +7,12 @@
  *     npm run bench cluster -- --report        # only regenerates the docs from saved results
  *     npm run bench cluster -- --short         # quick trial run: prints tables, saves nothing
  *
- * `npm run bench detection` and `npm run bench handlers` do the same for failure detection and
- * handler latency, and save `detection.json` and `handlers.json`.
+ * `resources`, `detection` and `handlers` do the same for resource usage, failure detection and
+ * handler latency, and each saves a file of its own. With `--newer-serf=VERSION:PATH`, `resources`
+ * also measures the idle CPU time of a later release of HashiCorp Serf.
  */
 import { spawnSync } from "node:child_process";
+import { resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
 import { type Program, referenceProgram } from "../../e2e/src/programs.ts";
@@ -46,11 +48,16 @@ const { positionals: names, values: options } = parseArgs({
     suite: { type: "string", default: "cluster" },
     report: { type: "boolean" },
     short: { type: "boolean" },
+    "newer-serf": { type: "string" },
   },
 });
 const isShort = options.short === true;
 if (!Object.hasOwn(suites, options.suite)) fail(`Unknown suite '${options.suite}'.`);
 const suite = options.suite as keyof typeof suites;
+// Several releases report the same version, so the argument states it.
+const [, newerVersion, newerPath] = /^([^:]+):(.+)$/.exec(options["newer-serf"] ?? "") ?? [];
+if (options["newer-serf"] !== undefined && newerPath === undefined)
+  fail(`--newer-serf must be VERSION:PATH, got '${options["newer-serf"]}'.`);
 
 // Exit explicitly on a signal, so that the "exit" handlers kill the agents.
 for (const signal of ["SIGINT", "SIGTERM"]) process.once(signal, () => process.exit(1));
@@ -67,6 +74,7 @@ async function measureAll(): Promise<Results> {
   const reference = referenceProgram();
   if (reference === undefined) fail("Install HashiCorp's serf, or name it in SERF_REFERENCE.");
   let all = names.length > 0 && !isShort ? earlierResults() : await newResults(reference);
+  if (newerVersion !== undefined) all = { ...all, newerReference: newerVersion };
   const minutes = Math.ceil(chosen.reduce((sum, each) => sum + secondsOf(each), 0) / 60);
   if (!isShort) console.log(`After the build, this takes about ${minutes} minutes.`);
   const programs = await programsFor(chosen, reference);
@@ -100,7 +108,9 @@ async function measureSubjects(
 ): Promise<Values> {
   const { isConcurrent, name } = measurement;
   const groups = isConcurrent
-    ? subjectsOf(measurement).map((subject) => ({ [subject]: programs[subject] }))
+    ? subjectsOf(measurement)
+        .filter((subject) => subject in programs)
+        .map((subject) => ({ [subject]: programs[subject] }))
     : [programs];
   const jobs = groups.map((group) => measureIsolated({ name, programs: group, isShort }, limitMs));
   const values: Values = {};
@@ -151,6 +161,8 @@ async function programsFor(chosen: readonly Measurement[], reference: Program): 
   const node = { name: "ours", executable: process.execPath, words: [bareNode] } as const;
   const ours = installedProgram();
   let programs: Programs = { ours, tuned: ours, reference, node };
+  if (newerPath !== undefined)
+    programs = { ...programs, "newer-reference": { ...reference, executable: resolve(newerPath) } };
   if (chosen.some((each) => subjectsOf(each).includes("one-file"))) {
     try {
       programs = { ...programs, "one-file": standaloneProgram() };

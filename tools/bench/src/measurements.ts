@@ -12,24 +12,22 @@ import { memory, start } from "./measure/startup.ts";
 import { eventDelivery } from "./measure/event-delivery.ts";
 
 const clusterMeasurements: readonly Measurement[] = [
-  start,
-  memory,
   spread,
   eventDelivery,
   join,
   leave,
   restart,
   memberCalls,
-  runningCost,
   randomTraffic,
   spreadOf100,
 ];
 
 /** Each suite's measurements, in the order in which they run. */
 export const suites: Readonly<
-  Record<"cluster" | "detection" | "handlers", readonly Measurement[]>
+  Record<"cluster" | "resources" | "detection" | "handlers", readonly Measurement[]>
 > = {
   cluster: clusterMeasurements,
+  resources: [start, memory, runningCost],
   detection: detectionMeasurements,
   handlers: [handlerLatency],
 };

@@ -11,16 +11,24 @@ import { root } from "./update-docs.ts";
  * - `tuned`: our agent with a short `coalesce_delay`.
  * - `one-file`: our agent as a standalone binary.
  * - `reference`: HashiCorp Serf.
+ * - `newer-reference`: a later release of HashiCorp Serf, for idle CPU time only.
  * - `consul`: Consul.
  * - `node`: a baseline Node.js script that only opens the same sockets as an agent.
  */
-export type Subject = "ours" | "tuned" | "one-file" | "reference" | "consul" | "node";
+export type Subject =
+  | "ours"
+  | "tuned"
+  | "one-file"
+  | "reference"
+  | "newer-reference"
+  | "consul"
+  | "node";
 
 /**
  * A group of measurements that run together. Each suite has a JSON file in
  * `docs/internals/benchmarks`.
  */
-type Suite = "cluster" | "detection" | "handlers" | "fault-injection";
+type Suite = "cluster" | "resources" | "detection" | "handlers" | "fault-injection";
 
 export type AllResults = Readonly<Record<Suite, Results>>;
 
@@ -35,6 +43,8 @@ export interface Results {
   readonly busyPercent: number;
   /** The version of HashiCorp Serf. */
   readonly reference: string;
+  /** The version of the later release of HashiCorp Serf, if it was measured. */
+  readonly newerReference?: string;
   /** The version of Consul, if it was measured. */
   readonly consul?: string;
   readonly values: Values;
@@ -52,6 +62,7 @@ export function readResults(suite: Suite): Results {
 export function readAllResults(): AllResults {
   return {
     cluster: readResults("cluster"),
+    resources: readResults("resources"),
     detection: readResults("detection"),
     handlers: readResults("handlers"),
     "fault-injection": readResults("fault-injection"),

@@ -13,6 +13,7 @@ function blocksOf(values: Values) {
   const results = { ...saved.cluster, values };
   const all = {
     cluster: results,
+    resources: results,
     detection: results,
     handlers: results,
     "fault-injection": results,
@@ -44,10 +45,23 @@ describe("the benchmark documentation", () => {
     expect(blocks?.["headline"]).toContain("HashiCorp Serf 9.8.7");
   });
 
+  it("compares idle CPU time with a later release, if that was measured", () => {
+    const idle = { "one-file": [66], reference: [120], "newer-reference": [50, 60, 70] };
+    const resources = {
+      ...saved.resources,
+      newerReference: "9.9",
+      values: { "cpu-at-rest": idle },
+    };
+
+    expect(pagesOf({ ...saved, resources })["README.md"]?.["headline"]).toMatch(
+      /Serf 9\.9 used 60 ms .* 1\.1 times as much/,
+    );
+  });
+
   it("describes every suite's machine in the README", () => {
     const on = (machine: string) => ({ ...saved.cluster, machine });
     const small = on("2 cores (A)");
-    const all = { cluster: small, detection: small, "fault-injection": small };
+    const all = { cluster: small, resources: small, detection: small, "fault-injection": small };
     const text = (machine: string) =>
       pagesOf({ ...all, handlers: on(machine) })["README.md"]?.["headline"];
 
