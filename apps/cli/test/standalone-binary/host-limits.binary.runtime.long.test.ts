@@ -151,7 +151,7 @@ describe("when other processes have used up the task limit, the agent", () => {
 
     const reload = await agent.command(ourProgram(), ["reload"]);
 
-    expect(reload.exitCode, agent.output).toBe(0);
+    expect(reload).toMatchObject({ exitCode: 0 });
     await agent.lists({ a: "alive" });
   });
 });

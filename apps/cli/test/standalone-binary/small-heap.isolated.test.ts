@@ -2,56 +2,59 @@ import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import { keepHeapSmall } from "../../src/standalone-binary/small-heap.ts";
 
 const MIB = 1_048_576;
-const HOUR_MS = 3_600_000;
+const [IDLE_CPU_MS, BUSY_CPU_MS] = [2, 5];
+const HOUR_S = 3_600;
 
-/** Watches a heap that each collection shrinks to its live size. */
-function watchedHeap(liveBytes: number) {
-  const heap = {
-    bytes: liveBytes as number | undefined,
-    byteCount: () => heap.bytes,
-    collect: vi.fn(() => void (heap.bytes = liveBytes)),
-  };
-  keepHeapSmall(heap);
-  return heap;
+/** Watches a heap that each collection shrinks to 3 MiB, in 10 ms of CPU time. */
+function watchedProcess() {
+  let [bytes, cpuMs] = [3 * MIB, 0];
+  const collect = vi.fn<() => void>(() => void ([bytes, cpuMs] = [3 * MIB, cpuMs + 10]));
+  keepHeapSmall({ cpuMs: () => cpuMs, heapBytes: () => bytes, collect });
+  function run(seconds: number, cpuMsPerSecond: number, heapBytes: number): void {
+    for (let second = 0; second < seconds; second += 1) {
+      [bytes, cpuMs] = [heapBytes, cpuMs + cpuMsPerSecond];
+      vi.advanceTimersByTime(1_000);
+    }
+  }
+  return { collect, run };
 }
 
 describe("keepHeapSmall", () => {
   beforeEach(() => void vi.useFakeTimers());
   afterEach(() => void vi.useRealTimers());
 
-  it("never collects the heap of an idle agent", () => {
-    const heap = watchedHeap(3 * MIB);
+  it("never collects in an idle agent, even if its heap grows", () => {
+    const { collect, run } = watchedProcess();
 
-    heap.bytes = 3.3 * MIB;
-    vi.advanceTimersByTime(HOUR_MS);
+    run(HOUR_S, IDLE_CPU_MS, 6 * MIB);
 
-    expect(heap.collect).not.toHaveBeenCalled();
+    expect(collect).not.toHaveBeenCalled();
   });
 
-  it("collects a heap that has grown, and once more after the events have expired", () => {
-    const heap = watchedHeap(3 * MIB);
-    vi.advanceTimersByTime(HOUR_MS);
+  it("collects in a busy agent, and once more after the events have expired", () => {
+    const { collect, run } = watchedProcess();
 
-    heap.bytes = 6 * MIB;
-    vi.advanceTimersByTime(60_000);
-    expect(heap.collect).toHaveBeenCalledTimes(1);
+    run(60, BUSY_CPU_MS, 6 * MIB);
+    expect(collect).toHaveBeenCalled();
 
-    vi.advanceTimersByTime(HOUR_MS);
-    expect(heap.collect).toHaveBeenCalledTimes(2);
+    collect.mockClear();
+    run(60, IDLE_CPU_MS, 6 * MIB);
+    expect(collect).not.toHaveBeenCalled();
+    run(HOUR_S, IDLE_CPU_MS, 6 * MIB);
+    expect(collect).toHaveBeenCalledOnce();
   });
 
   it.each([
-    ["large", 20 * MIB],
-    ["of unknown size", undefined],
-  ])("does not pause for a heap while it is %s", (_, bytes) => {
-    const heap = watchedHeap(3 * MIB);
+    ["has not grown", 3 * MIB],
+    ["is large", 20 * MIB],
+    ["has an unknown size", Infinity],
+  ])("does not pause a busy agent while its heap %s", (_, bytes) => {
+    const { collect, run } = watchedProcess();
 
-    heap.bytes = bytes;
-    vi.advanceTimersByTime(HOUR_MS);
-    expect(heap.collect).not.toHaveBeenCalled();
+    run(HOUR_S, BUSY_CPU_MS, bytes);
+    expect(collect).not.toHaveBeenCalled();
 
-    heap.bytes = 6 * MIB;
-    vi.advanceTimersByTime(HOUR_MS);
-    expect(heap.collect).toHaveBeenCalled();
+    run(60, BUSY_CPU_MS, 6 * MIB);
+    expect(collect).toHaveBeenCalled();
   });
 });

@@ -86,6 +86,6 @@ async function render(
   const args = ["render", "-dry", `-template=${directory}/in:${directory}/out`];
   const env = { LANG: locale, LC_ALL: locale };
   const results = await Promise.all(programs.map((each) => agent.command(each, args, { env })));
-  for (const { exitCode, stderr } of results) expect(exitCode, stderr).toBe(0);
+  expect(results.filter(({ exitCode }) => exitCode !== 0)).toEqual([]);
   return results.map(({ stdout }) => stdout);
 }
