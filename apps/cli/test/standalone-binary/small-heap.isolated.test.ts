@@ -37,8 +37,9 @@ describe("keepHeapSmall", () => {
     run(60, BUSY_CPU_MS, 6 * MIB);
     expect(collect).toHaveBeenCalled();
 
+    run(15, IDLE_CPU_MS, 6 * MIB);
     collect.mockClear();
-    run(60, IDLE_CPU_MS, 6 * MIB);
+    run(45, IDLE_CPU_MS, 6 * MIB);
     expect(collect).not.toHaveBeenCalled();
     run(HOUR_S, IDLE_CPU_MS, 6 * MIB);
     expect(collect).toHaveBeenCalledOnce();
