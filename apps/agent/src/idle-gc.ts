@@ -60,7 +60,7 @@ export class IdleGc {
 
 /** Returns a function that forces a full garbage collection, or `undefined` on Bun. */
 export function garbageCollector(): (() => void) | undefined {
-  // Bun does not use V8, and releases unused memory automatically.
+  // Bun does not use V8. `small-heap-gc.ts` looks after its heap.
   if (process.versions["bun"] !== undefined) return undefined;
   return () => {
     setFlagsFromString("--expose-gc");
