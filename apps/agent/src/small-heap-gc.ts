@@ -36,13 +36,13 @@ export interface Runtime {
 export class SmallHeapGc {
   readonly #runtime: Runtime;
   #windowStartMs: number;
-  #windowStartCpuMs: number;
+  /** The first window holds the startup, which does not count as activity. */
+  #windowStartCpuMs = Infinity;
   #lastCollectionDueMs = Infinity;
 
   constructor(runtime: Runtime) {
     this.#runtime = runtime;
     this.#windowStartMs = runtime.nowMs();
-    this.#windowStartCpuMs = runtime.cpuMs();
   }
 
   /** @param heapBytes - the total heap size, including unused pages. */

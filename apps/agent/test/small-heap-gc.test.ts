@@ -29,6 +29,7 @@ describe.each([1, 10])("SmallHeapGc with a sample every %i s", (intervalS) => {
   it("never collects in an idle agent", () => {
     const collectionsIn = sampledProcess(intervalS);
 
+    expect(collectionsIn(intervalS, 50 / intervalS)).toBe(0);
     expect(collectionsIn(HOUR_S, IDLE_MS)).toBe(0);
   });
 
