@@ -13,6 +13,7 @@ import { RESERVATION_LIMITS } from "../../src/standalone-binary/strict-overcommi
 const KEY = "MDEyMzQ1Njc4OWFiY2RlZg==";
 const SHAPES = "BUN_JSC_structureHeapSizeInKB";
 const [HEURISTIC, STRICT] = [0, 2];
+const isRoot = process.platform === "linux" && process.getuid?.() === 0;
 
 function temporaryDirectory(): string {
   const directory = mkdtempSync(join(tmpdir(), "serf-host-"));
@@ -54,7 +55,7 @@ function largestMappingMib({ pid }: AgentProcess): number {
   return Math.max(...sizes.map((size) => Number(size >> 20n)));
 }
 
-describe("with strict overcommit, the binary", () => {
+describe.runIf(isRoot)("with strict overcommit, the binary", () => {
   it("limits its reservations, and keeps its PID, its name and its signals", async () => {
     const agent = await startAgent(withOvercommit(STRICT), [`-encrypt=${KEY}`]);
 
@@ -112,7 +113,7 @@ describe("with strict overcommit, the binary", () => {
   });
 });
 
-describe("without strict overcommit, the binary", () => {
+describe.runIf(isRoot)("without strict overcommit, the binary", () => {
   it("does not execute itself again", async () => {
     const agent = await startAgent(withOvercommit(HEURISTIC));
 
@@ -128,7 +129,7 @@ describe("without strict overcommit, the binary", () => {
   });
 });
 
-describe("when other processes have used up the task limit, the agent", () => {
+describe.runIf(isRoot)("when other processes have used up the task limit, the agent", () => {
   it("survives its first file operation", async () => {
     const directory = temporaryDirectory();
     const [binary, config] = [join(directory, "serf"), join(directory, "agent.json")];
