@@ -12,11 +12,14 @@ export function searchedServices(
   services: readonly ServiceView[],
   search: string,
 ): ReadonlySet<ServiceView> {
+  const find = (wanted: string): ServiceView | undefined =>
+    services.find(({ name }) => name.toLowerCase() === wanted);
   const exact: ServiceView[] = [];
   const partial = new Set<ServiceView>();
   for (const term of termsOf(search)) {
-    const wanted = serviceTerm(term)?.name ?? term;
-    const named = services.find(({ name }) => name.toLowerCase() === wanted);
+    const wanted = serviceTerm(term);
+    const named =
+      wanted === undefined ? find(term) : (find(wanted) ?? find(wanted.replace(/:[^:]*$/, "")));
     if (named !== undefined) exact.push(named);
     else for (const each of services) if (each.name.toLowerCase().includes(term)) partial.add(each);
   }

@@ -1,6 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { ClusterModel } from "../../src/model/cluster-model.ts";
-import { memberFilter } from "../../src/model/member-filter.ts";
+import { conditionSearch, memberFilter } from "../../src/model/member-filter.ts";
+import { CONDITIONS } from "../../src/model/member-view.ts";
 import { record, servicesJson } from "../support/member-records.ts";
 
 const model = new ClusterModel();
@@ -33,12 +34,17 @@ describe("memberFilter", () => {
   const members = [
     record("a", { tags: { ...web, version: "1.2", "aws:zone": "eu-1", backup: "failed" } }),
     record("b", { tags: { ...web, version: "1.20", "serf.drain": "new disk" } }),
-    record("c", { tags: { ...web, owner: "Jane Doe" }, status: "failed" }),
+    record("c", {
+      tags: { ...web, owner: "Jane Doe", labels: "env=prod,team=ops" },
+      status: "failed",
+    }),
     record("d", { tags: { "service.web-admin": "81:critical" }, isSuspect: true }),
+    record("e", { tags: { role: "db:primary" } }),
   ];
   const documents: Readonly<Record<string, object>> = {
     a: { id: "blue", service_tags: ["api=v1"], meta: { build: "2.3.9" } },
     b: { service_tags: ["canary", "api=v10"], meta: { build: "2.3.91" } },
+    d: { service_tags: ["service:web-ui"], meta: { service: "web-console" } },
   };
   const withServices = new ClusterModel();
   withServices.membersListed(members, 0);
@@ -51,7 +57,7 @@ describe("memberFilter", () => {
   );
 
   it.each([
-    ["passing", "a"],
+    ["passing", "ae"],
     ["draining", "b"],
     ["crit", "d"],
     ["failed", "c"],
@@ -61,6 +67,15 @@ describe("memberFilter", () => {
     ["web", "abcd"],
     ["service:web", "abc"],
     ["service=web:draining", "b"],
+    ["service:web:critical", ""],
+    ["service:db", ""],
+    ["service:db:primary", "e"],
+    ["service:db:primary:passing", "e"],
+    ["service:web-ui", "d"],
+    ["service=web-console", "d"],
+    ["env=prod", "c"],
+    ["team=ops", "c"],
+    ["env=pro", ""],
     ["service.web-admin:critical", "d"],
     ["version", "ab"],
     ["version:", "ab"],
@@ -79,6 +94,32 @@ describe("memberFilter", () => {
   ])("%j finds exactly %j among members with services", (text, names) => {
     const found = memberFilter(text)(withServices.memberList, withServices.services);
     expect(found.map(({ name }) => name).join("")).toBe(names);
+  });
+
+  it("lists as many members for a condition as the model counts", () => {
+    const mixed = new ClusterModel();
+    const tags = { "service.left": "80:passing", is: "failed" };
+    const listed = [record("up", { tags }), record("down", { tags, status: "failed" })];
+    mixed.membersListed([...listed, record("gone", { status: "left" })], 0);
+    mixed.statusRead({ ...mixed.status, missing: [{ name: "lost", address: "10.0.0.2:7946" }] }, 0);
+    // The agent lists the instances of a missing member as failed.
+    mixed.servicesListed(servicesJson([...listed, record("lost", { tags, status: "failed" })]), 0);
+    const count = (text: string) => memberFilter(text)(mixed.memberList, mixed.services).length;
+
+    expect(
+      Object.fromEntries(CONDITIONS.map((each) => [each, count(conditionSearch(each))])),
+    ).toEqual(mixed.counts);
+  });
+
+  it("finds a member that gains an instance while nothing else changes", () => {
+    const find = memberFilter("service:web");
+    const growing = new ClusterModel();
+    growing.membersListed([record("a")], 0);
+    expect(find(growing.memberList, growing.services)).toHaveLength(0);
+
+    growing.servicesListed(servicesJson([record("a", { tags: web })]), 0);
+
+    expect(find(growing.memberList, growing.services)).toHaveLength(1);
   });
 
   it("follows changes to a member and to its instances", () => {

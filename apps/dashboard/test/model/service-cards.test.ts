@@ -22,6 +22,16 @@ describe("the service cards", () => {
     },
   );
 
+  it.each(["service:db:primary", "service:db:primary:passing"])(
+    "include a role whose name has a colon for %j",
+    (search) => {
+      const members = ["db", "db:primary"].map((role) => record(role, { tags: { role } }));
+      const { all } = new ServiceList(servicesJson(members), new Map());
+
+      expect([...searchedServices(all, search)].map(({ name }) => name)).toEqual(["db:primary"]);
+    },
+  );
+
   it("include the services whose names contain a term", () => {
     expect(cards("paym").slice(-2)).toEqual(["payments", "payments-db"]);
   });
