@@ -69,6 +69,11 @@ export class GatewayClient {
     try {
       const response = this.#readJson(method, path, { ...options, signal: request.signal });
       return await Promise.race([response, expiry]);
+    } catch (error) {
+      if (method === "GET" || !(error instanceof GatewayError) || error.status !== 0) throw error;
+      // A paused agent carries out the request when it resumes.
+      const text = `${this.serverName} is not responding. Your request may still take effect.`;
+      throw new GatewayError(0, text, undefined, error);
     } finally {
       request.abort();
     }

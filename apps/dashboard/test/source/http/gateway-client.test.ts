@@ -23,6 +23,12 @@ describe("GatewayClient", () => {
     await expect(client.stream("GET", "v1/events", {}, () => {})).rejects.toMatchObject(error);
   });
 
+  it("says that a change without a response may still take effect", async () => {
+    const client = await clientOf(({ socket }) => socket.end());
+
+    await expect(client.json("POST", "v1/events")).rejects.toThrow("may still take effect");
+  });
+
   it("times out even if the request ignores being aborted", async () => {
     const client = await clientOf(() => {});
     const hung = vi.spyOn(globalThis, "fetch").mockReturnValue(new Promise(() => {}));
