@@ -2,23 +2,23 @@ import { describe, expect, it } from "vitest";
 import { SmallHeapGc } from "../src/small-heap-gc.ts";
 
 const MIB = 1_048_576;
-/** CPU time per second. */
-const [IDLE_MS, BUSY_MS] = [2, 5];
+/** Events per second. */
+const [IDLE, BUSY] = [0.5, 10];
 const HOUR_S = 3_600;
 
-/** Returns a function that lets time pass, and counts the collections, which take 15 ms each. */
+/** Returns a function that lets time pass, and counts the collections. */
 function sampledProcess(intervalS: number) {
-  let [nowMs, cpuMs, count] = [0, 0, 0];
+  let [nowMs, eventCount, count] = [0, 0, 0];
   const gc = new SmallHeapGc({
     nowMs: () => nowMs,
-    cpuMs: () => cpuMs,
-    collect: () => void ([count, cpuMs] = [count + 1, cpuMs + 15]),
+    activityCount: () => eventCount,
+    collect: () => void (count += 1),
   });
-  return (seconds: number, cpuMsPerSecond: number, heapBytes = 6 * MIB): number => {
+  return (seconds: number, eventsPerSecond: number, heapBytes = 6 * MIB): number => {
     count = 0;
     for (let passed = 0; passed < seconds; passed += intervalS) {
       nowMs += intervalS * 1_000;
-      cpuMs += intervalS * cpuMsPerSecond;
+      eventCount += intervalS * eventsPerSecond;
       gc.observe(heapBytes);
     }
     return count;
@@ -30,25 +30,26 @@ describe.each([1, 10])("SmallHeapGc with a sample every %i s", (intervalS) => {
     const collectionsIn = sampledProcess(intervalS);
 
     expect(collectionsIn(intervalS, 50 / intervalS)).toBe(0);
-    expect(collectionsIn(HOUR_S, IDLE_MS)).toBe(0);
+    expect(collectionsIn(HOUR_S, IDLE)).toBe(0);
   });
 
   it("collects in a busy agent, and once more after the events have expired", () => {
     const collectionsIn = sampledProcess(intervalS);
 
-    expect(collectionsIn(90, BUSY_MS)).toBeGreaterThan(1);
-    expect(collectionsIn(60, IDLE_MS)).toBe(0);
-    expect(collectionsIn(HOUR_S, IDLE_MS)).toBe(1);
+    expect(collectionsIn(90, BUSY)).toBeGreaterThan(1);
+    expect(collectionsIn(60, IDLE)).toBe(0);
+    expect(collectionsIn(HOUR_S, IDLE)).toBe(1);
   });
 
   it("does not collect for every sample of a metrics sink", () => {
-    expect(sampledProcess(intervalS)(60, BUSY_MS)).toBeLessThan(10);
+    expect(sampledProcess(intervalS)(60, BUSY)).toBeLessThan(10);
   });
 
-  it("does not pause for a large heap", () => {
+  it("does not pause for a large heap, but collects once it has shrunk", () => {
     const collectionsIn = sampledProcess(intervalS);
 
-    expect(collectionsIn(HOUR_S, BUSY_MS, 20 * MIB)).toBe(0);
-    expect(collectionsIn(HOUR_S, IDLE_MS, 20 * MIB)).toBe(0);
+    expect(collectionsIn(HOUR_S, BUSY, 20 * MIB)).toBe(0);
+    expect(collectionsIn(HOUR_S, IDLE, 20 * MIB)).toBe(0);
+    expect(collectionsIn(HOUR_S, IDLE)).toBe(1);
   });
 });
