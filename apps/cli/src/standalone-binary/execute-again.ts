@@ -4,13 +4,14 @@
  * Bun's `process.execve` would close inherited file descriptors, and corrupt the arguments and
  * variables that are not valid UTF-8. This module calls the C library instead.
  *
- * Source: exec(3); fcntl(2), `F_SETFD`; proc(5), `cmdline` and `fd`.
+ * Source: exec(3); getauxval(3); fcntl(2), `F_SETFD`; proc(5), `cmdline` and `fd`.
  */
-import { readdirSync, readFileSync, readlinkSync } from "node:fs";
-import { addressOf, libc } from "./libc.ts";
+import { existsSync, readdirSync, readFileSync, readlinkSync, realpathSync } from "node:fs";
+import { addressOf, libc, stringAt } from "./libc.ts";
 
 const F_SETFD = 2;
 const FD_CLOEXEC = 1;
+const AT_EXECFN = 31n;
 
 /** The arguments for `execv`. This reference keeps them from being collected before that call. */
 let commandLine: Uint8Array;
@@ -30,12 +31,19 @@ export function executeAgain(variables: readonly (readonly [string, string])[]):
       if (system.setenv(cString(name), cString(value), 1) !== 0) return;
     // Bun has marked them close-on-exec, but an argument such as `/dev/fd/63` may refer to one.
     for (const descriptor of descriptors) system.fcntl(descriptor, F_SETFD, 0);
-    system.execv(cString(process.execPath), args);
+    system.execv(cString(startedPath()), args);
     for (const descriptor of descriptors) system.fcntl(descriptor, F_SETFD, FD_CLOEXEC);
   } catch {
     // The FFI call fails without glibc, or if the system forbids code that is generated at run
     // time. The program then carries on as it is.
   }
+}
+
+/** Returns the path that started this process. If that is a symbolic link, it names the process. */
+function startedPath(): string {
+  const address = libc().getauxval(AT_EXECFN);
+  const path = address === null ? "" : stringAt(address);
+  return existsSync(path) && realpathSync(path) === process.execPath ? path : process.execPath;
 }
 
 /** Returns the address of each NUL-terminated argument, followed by 0. */

@@ -17,11 +17,13 @@ interface BunFfi {
     symbols: Readonly<Record<string, Signature>>,
   ): { readonly symbols: unknown };
   ptr(bytes: Uint8Array): number;
+  CString: new (address: number) => object;
 }
 
 const SIGNATURES = {
   execv: { args: ["ptr", "ptr"], returns: "i32" },
   fcntl: { args: ["i32", "i32", "i32"], returns: "i32" },
+  getauxval: { args: ["u64"], returns: "ptr" },
   madvise: { args: ["u64", "u64", "i32"], returns: "i32" },
   memcpy: { args: ["u64", "ptr", "u64"], returns: "u64" },
   setenv: { args: ["ptr", "ptr", "i32"], returns: "i32" },
@@ -37,6 +39,8 @@ interface Libc {
   execv(path: Uint8Array, args: BigUint64Array): number;
   /** Controls a file descriptor. Returns -1 on failure. */
   fcntl(descriptor: number, command: number, argument: number): number;
+  /** Returns an address from the auxiliary vector, or `null` if the entry is missing. */
+  getauxval(type: bigint): number | null;
   /** Sets a variable in the environment that `execv` passes on. Returns -1 on failure. */
   setenv(name: Uint8Array, value: Uint8Array, overwrite: 0 | 1): number;
   /**
@@ -68,6 +72,11 @@ export function libc(): Libc {
 /** Returns the address of the first byte, which is valid for as long as `bytes` is reachable. */
 export function addressOf(bytes: Uint8Array): bigint {
   return BigInt(ffi().ptr(bytes));
+}
+
+/** Reads the NUL-terminated string at an address. */
+export function stringAt(address: number): string {
+  return String(new (ffi().CString)(address));
 }
 
 function open(): Libc {

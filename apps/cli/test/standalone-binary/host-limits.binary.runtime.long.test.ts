@@ -1,7 +1,7 @@
 /** Tests the standalone binary on hosts that limit committed memory or tasks. It needs root. */
 import { execFile, spawn } from "node:child_process";
 import { chmodSync, copyFileSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
-import { readdirSync, writeFileSync } from "node:fs";
+import { readdirSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { promisify } from "node:util";
@@ -57,14 +57,16 @@ function largestMappingMib({ pid }: AgentProcess): number {
 
 describe.runIf(isRoot)("with strict overcommit, the binary", () => {
   it("limits its reservations, and keeps its PID, its name and its signals", async () => {
-    const agent = await startAgent(withOvercommit(STRICT), [`-encrypt=${KEY}`]);
+    const link = join(temporaryDirectory(), "linked-serf");
+    symlinkSync(ourCommand(), link);
+    const agent = await startAgent(withOvercommit(STRICT, undefined, link), [`-encrypt=${KEY}`]);
 
     for (const limit of Object.entries(RESERVATION_LIMITS))
       expect(initialEnvironment(agent)).toContain(limit.join("="));
     // The allocator still maps 1 GiB here, because the kernel does overcommit.
     expect(largestMappingMib(agent)).toBeLessThan(2_048);
     expect(readFileSync(`/proc/${agent.pid}/cmdline`, "utf8")).toContain("-encrypt=***");
-    expect(ourCommand()).toContain(readFileSync(`/proc/${agent.pid}/comm`, "utf8").trim());
+    expect(readFileSync(`/proc/${agent.pid}/comm`, "utf8")).toBe("linked-serf\n");
     expect(agent.output).not.toMatch(/warning/i);
     agent.signal("SIGHUP");
     await agent.sees("Reloading configuration");
