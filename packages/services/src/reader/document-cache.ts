@@ -25,12 +25,18 @@ interface Slot extends MissingDocument {
 
 /** The maximum total size of cached documents, so that remote members cannot exhaust memory. */
 export const CACHE_BYTES_LIMIT = 67_108_864;
+/**
+ * The maximum number of instances in cached documents. A full catalogue needs this many while every
+ * member replaces its document.
+ */
+export const CACHE_INSTANCE_LIMIT = 600_000;
 
-/** Stores service documents by hash, up to a total size limit. */
+/** Stores service documents by hash, up to limits on their total size and instances. */
 export class DocumentCache implements DocumentLookup {
   readonly #slots = new Map<string, Slot>();
   readonly #missing = new Set<Slot>();
   #byteCount = 0;
+  #instanceCount = 0;
 
   /** The documents that have not arrived, oldest first. */
   get missing(): Iterable<MissingDocument> {
@@ -64,6 +70,7 @@ export class DocumentCache implements DocumentLookup {
       this.#slots.delete(hash);
       this.#missing.delete(slot);
       this.#byteCount -= slot.bytes.length;
+      this.#instanceCount -= instanceCountOf(slot.document);
     }
   }
 
@@ -80,7 +87,13 @@ export class DocumentCache implements DocumentLookup {
         `the total size of all service documents is limited to ${CACHE_BYTES_LIMIT} bytes`,
       );
     }
+    if (this.#instanceCount + instanceCountOf(document) > CACHE_INSTANCE_LIMIT) {
+      throw new RangeError(
+        `all service documents together are limited to ${CACHE_INSTANCE_LIMIT} instances`,
+      );
+    }
     this.#byteCount += bytes.length;
+    this.#instanceCount += instanceCountOf(document);
     this.#missing.delete(slot);
     return [...Object.assign(slot, { document, bytes, refusal: undefined }).members];
   }
@@ -105,4 +118,8 @@ export class DocumentCache implements DocumentLookup {
     }
     return slot;
   }
+}
+
+function instanceCountOf(document: ServiceDocument = []): number {
+  return document.filter((entry) => entry !== undefined).length;
 }

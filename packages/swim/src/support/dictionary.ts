@@ -5,6 +5,7 @@
  * unless an earlier object got the same names in the same order. Bun keeps shapes in a region of
  * fixed size, and aborts when that region is full. Only a limited number of name sequences therefore
  * get shapes. Any other object is a hash table, which needs one shape however many names it has.
+ * Bun does not collect garbage before it aborts, so this module also forces occasional collections.
  */
 
 /** The maximum number of names in all the sequences that share shapes. */
@@ -13,12 +14,18 @@ const SHARED_NAME_LIMIT = 8_192;
 const SHARED_LENGTH_LIMIT = 128;
 /** JavaScriptCore turns an object into a hash table after 128 additions and deletions. */
 const CHANGES_TO_HASH_TABLE = 130;
+/** A collection is forced after this many new shapes, which take about 25 MiB. */
+const SHAPES_PER_COLLECTION = 200_000;
 const SCRATCH = Symbol("scratch");
 
 type NameTrie = Map<string, NameTrie>;
 
 const sharedNames: NameTrie = new Map();
 let sharedNameCount = 0;
+let newShapeCount = 0;
+
+/** Other runtimes keep shapes on the ordinary heap, so they need none of this. */
+const bun = (globalThis as { Bun?: { gc(isSynchronous: boolean): unknown } }).Bun;
 
 /**
  * Like `Object.fromEntries`, but creates a bounded number of shapes.
@@ -40,12 +47,26 @@ export function dictionaryOf<Value>(
   return target;
 }
 
+/** Copies an object that `JSON.parse` has returned, which has a shape for each name. */
+export function dictionaryOfParsed<Value>(
+  parsed: Readonly<Record<string, Value>>,
+): Record<string, Value> {
+  const entries = Object.entries(parsed);
+  if (bun !== undefined && !shareShapes(entries)) newShapeCount += entries.length;
+  return dictionaryOf(entries);
+}
+
 /** Prepares a new object, to which the caller then adds properties with the entries' names. */
 export function boundShapes(
   target: object,
   entries: readonly (readonly [string, unknown])[],
 ): void {
-  if (shareShapes(entries)) return;
+  if (bun === undefined || shareShapes(entries)) return;
+  newShapeCount += 1;
+  if (newShapeCount >= SHAPES_PER_COLLECTION) {
+    newShapeCount = 0;
+    bun.gc(true);
+  }
   for (let count = 0; count < CHANGES_TO_HASH_TABLE; count += 2) {
     Reflect.set(target, SCRATCH, true);
     Reflect.deleteProperty(target, SCRATCH);

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { dictionaryOf } from "../../src/support/dictionary.ts";
+import { dictionaryOf, dictionaryOfParsed } from "../../src/support/dictionary.ts";
 
 /** The part of `bun:jsc` that is used. */
 interface BunJsc {
@@ -8,9 +8,9 @@ interface BunJsc {
 }
 
 /** Returns the number of live shapes. Node has no limit for them, so there the count is 0. */
-function shapeCount(): number {
+function shapeCount({ collectsFirst = true } = {}): number {
   const jsc = process.getBuiltinModule("bun:jsc") as BunJsc | undefined;
-  jsc?.fullGC();
+  if (collectsFirst) jsc?.fullGC();
   return jsc?.heapStats().objectTypeCounts.Structure ?? 0;
 }
 
@@ -33,6 +33,18 @@ describe("dictionaryOf", () => {
 
     expect(shapeCount() - before).toBeLessThan(5 * objects.length);
     expect(objects.at(-1)).toStrictEqual(Object.fromEntries(entriesOf("new3999")));
+  });
+
+  it("does not let the shapes of parsed objects pile up as garbage", () => {
+    let mostShapes = 0;
+
+    for (let id = 0; id < 20_000; id += 1) {
+      const names = entriesOf(`parsed${id}`).map(([name]) => `"${name}":0`);
+      dictionaryOfParsed(JSON.parse(`{${names.join()}}`) as Record<string, number>);
+      if (id % 1_000 === 0) mostShapes = Math.max(mostShapes, shapeCount({ collectsFirst: false }));
+    }
+
+    expect(mostShapes).toBeLessThan(300_000);
   });
 
   it.each(["a", "too long to share".repeat(10)])("equals Object.fromEntries: %s", (first) => {
