@@ -17,7 +17,10 @@ export function guardPipes(output: CommandOutput): () => void {
   const closePipes = (): void => {
     for (const descriptor of [1, 2] as const) if (output.isPipe(descriptor)) closeSync(descriptor);
   };
-  process.on("exit", closePipes);
+  // Node prints an uncaught exception after the `exit` event.
+  process
+    .on("exit", closePipes)
+    .on("uncaughtExceptionMonitor", () => process.off("exit", closePipes));
   const stderr = { ...Object.getOwnPropertyDescriptor(process, "stderr") };
   let standIn: NodeJS.WritableStream | undefined;
   if (output.isPipe(2))

@@ -1,32 +1,57 @@
 /** Restarts the agent while `serf drain` waits. */
+import { setTimeout as delay } from "node:timers/promises";
 import { freePort, until } from "@x/test-support";
-import { it } from "vitest";
+import { it, type TestContext } from "vitest";
 import { RunningAgents } from "../../../agent/test/support/running-agents.ts";
 import { runCli } from "../../src/main.ts";
 import { FakeTerminal } from "../support/fake-terminal.ts";
 
-it.concurrent.for([
-  { flag: "-strict", token: "first", warning: /^$/ },
-  { flag: "-confirm-node=a", token: "first", warning: /^$/ },
-  { flag: "-strict=false", token: "second", warning: /^Warning: .*agent rejects this client/ },
-])("$flag succeeds after a restart with the $token token", async (row, context) => {
+interface Restart {
+  readonly token?: string;
+  readonly keepsDrain?: boolean;
+  readonly downtimeMs?: number;
+}
+
+/** Returns the exit code, and what the command printed after its wait began. */
+async function drainAcross(context: TestContext, flags: readonly string[], restart: Restart) {
+  const { token = "first", keepsDrain = true, downtimeMs = 0 } = restart;
   const agents = new RunningAgents();
   context.onTestFinished(() => agents.close());
   const rpcAddress = `127.0.0.1:${await freePort()}`;
-  const start = async (token: string): Promise<void> => {
-    const tags = { "serf.drain": "maintenance" };
-    await (await agents.start("a", { rpcAddress, tags })).agent.startRpc(token);
-  };
-  await start("first");
+  await (await agents.start("a", { rpcAddress })).agent.startRpc("first");
   const environment = { SERF_RPC_ADDR: rpcAddress, SERF_RPC_AUTH: "first" };
   const terminal = new FakeTerminal({ environment });
-  const exitCode = runCli(["drain", row.flag, "-wait=10s"], terminal);
+  const exitCode = runCli(["drain", ...flags, "-wait=15s"], terminal);
   await until("it waits", () => terminal.stdout.includes("Waiting"));
-  terminal.stderr = "";
+  terminal.stdout = terminal.stderr = "";
 
   await agents.close();
-  await start(row.token);
+  await delay(downtimeMs);
+  const tags = keepsDrain ? { "serf.drain": "maintenance" } : {};
+  await (await agents.start("a", { rpcAddress, tags })).agent.startRpc(token);
 
-  context.expect(await exitCode, terminal.stdout).toBe(0);
-  context.expect(terminal.stderr).toMatch(row.warning);
+  return { exitCode: await exitCode, output: terminal.stdout + terminal.stderr };
+}
+
+it.concurrent("a confirmed drain succeeds if it survives the restart", async (context) => {
+  const outcome = await drainAcross(context, ["-confirm-node=a"], {});
+
+  context.expect(outcome).toEqual({ exitCode: 0, output: "" });
+});
+
+it.concurrent.for(["-strict", "-confirm-node=a"])(
+  "%s fails if the agent returns without the drain just before the wait ends",
+  async (flag, context) => {
+    // The command's catalogue is then still in its backoff.
+    const outcome = await drainAcross(context, [flag], { keepsDrain: false, downtimeMs: 12_500 });
+
+    context.expect(outcome.exitCode).toBe(1);
+  },
+);
+
+it.concurrent("a plain drain warns if the agent rejects its token", async (context) => {
+  const { exitCode, output } = await drainAcross(context, [], { token: "second" });
+
+  context.expect(output).toMatch(/^Warning: .*agent rejects this client/);
+  context.expect(exitCode).toBe(0);
 });
