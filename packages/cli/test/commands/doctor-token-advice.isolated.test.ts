@@ -1,8 +1,6 @@
-import { diagnose } from "@x/agent/doctor";
+import { RpcClient } from "@x/agent/rpc-client";
 import { expect, it, onTestFinished, vi } from "vitest";
 import { FakeAgent } from "../support/fake-agent.ts";
-
-vi.mock("@x/agent/doctor", () => ({ diagnose: vi.fn<typeof diagnose>() }));
 
 it.each([
   [false, "df -h /var/lib/serf    # here: free up space on that disk"],
@@ -17,7 +15,7 @@ it.each([
   onTestFinished(() => agent.close());
   const quoted = { problem: "serf members is drained.", evidence: "Its reason is serf leave." };
   const findings = [{ kind: "slow", member: "a", ...quoted, fix }] as const;
-  vi.mocked(diagnose).mockResolvedValue({ memberCount: 1, findings });
+  vi.spyOn(RpcClient.prototype, "selfDiagnosis").mockResolvedValue({ memberCount: 1, findings });
 
   const { stdout } = await agent.serf(["doctor", "-rpc-auth=secret"]);
 
