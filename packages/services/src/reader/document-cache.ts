@@ -26,10 +26,24 @@ interface Slot extends MissingDocument {
 /** The maximum total size of cached documents, so that remote members cannot exhaust memory. */
 export const CACHE_BYTES_LIMIT = 67_108_864;
 /**
- * The maximum number of instances in cached documents. A full catalogue needs this many while every
- * member replaces its document.
+ * The maximum number of instances in cached documents. It exceeds the catalogue's limit, because the
+ * cache also holds the documents of members that have left or that a full catalogue omits.
  */
 export const CACHE_INSTANCE_LIMIT = 600_000;
+/**
+ * An import may exceed the limits by this factor. Its source has already applied them, but the
+ * importing cache receives each replacement before it learns what the replacement evicts.
+ */
+const IMPORT_HEADROOM = 2;
+
+interface NewDocument {
+  readonly document: ServiceDocument;
+  readonly bytes: Uint8Array;
+  /** Whether the document comes from another catalogue. */
+  readonly isImported: boolean;
+  /** Returns the hash of the document that the new one replaces for a member, if any. */
+  readonly replacedHashOf: (member: string) => string | undefined;
+}
 
 /** Stores service documents by hash, up to limits on their total size and instances. */
 export class DocumentCache implements DocumentLookup {
@@ -75,19 +89,28 @@ export class DocumentCache implements DocumentLookup {
   }
 
   /**
-   * Stores a document and returns the members that were waiting for it.
+   * Stores a document and returns the members that were waiting for it. The caller must then update
+   * their references. Only net growth counts towards the limits, so that a full cache still accepts
+   * a replacement that is no larger than the documents that it evicts.
    *
    * @throws {RangeError} if the cache is full.
    */
-  add(hash: string, document: ServiceDocument, bytes: Uint8Array): readonly string[] {
+  add(hash: string, added: NewDocument): readonly string[] {
+    const { document, bytes } = added;
     const slot = this.#slots.get(hash);
     if (slot === undefined || slot.document !== undefined) return [];
-    if (this.#byteCount + bytes.length > CACHE_BYTES_LIMIT) {
+    let [byteGrowth, instanceGrowth] = [bytes.length, instanceCountOf(document)];
+    for (const evicted of this.#evictedBy(slot, added)) {
+      byteGrowth -= evicted.bytes.length;
+      instanceGrowth -= instanceCountOf(evicted.document);
+    }
+    const factor = added.isImported ? IMPORT_HEADROOM : 1;
+    if (byteGrowth > Math.max(0, factor * CACHE_BYTES_LIMIT - this.#byteCount)) {
       throw new RangeError(
         `the total size of all service documents is limited to ${CACHE_BYTES_LIMIT} bytes`,
       );
     }
-    if (this.#instanceCount + instanceCountOf(document) > CACHE_INSTANCE_LIMIT) {
+    if (instanceGrowth > Math.max(0, factor * CACHE_INSTANCE_LIMIT - this.#instanceCount)) {
       throw new RangeError(
         `all service documents together are limited to ${CACHE_INSTANCE_LIMIT} instances`,
       );
@@ -106,6 +129,16 @@ export class DocumentCache implements DocumentLookup {
     const slot = this.#slots.get(hash);
     if (slot === undefined || slot.document !== undefined) return [];
     return [...Object.assign(slot, fetch).members];
+  }
+
+  /** Returns the documents that no member references once `slot` has its document. */
+  #evictedBy(slot: Slot, { replacedHashOf }: NewDocument): readonly Slot[] {
+    const releaseCounts = new Map<Slot, number>();
+    for (const member of slot.members) {
+      const old = this.#slots.get(replacedHashOf(member) ?? "");
+      if (old !== undefined) releaseCounts.set(old, (releaseCounts.get(old) ?? 0) + 1);
+    }
+    return [...releaseCounts].flatMap(([old, count]) => (count === old.members.size ? [old] : []));
   }
 
   #slotOf(hash: string): Slot {

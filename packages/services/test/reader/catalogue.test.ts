@@ -528,6 +528,26 @@ describe("a member whose document has not arrived", () => {
     catalogue.update({ removed: ["0"] }, 0);
     expect(add(256)).toBeUndefined();
   });
+
+  it.runIf(isFullSuite())("can replace its document in a full cache, and in a replica", () => {
+    const replica = new Catalogue<Member>({ fetchesDocuments: true });
+    catalogue = new Catalogue({ fetchesDocuments: true });
+    const offer = (name: string, port: number) => {
+      const { document } = announce(name, [{ ...web, id: name, port }]);
+      const padded = new TextDecoder().decode(document.bytes).padEnd(CACHE_BYTES_LIMIT / 256);
+      const refusal = catalogue.addDocument(document.hash, new TextEncoder().encode(padded), 0);
+      replica.update({ memories: catalogue.memoriesOf([name], 0) }, 0);
+      return refusal;
+    };
+    for (let index = 0; index < 256; index += 1) offer(`m${index}`, 80);
+    expect(offer("late", 80)).toContain("total size of all service documents");
+
+    for (const port of [81, 82]) {
+      expect(offer("m0", port)).toBeUndefined();
+      for (const each of [catalogue, replica])
+        expect(each.instancesOn("m0").map(instanceAddress)).toEqual([`10.0.0.1:${port}`]);
+    }
+  });
 });
 
 it("preserves the case of a service name, or uses lower case if instances disagree", () => {
