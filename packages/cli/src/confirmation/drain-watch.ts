@@ -1,8 +1,9 @@
 /**
  * Detects a drain that ends too early, while `serf drain` is still waiting for in-flight requests.
  */
+import type { RpcClient } from "@x/agent/rpc-client";
 import { type CatalogueView, drainReason, type DrainTarget } from "@x/services";
-import { covers } from "@x/services/internal";
+import { covers, drainOf, findById } from "@x/services/internal";
 
 /**
  * Watches a drain of the local member for as long as the catalogue is updated.
@@ -20,6 +21,20 @@ export function watchDrain(catalogue: CatalogueView, target: DrainTarget): () =>
     else hasStarted = true;
   });
   return () => hasEnded || isUndrained(catalogue, target);
+}
+
+/**
+ * Asks the agent whether one of its drains covers the target. Unlike the catalogue, this also works
+ * for an instance that awaits its first health check, or has yet to be registered again.
+ */
+export async function isDrained(client: RpcClient, { service, id }: DrainTarget): Promise<boolean> {
+  if (id === undefined) {
+    // HashiCorp Serf and older releases cannot list their drains.
+    const { tags = {} } = await client.stats();
+    return drainReason(tags, service) !== undefined;
+  }
+  const { instances, drains } = await client.services.list();
+  return drainOf(findById(instances, id) ?? { id, service: "" }, drains) !== undefined;
 }
 
 /**

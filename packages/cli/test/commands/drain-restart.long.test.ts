@@ -49,6 +49,43 @@ it.concurrent.for(["-strict", "-confirm-node=a"])(
   },
 );
 
+it.concurrent.for([
+  { flag: "-service=web", drain: { service: "web" }, exitCode: 0 },
+  { flag: "-id=blue", drain: { id: "blue" }, exitCode: 0 },
+  { flag: "-id=blue", drain: {}, exitCode: 0 },
+  { flag: "-service=web", drain: undefined, exitCode: 1 },
+  { flag: "-id=blue", drain: undefined, exitCode: 1 },
+  { flag: "-id=blue", drain: { id: "green" }, exitCode: 1 },
+])(
+  "$flag exits with $exitCode if the agent returns with the drain $drain",
+  async ({ flag, drain, exitCode }, context) => {
+    const agents = new RunningAgents();
+    context.onTestFinished(() => agents.close());
+    const rpcAddress = `127.0.0.1:${await freePort()}`;
+    const web = (id: string) => ({ name: "web", id, port: 80 });
+    const peer = await agents.start("b");
+    await peer.agent.services.register([web("web")]);
+    const config = { rpcAddress, startJoin: [peer.address] };
+    const { agent, port } = await agents.start("a", config);
+    await agent.services.register([web("blue")]);
+    await agent.startRpc("");
+    const terminal = new FakeTerminal({ environment: { SERF_RPC_ADDR: rpcAddress } });
+    const running = runCli(["drain", flag, "-confirm-node=b", "-wait=10s"], terminal);
+    await until("it waits", () => terminal.stdout.includes("Waiting"));
+
+    await agent.close();
+    const { agent: restarted } = await agents.start("a", config, port);
+    // The application has yet to register again, unless the agent has kept its drained instance.
+    if (drain !== undefined) {
+      await restarted.services.register([web(drain.id ?? "green")]);
+      await restarted.services.drain(drain);
+    }
+    await restarted.startRpc("");
+
+    context.expect(await running, terminal.stdout + terminal.stderr).toBe(exitCode);
+  },
+);
+
 it.concurrent("a plain drain warns if the agent rejects its token", async (context) => {
   const { exitCode, output } = await drainAcross(context, [], { token: "second" });
 
