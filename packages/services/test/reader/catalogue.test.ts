@@ -515,6 +515,22 @@ describe("a member whose document has not arrived", () => {
     ]);
   });
 
+  it("is listed alike by a replica after its rejected document is announced again", () => {
+    const replica = new Catalogue<Member>({ fetchesDocuments: true });
+    const replicate = () => replica.update({ memories: catalogue.memoriesOf(["a"], 0) }, 0);
+    const first = [{ ...web, id: "blue" }];
+    const second = [{ ...web, id: "blue", port: 81 }];
+    addMember("a", first);
+    catalogue.giveUpOn(announce("a", second).document.hash, "the cache is full", 0);
+    replicate();
+
+    announce("a", first);
+    announce("a", second);
+    replicate();
+
+    expect(replica.instancesOn("a")).toEqual(catalogue.instancesOn("a"));
+  });
+
   it.runIf(isFullSuite())("has its document rejected while the cache is full", () => {
     const bytes = new TextEncoder().encode('{"instances":[]}'.padEnd(CACHE_BYTES_LIMIT / 256));
     const add = (index: number) => {
