@@ -3,7 +3,7 @@
  *
  * Source: agent specification §3.
  */
-import type { AgentNetwork, CompleteAgentConfig } from "@x/agent";
+import type { AgentNetwork, AgentConfig } from "@x/agent";
 import { joinHostPort } from "@x/agent/formats";
 import type { RunningNode } from "@x/gateway/node";
 
@@ -22,7 +22,7 @@ function line(label: string, value: string): string {
  * @param gateway - the URLs of the HTTP and Consul APIs, if they are enabled.
  */
 export function banner(
-  config: CompleteAgentConfig,
+  config: AgentConfig,
   network: AgentNetwork,
   rpcAddress: string | undefined,
   gateway?: Partial<Pick<RunningNode, "httpUrl" | "consulUrl">>,

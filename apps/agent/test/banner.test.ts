@@ -1,10 +1,10 @@
-import { defaultAgentConfig, type AgentNetwork, type CompleteAgentConfig } from "@x/agent";
+import { defaultAgentConfig, type AgentNetwork, type AgentConfig } from "@x/agent";
 import { describe, expect, it } from "vitest";
 import { banner } from "../src/banner.ts";
 
 const network: AgentNetwork = { bind: { address: "127.0.0.1", port: 21000 } };
 
-function config(change: Partial<CompleteAgentConfig>): CompleteAgentConfig {
+function config(change: Partial<AgentConfig>): AgentConfig {
   return { ...defaultAgentConfig, nodeName: "foo", rpcAddress: "127.0.0.1:21073", ...change };
 }
 

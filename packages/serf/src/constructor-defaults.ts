@@ -1,12 +1,5 @@
-/** Supplies defaults for the options and snapshot methods that a caller of `new Serf` may omit. */
+/** Supplies defaults for the snapshot methods that a caller of `new Serf` may omit. */
 import type { SnapshotPort, SnapshotRecorder } from "./serf-context.ts";
-import { DEFAULTS, type ResolvedSerfOptions, type SerfOptions } from "./serf-options.ts";
-
-/** Applies defaults to options that were not built with `resolveSerfOptions`. */
-export function completeOptions(options: SerfOptions): ResolvedSerfOptions {
-  const swim = Object.freeze({ repeatedPingCount: 0, ...options.swim });
-  return Object.freeze({ ...DEFAULTS, ...options, swim });
-}
 
 /**
  * Replaces the optional methods that a `SnapshotPort` omits with no-ops. Without the data that

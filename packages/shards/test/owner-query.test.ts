@@ -1,6 +1,6 @@
 import { isFullSuite } from "@x/test-support";
 import { describe, expect, it } from "vitest";
-import { announceService, type LocalSerf } from "@x/serf/node";
+import { announceService, type RunningSerf } from "@x/serf/node";
 import { createTestNetwork, type SerfTestNetwork } from "@x/serf/testing";
 import { followShards, Shards } from "@x/shards";
 import { createTestNetwork as createSwimNetwork } from "@x/swim/testing";
@@ -12,7 +12,7 @@ const NAMES = ["ip-10-0-1-185.eu-west-1.compute.internal", "web-2", "web-3", "we
  * handles to `handled`.
  */
 async function startWorker(network: SerfTestNetwork, name: string, handled: number[] = []) {
-  const serf: LocalSerf = await network.start({ name, retryJoin: NAMES });
+  const serf: RunningSerf = await network.start({ name, retryJoin: NAMES });
   const shards = followShards(serf, { service: "count" });
   const query = shards.query<number, string>("who");
   void query.answer((_key, call) => (handled.push(call), name), { onProblem() {} });

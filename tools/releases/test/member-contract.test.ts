@@ -2,7 +2,7 @@
 import { startNode } from "@x/gateway/node";
 import {
   announceService,
-  type LocalSerf,
+  type RunningSerf,
   setServiceState,
   startSerf,
   withdrawService,
@@ -25,7 +25,7 @@ const POLL = { timeout: 20_000, interval: 10 };
 type Start = (
   retryJoin: string[],
   log: Logger,
-) => Promise<{ serf: LocalSerf; close(): Promise<void> }>;
+) => Promise<{ serf: RunningSerf; close(): Promise<void> }>;
 
 function library(start: typeof startSerf): Start {
   return async (retryJoin, log) => {

@@ -6,14 +6,12 @@ import type { MonitoringConfig } from "./settings/monitoring.ts";
 import type { NetworkConfig } from "./settings/network.ts";
 
 /**
- * The configuration that an application passes to an agent. `startNode` and `Agent.start` accept
- * any subset of the fields. docs/reference/configuration.md lists the defaults.
+ * An agent's configuration. `startNode`, `Agent.start` and `reload` accept any subset of the
+ * fields. docs/reference/configuration.md lists the defaults.
  *
  * @privateRemarks
  * The settings are declared by topic in `settings/`, each with its default, its key in
  * configuration files and its flag.
- *
- * A new field is always optional, so that programs that list every field keep compiling.
  *
  * Source: agent specification §1.
  */
@@ -25,6 +23,3 @@ export interface AgentConfig
     JoiningConfig,
     MonitoringConfig,
     GatewayConfig {}
-
-/** An agent's effective configuration, with every field set. */
-export type CompleteAgentConfig = Required<AgentConfig>;

@@ -1,6 +1,6 @@
 /** Determines which configuration changes a reload applies and which need a restart. */
 import { isDeepStrictEqual } from "node:util";
-import type { AgentConfig, CompleteAgentConfig } from "./agent-config.ts";
+import type { AgentConfig } from "./agent-config.ts";
 import { checkConfigObject, completeConfig } from "./complete-config.ts";
 import { type ConfigKey, fieldKeys } from "./config-keys.ts";
 import { detectionTiming } from "./detection-timing.ts";
@@ -25,10 +25,7 @@ export interface ReloadOutcome extends ConfigChanges {
 }
 
 /** @returns a copy of `running` with the reloadable settings taken from `next`. */
-export function reloadedConfig(
-  running: CompleteAgentConfig,
-  next: AgentConfig,
-): CompleteAgentConfig {
+export function reloadedConfig(running: AgentConfig, next: Partial<AgentConfig>): AgentConfig {
   checkConfigObject(running);
   const complete = completeConfig(next);
   const reloadedEntries = fieldKeys
@@ -43,10 +40,7 @@ export function restartWarning(key: string): string {
 }
 
 /** Compares two configurations, key by key. */
-export function configChanges(
-  running: CompleteAgentConfig,
-  next: CompleteAgentConfig,
-): ConfigChanges {
+export function configChanges(running: AgentConfig, next: AgentConfig): ConfigChanges {
   checkConfigObject(running);
   checkConfigObject(next);
   // Writing out a default timing, as `serf config` does, is not a change.
@@ -65,8 +59,8 @@ export function configChanges(
 /** Whether a reload applies the setting. It can replace a certificate, but not add or remove one. */
 function isApplied(
   { field, isReloaded }: ConfigKey,
-  running: CompleteAgentConfig,
-  next: CompleteAgentConfig,
+  running: AgentConfig,
+  next: AgentConfig,
 ): boolean {
   if (field !== "httpCertFile" && field !== "httpKeyFile") return isReloaded === true;
   const hasServer = running.httpAddress !== "" || running.consulAddress !== "";

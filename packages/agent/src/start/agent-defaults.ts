@@ -3,7 +3,7 @@ import { hostname } from "node:os";
 import { argumentKinds, checkOptions, shownValue } from "@x/swim/support/internal";
 import { resolveNetwork } from "../config/agent-network.ts";
 import type { AgentParts, CompleteAgentParts } from "./agent-parts.ts";
-import type { AgentConfig, CompleteAgentConfig } from "../config/agent-config.ts";
+import type { AgentConfig } from "../config/agent-config.ts";
 import { completeConfig } from "../config/complete-config.ts";
 import { handlerOrders } from "../config/settings/member.ts";
 import type { AgentLog } from "../log/agent-log.ts";
@@ -65,8 +65,8 @@ export async function completeParts(given: AgentStartOptions): Promise<CompleteA
  * @throws {TypeError} if a field has the wrong type.
  * @throws {RangeError} if `handlerOrder` is unknown.
  */
-export function startConfig(given: Partial<AgentConfig>): CompleteAgentConfig {
-  const complete = completeConfig(given as AgentConfig);
+export function startConfig(given: Partial<AgentConfig>): AgentConfig {
+  const complete = completeConfig(given);
   if (!handlerOrders.includes(complete.handlerOrder)) {
     throw new RangeError(
       `config.handlerOrder must be one of ${handlerOrders.join(", ")}, got ${shownValue(complete.handlerOrder)}`,

@@ -1,6 +1,6 @@
 /** The dependencies that an application passes to an agent. */
 import type { AgentNetwork } from "../config/agent-network.ts";
-import type { AgentConfig, CompleteAgentConfig } from "../config/agent-config.ts";
+import type { AgentConfig } from "../config/agent-config.ts";
 import type { ReloadOutcome } from "../config/config-reload.ts";
 import type { AgentLog } from "../log/agent-log.ts";
 import type { Metrics } from "../telemetry/metrics.ts";
@@ -23,11 +23,10 @@ export interface AgentParts {
    */
   readonly onReloadRequest?: () => Promise<ReloadOutcome>;
   /** Called when a reload has been applied. @internal */
-  readonly onReloaded?: (config: CompleteAgentConfig) => Promise<void>;
+  readonly onReloaded?: (config: AgentConfig) => Promise<void>;
 }
 
 /** The options of `Agent.start`, with their defaults. */
 export interface CompleteAgentParts extends Omit<AgentParts, "onShutdownRequest"> {
-  readonly config: CompleteAgentConfig;
   readonly onShutdownRequest: (() => void) | undefined;
 }

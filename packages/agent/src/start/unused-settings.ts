@@ -1,8 +1,8 @@
 /** Warns about settings that were passed to `Agent.start` but never take effect. */
-import type { CompleteAgentConfig } from "../config/agent-config.ts";
+import type { AgentConfig } from "../config/agent-config.ts";
 import type { AgentStartOptions } from "./agent-defaults.ts";
 
-type Field = keyof CompleteAgentConfig;
+type Field = keyof AgentConfig;
 
 /** Settings that take effect only when the application calls the given method. */
 const CALLS = {
@@ -42,7 +42,7 @@ export class UnusedSettings {
    * Warns immediately about settings that `Agent.start` ignores. Also starts a timer that warns if
    * a setting in `CALLS` is set but the application has not called the corresponding method.
    */
-  watch(config: CompleteAgentConfig, { log, metrics }: AgentStartOptions): void {
+  watch(config: AgentConfig, { log, metrics }: AgentStartOptions): void {
     const isSet = (field: Field): boolean => {
       const value = config[field];
       return Array.isArray(value) ? value.length > 0 : Boolean(value);

@@ -6,7 +6,7 @@ import { existsSync } from "node:fs";
 import { parseJoinAddress } from "@x/swim/internal";
 import { checkRetryJoin, malformedIpv4Advice } from "@x/swim/node/internal";
 import { isMalformedIpv4 } from "@x/swim/support/internal";
-import type { CompleteAgentConfig } from "../config/agent-config.ts";
+import type { AgentConfig } from "../config/agent-config.ts";
 import type { Diagnostic } from "./diagnostics.ts";
 
 /**
@@ -24,10 +24,7 @@ const SCRIPT_PATH = /^(?:[^=]*=|(?!.*=))\s*([\w.@+-]*\/[\w./@+-]+)(?:\s|$)/s;
 type JoinField = "startJoin" | "retryJoin";
 
 /** Returns an error for each invalid join address in the given setting. */
-export function joinAddressErrors(
-  config: CompleteAgentConfig,
-  field: JoinField,
-): readonly Diagnostic[] {
+export function joinAddressErrors(config: AgentConfig, field: JoinField): readonly Diagnostic[] {
   return config[field].flatMap((entry) => {
     const advice = SEED_SOURCE.test(entry) ? sourceAdvice(field) : addressAdvice(entry);
     if (advice === undefined) return [];
@@ -54,7 +51,7 @@ function addressAdvice(entry: string): string | undefined {
 }
 
 /** Returns a warning for each event handler whose script does not exist on this machine. */
-export function handlerWarnings(config: CompleteAgentConfig): readonly Diagnostic[] {
+export function handlerWarnings(config: AgentConfig): readonly Diagnostic[] {
   return config.eventHandlers.flatMap((spec) => {
     const path = SCRIPT_PATH.exec(spec)?.[1];
     if (path === undefined || existsSync(path)) return [];

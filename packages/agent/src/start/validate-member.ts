@@ -3,7 +3,7 @@ import { resolveSerfOptions } from "@x/serf";
 import { checkStartOptions, decodeBase64, protocolOptions } from "@x/serf/node/internal";
 import { Keyring, KeyringError } from "@x/swim";
 import { messageOf } from "@x/swim/support/internal";
-import type { CompleteAgentConfig } from "../config/agent-config.ts";
+import type { AgentConfig } from "../config/agent-config.ts";
 import { defaultAgentConfig, fieldKeys } from "../config/config-keys.ts";
 import type { Diagnostic } from "./diagnostics.ts";
 import { memberSettings } from "./member-options.ts";
@@ -12,7 +12,7 @@ import { memberSettings } from "./member-options.ts";
 const ADVERTISED = { address: "127.0.0.1", port: 7946 };
 
 /** Returns an error for each setting that the member would reject. */
-export function memberErrors(config: CompleteAgentConfig): readonly Diagnostic[] {
+export function memberErrors(config: AgentConfig): readonly Diagnostic[] {
   if (firstError(config) === undefined) return [];
   // The member stops at its first error. To find them all, add one setting at a time to a valid
   // configuration. The second pass accepts the settings that depend on a later one.
@@ -21,7 +21,7 @@ export function memberErrors(config: CompleteAgentConfig): readonly Diagnostic[]
     nodeName: "valid",
     validateNodeNames: config.validateNodeNames,
   };
-  const add = ({ field }: { readonly field: keyof CompleteAgentConfig }) => {
+  const add = ({ field }: { readonly field: keyof AgentConfig }) => {
     const next = { ...valid, [field]: config[field] };
     const message = firstError(next);
     if (message !== undefined) return [{ field, message }];
@@ -38,7 +38,7 @@ export function memberErrors(config: CompleteAgentConfig): readonly Diagnostic[]
     );
 }
 
-function firstError(config: CompleteAgentConfig): string | undefined {
+function firstError(config: AgentConfig): string | undefined {
   try {
     const options = memberSettings(config);
     checkStartOptions(options);

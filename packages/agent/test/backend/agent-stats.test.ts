@@ -5,7 +5,7 @@ import { FakeSerf } from "../support/fake-serf.ts";
 
 describe("AgentStats (CLI specification §5.10)", () => {
   it("returns the expected groups and keys, with string values", () => {
-    const stats = new AgentStats(new FakeSerf()).read([
+    const stats = new AgentStats(new FakeSerf().running).read([
       ...parseHandlerSpec("user:d=echo one"),
       ...parseHandlerSpec("echo all"),
     ]);
@@ -30,7 +30,7 @@ describe("AgentStats (CLI specification §5.10)", () => {
 
   it("reflects changed tags and handlers", async () => {
     const serf = new FakeSerf();
-    const stats = new AgentStats(serf);
+    const stats = new AgentStats(serf.running);
     stats.read([]);
 
     await serf.setTags({ b: "2" });

@@ -4,7 +4,7 @@ import { member } from "./members.ts";
 import { keyOutcome, runningQuery } from "./scripted-backend.ts";
 
 /** A fake member that records its calls and can be made to fail. */
-export class FakeSerf implements RunningSerf {
+export class FakeSerf implements Partial<RunningSerf> {
   localMember: Member = member({ name: "foo", tags: { a: "1" } });
   readonly members: readonly Member[] = [this.localMember];
   memberRevision = 0;
@@ -19,7 +19,13 @@ export class FakeSerf implements RunningSerf {
     use: (key) => this.#key("use", key),
     remove: (key) => this.#key("remove", key),
     list: () => this.#key("list", ""),
+    rotate: () => Promise.reject(new Error("the backend rotates no keys")),
   };
+
+  /** This fake, for code that uses only the members that it has. */
+  get running(): RunningSerf {
+    return this as unknown as RunningSerf;
+  }
 
   async join(addresses: readonly string[], options: unknown): Promise<number> {
     this.#recordCall("join", addresses, options);

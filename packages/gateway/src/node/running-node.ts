@@ -1,6 +1,6 @@
 /** The public interface of a node started by `startNode`. */
 import type { Agent } from "@x/agent";
-import type { LocalSerf } from "@x/serf/node";
+import type { RunningSerf } from "@x/serf/node";
 
 /** Why a node stops by itself. */
 export type NodeEnd =
@@ -16,7 +16,7 @@ export interface RunningNode extends AsyncDisposable {
   /** The agent, which provides services, readiness and the configuration. */
   readonly agent: Agent;
   /** The underlying member, as returned by `startSerf`. */
-  readonly serf: LocalSerf;
+  readonly serf: RunningSerf;
   /**
    * Resolves when the node is ready: it has reached another member, has waited for `ready_timeout`,
    * or has no seeds to wait for. Rejects if the node is closed first.

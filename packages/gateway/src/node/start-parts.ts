@@ -9,7 +9,6 @@ import {
   AgentError,
   type AgentLog,
   type AgentNetwork,
-  type CompleteAgentConfig,
   Metrics,
   NetworkError,
   openStatsd,
@@ -31,7 +30,7 @@ export class SettingError extends AgentError {
  *
  * @throws {SettingError} if syslog is enabled but not available.
  */
-export async function addSyslog(config: CompleteAgentConfig, log: AgentLog): Promise<void> {
+export async function addSyslog(config: AgentConfig, log: AgentLog): Promise<void> {
   if (!config.enableSyslog) return;
   try {
     log.addSink(await openSyslog(config.syslogFacility));
@@ -45,7 +44,7 @@ export async function addSyslog(config: CompleteAgentConfig, log: AgentLog): Pro
  *
  * @throws {SettingError} if a sink's address is invalid.
  */
-export function openMetrics(config: CompleteAgentConfig, log: AgentLog): Metrics {
+export function openMetrics(config: AgentConfig, log: AgentLog): Metrics {
   const onFault = (text: string): void => log.log("WARN", "agent", text);
   const hasDaemon = config.statsiteAddress !== "" || config.statsdAddress !== "";
   // Only statsd and statsite need the host name, and reading it costs 0.5 ms at startup in Bun.
@@ -71,7 +70,7 @@ export function openMetrics(config: CompleteAgentConfig, log: AgentLog): Metrics
  *
  * @throws {SettingError} if an address cannot be resolved.
  */
-export async function openNetwork(config: CompleteAgentConfig): Promise<AgentNetwork> {
+export async function openNetwork(config: AgentConfig): Promise<AgentNetwork> {
   try {
     return await resolveNetwork(config);
   } catch (error) {

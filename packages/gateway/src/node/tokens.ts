@@ -1,5 +1,5 @@
 /** Reads and validates the RPC and services tokens, which are fixed at startup. */
-import type { CompleteAgentConfig } from "@x/agent";
+import type { AgentConfig } from "@x/agent";
 import type { Diagnostics } from "@x/agent/internal";
 import { type DecodedText, errnoText, readTextFile } from "@x/swim/node/support/internal";
 import { SettingError } from "./start-parts.ts";
@@ -19,7 +19,7 @@ type TokenFile = "rpcAuthFile" | "servicesTokenFile";
  * `diagnostics` and replaced by a placeholder, so that later checks do not also report it as missing.
  */
 export async function prepareTokens(
-  config: CompleteAgentConfig,
+  config: AgentConfig,
   diagnostics: Diagnostics,
 ): Promise<NodeTokens> {
   const read = async (field: TokenFile): Promise<string> =>
@@ -52,7 +52,7 @@ function servicesTokenError(token: string, authKey: string): string | undefined 
   return isOneLine ? undefined : "must be one line, without leading or trailing whitespace";
 }
 
-function readTokenFile(config: CompleteAgentConfig, field: TokenFile): string {
+function readTokenFile(config: AgentConfig, field: TokenFile): string {
   const path = config[field];
   if (path === "") return "";
   let file: DecodedText;

@@ -3,7 +3,7 @@ import { createSocket } from "node:dgram";
 import { once } from "node:events";
 import { isIPv4, isIPv6 } from "node:net";
 import {
-  type CompleteAgentConfig,
+  type AgentConfig,
   defaultAgentConfig,
   NetworkError,
   type ResolvedAddress,
@@ -37,7 +37,7 @@ interface Listener extends Partial<ResolvedAddress> {
 
 /** Checks the listeners whose settings have no error yet. */
 export async function validateListeners(
-  config: CompleteAgentConfig,
+  config: AgentConfig,
   parsed: {
     readonly bind: ResolvedAddress | undefined;
     readonly servers: GatewaySettings["listen"];
@@ -82,7 +82,7 @@ async function resolve(field: Field, bind: string): Promise<Listener> {
 }
 
 /** Returns an error for each listener that conflicts with an earlier listener. */
-function portConflicts(config: CompleteAgentConfig, listeners: readonly Listener[]): Diagnostic[] {
+function portConflicts(config: AgentConfig, listeners: readonly Listener[]): Diagnostic[] {
   return listeners.flatMap((later, index) => {
     const first = listeners.slice(0, index).find((each) => isConflict(each, later));
     if (first === undefined) return [];

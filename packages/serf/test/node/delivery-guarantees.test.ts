@@ -1,6 +1,6 @@
 /** Tests the event delivery guarantees through the public API. */
 import { describe, expect, it } from "vitest";
-import type { StartedSerf, StartSerfOptions } from "@x/serf/node";
+import type { RunningSerf, StartSerfOptions } from "@x/serf/node";
 import { createTestNetwork, type SerfTestNetwork } from "@x/serf/testing";
 import { TestNetwork } from "@x/swim/testing";
 import { startInProcessSerf } from "../../src/node/start-serf.ts";
@@ -13,7 +13,7 @@ async function start(
   network: SerfTestNetwork,
   name: string,
   options: StartSerfOptions = {},
-): Promise<{ serf: StartedSerf; got: string[] }> {
+): Promise<{ serf: RunningSerf; got: string[] }> {
   const serf = await network.start({ name, userEventSizeLimit: 9_216, ...options });
   const got: string[] = [];
   void (async (events) => {

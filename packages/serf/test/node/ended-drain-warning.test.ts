@@ -1,11 +1,11 @@
 import { afterEach, expect, it, vi } from "vitest";
-import type { StartedSerf } from "@x/serf/node";
+import type { RunningSerf } from "@x/serf/node";
 import { endDrain, startDrain } from "@x/serf/services";
 import { createTestNetwork } from "@x/serf/testing";
 
 afterEach(() => void vi.restoreAllMocks());
 
-it.each<[string, (serf: StartedSerf) => Promise<void>, readonly string[]]>([
+it.each<[string, (serf: RunningSerf) => Promise<void>, readonly string[]]>([
   ["setTags warns", (serf) => serf.setTags({ role: "web" }), ["DRAIN_ENDED"]],
   [
     "setTags does not warn with mayEndDrain",

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { isFullSuite, workload } from "@x/test-support";
 import { assert, beforeEach, describe, expect, it } from "vitest";
-import { type LocalSerf, startSerf, type StartSerfOptions } from "@x/serf/node";
+import { type RunningSerf, startSerf, type StartSerfOptions } from "@x/serf/node";
 import { createTestNetwork, type SerfTestNetwork } from "@x/serf/testing";
 import { encodeMessage } from "@x/swim/wire";
 
@@ -28,16 +28,16 @@ beforeEach(() => {
   };
 });
 
-function alive({ members }: LocalSerf): string {
+function alive({ members }: RunningSerf): string {
   const names = members.filter(({ status }) => status === "alive").map(({ name }) => name);
   return names.sort().join();
 }
 
-function start(name: string, more: StartSerfOptions = {}): Promise<LocalSerf> {
+function start(name: string, more: StartSerfOptions = {}): Promise<RunningSerf> {
   return network.start({ ...options, onRetryJoin() {}, ...more, name });
 }
 
-function startWithSnapshot(name: string, more: StartSerfOptions = {}): Promise<LocalSerf> {
+function startWithSnapshot(name: string, more: StartSerfOptions = {}): Promise<RunningSerf> {
   return start(name, { ...more, snapshotPath: join(directory, name) });
 }
 
@@ -58,7 +58,7 @@ function aliveClaim(node: string, incarnation: number, address: Uint8Array): Uin
   return encodeMessage({ kind: "alive", node, incarnation, address, port: 7946, ...description });
 }
 
-async function restartAlone(): Promise<LocalSerf> {
+async function restartAlone(): Promise<RunningSerf> {
   await start("gone");
   await (await startWithSnapshot("a", { join: "gone" })).close();
   network.crash("gone");
@@ -69,7 +69,7 @@ async function restartAlone(): Promise<LocalSerf> {
  * One setup for each way in which a member can learn an address to reconnect to. Each setup returns
  * a member `a` that remembers the address of the host `gone`, where no process is running.
  */
-const SOURCES: Record<string, () => Promise<LocalSerf>> = {
+const SOURCES: Record<string, () => Promise<RunningSerf>> = {
   async "a failed member"() {
     const [a] = await network.startCluster(["a", "b", "gone"], options);
     network.crash("gone");
@@ -214,7 +214,7 @@ describe("a restart", () => {
 
 describe("a peer that expired during the downtime", () => {
   /** Restarts `a` alone, a month after it saw `gone` fail. */
-  async function restartAfterDowntime(more: StartSerfOptions = {}): Promise<LocalSerf> {
+  async function restartAfterDowntime(more: StartSerfOptions = {}): Promise<RunningSerf> {
     await start("gone");
     const before = await startWithSnapshot("a", { join: "gone" });
     network.crash("gone");
@@ -307,7 +307,7 @@ describe("a DNS name with many addresses", () => {
   const hosts = Array.from({ length: 24 }, (_, index) => `pod-${index}`);
 
   /** Starts a member whose DNS resolver maps the name `pods` to the addresses of all `hosts`. */
-  function startPod(name: string, more: StartSerfOptions): Promise<LocalSerf> {
+  function startPod(name: string, more: StartSerfOptions): Promise<RunningSerf> {
     const transport = network.transport(name);
     const { simulation } = transport;
     assert(simulation !== undefined);
@@ -374,7 +374,7 @@ describe("a machine that moves to another cluster with its snapshot", () => {
         void (report.kind === "clusters-merged" && merges.push(report.names.toSorted())),
     };
     const names = ["t1", "t2", "t3", "t4", "moved"];
-    const startAll = async (more: StartSerfOptions): Promise<LocalSerf[]> => {
+    const startAll = async (more: StartSerfOptions): Promise<RunningSerf[]> => {
       const members = [];
       for (const name of names)
         members.push(await startWithSnapshot(name, { ...watching, ...more }));

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, it, onTestFinished, vi } from "vitest";
-import { startSerf, type LocalSerf } from "@x/serf/node";
+import { startSerf, type RunningSerf } from "@x/serf/node";
 import { SocketTransport } from "@x/swim/node";
 
 const encryptKey = Buffer.alloc(16, 7).toString("base64");
@@ -13,7 +13,7 @@ it("a replayed direct query does not run again in an encrypted cluster, even aft
   const transport = await SocketTransport.bind({ bindAddress: "127.0.0.1", bindPort: 0 });
   await using requester = await startSerf({ name: "ops.example.com", transport, encryptKey });
   const ran: string[] = [];
-  const start = (port: number): Promise<LocalSerf> =>
+  const start = (port: number): Promise<RunningSerf> =>
     startSerf({
       name: "web-1.example.com",
       bind: `127.0.0.1:${port}`,

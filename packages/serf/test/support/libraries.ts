@@ -1,7 +1,7 @@
 /** Adapts SWIM and Serf members to one interface, for tests of the promises that both make. */
 import type { SwimOptionsInput } from "@x/swim";
 import type { SerfEvent } from "@x/serf";
-import { type LocalSerf, startSerf, type StartSerfOptions } from "@x/serf/node";
+import { type RunningSerf, startSerf, type StartSerfOptions } from "@x/serf/node";
 import { createTestNetwork as createSerfNetwork } from "@x/serf/testing";
 import { startSerfThread } from "@x/serf/thread";
 import type { SwimEvent } from "@x/swim";
@@ -71,7 +71,7 @@ function swimMember(swim: ThreadSwim): AnyMember {
   };
 }
 
-function serfMember(serf: LocalSerf): AnyMember {
+function serfMember(serf: RunningSerf): AnyMember {
   return {
     ...sharedParts(serf),
     leave: (options) => serf.leave(options),

@@ -1,5 +1,5 @@
 /** Derives the flags that a sidecar shares with the agent from the settings table. */
-import type { AgentConfig, CompleteAgentConfig } from "../agent-config.ts";
+import type { AgentConfig } from "../agent-config.ts";
 import { flagOf, readSettings } from "./agent-flags.ts";
 import { defaultAgentConfig, fieldKeys } from "../config-keys.ts";
 import { mergeConfig } from "./config-merge.ts";
@@ -25,7 +25,7 @@ export function sidecarFlags(
  *
  * @throws {RangeError} if a duration is invalid.
  */
-export function sidecarConfig(flags: ParsedFlags): CompleteAgentConfig {
+export function sidecarConfig(flags: ParsedFlags): AgentConfig {
   const { config, faults } = readSettings(flags);
   if (faults.length > 0) throw new RangeError(faults.join("\n").replace(/^Error: /, ""));
   return mergeConfig(defaultAgentConfig, config);

@@ -4,18 +4,18 @@ import { setting, type Settings } from "./setting.ts";
 /** The failure detection settings of `AgentConfig`. */
 export interface DetectionConfig {
   /** The time between probes in milliseconds. The default, 0, takes the value from `profile`. */
-  readonly probeIntervalMs?: number;
+  readonly probeIntervalMs: number;
   /**
    * How long a probe waits for the ack to its direct ping, in milliseconds. The default, 0, means
    * half of `probeIntervalMs`. If that is unset too, the value comes from `profile`.
    */
-  readonly probeTimeoutMs?: number;
+  readonly probeTimeoutMs: number;
   /**
    * The minimum number of probe intervals that a suspected member has to prove that it is alive.
    * The timeout grows in clusters of more than 10 members. The default, 0, takes the value from
    * `profile`.
    */
-  readonly suspicionMultiplier?: number;
+  readonly suspicionMultiplier: number;
 }
 
 /** The key, flag, default and help text of each setting. */

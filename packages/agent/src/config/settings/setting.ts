@@ -69,7 +69,7 @@ export interface Setting<Value = unknown> {
 
 /** A table with one setting declaration for each field of `Config`. */
 export type Settings<Config> = {
-  readonly [Field in keyof Config]-?: Setting<Exclude<Config[Field], undefined>>;
+  readonly [Field in keyof Config]: Setting<Config[Field]>;
 };
 
 /** The TypeScript type of the parsed value, for each kind of setting. */

@@ -1,9 +1,9 @@
 /** Identifies an agent's cluster by its settings, because the protocol has no cluster ID. */
 import { createHash } from "node:crypto";
-import type { CompleteAgentConfig } from "../../config/agent-config.ts";
+import type { AgentConfig } from "../../config/agent-config.ts";
 
 /** The settings that select a cluster, apart from the encryption key. */
-type ClusterSettings = Pick<CompleteAgentConfig, "label" | "discover" | "startJoin" | "retryJoin">;
+type ClusterSettings = Pick<AgentConfig, "label" | "discover" | "startJoin" | "retryJoin">;
 
 /**
  * Hashes the label, the mDNS name, the set of seeds and the primary key. The hash is stored in the

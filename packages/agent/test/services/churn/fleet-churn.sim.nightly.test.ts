@@ -4,7 +4,7 @@
  * so the two would merge if the fleet kept contacting such an address. Every day runs the same
  * operations in a random order.
  */
-import { type LocalSerf, startSerf } from "@x/serf/node";
+import { type RunningSerf, startSerf } from "@x/serf/node";
 import fc from "fast-check";
 import { assert, expect, it } from "vitest";
 import { Fleet, type Machine, SLOW_PROBES } from "./fleet.ts";
@@ -25,7 +25,7 @@ function takeOldest(group: Machine[]): Machine {
 
 class Churn {
   readonly fleet = new Fleet(SEED);
-  readonly strangers: LocalSerf[] = [];
+  readonly strangers: RunningSerf[] = [];
   readonly takenCounts = { expired: 0, removed: 0 };
   /** The running machines that are not seeds, oldest first. */
   readonly #workers: Machine[] = [];

@@ -5,14 +5,14 @@
  * @packageDocumentation
  */
 import { TestNetwork, type TestNetworkOptions } from "@x/swim/testing";
-import type { LocalSerf } from "../running-serf.ts";
+import type { RunningSerf } from "../running-serf.ts";
 import type { StartSerfOptions } from "../start-options.ts";
 import { startSerf } from "../start-serf.ts";
 
 export type { TestNetworkOptions } from "@x/swim/testing";
 
 /** A test network whose members come from `startSerf`. */
-export type SerfTestNetwork = TestNetwork<LocalSerf, StartSerfOptions>;
+export type SerfTestNetwork = TestNetwork<RunningSerf, StartSerfOptions>;
 
 /**
  * Creates a simulated network with virtual time, on which tests can start members and inject

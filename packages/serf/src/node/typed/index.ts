@@ -14,9 +14,8 @@ export type { PayloadProblem, ProblemOptions } from "./payload-problems.ts";
 export type { ReceiveOptions } from "./typed-subscription.ts";
 export { defineEvent, type ReceivedEvent, type TypedEvent } from "./typed-event.ts";
 export {
-  type DefinedQuery,
+  type TypedQuery,
   defineQuery,
   type TypedAnswer,
   type TypedAnswers,
-  type TypedQuery,
 } from "./typed-query.ts";
