@@ -106,6 +106,16 @@ describe("a member with a gap", () => {
     expect(rounds(3)).toBe("011");
   });
 
+  it("requests a backed-off gap together with another sender's new gap", () => {
+    const member = new Member().hear(event(A, 1), event(A, 3)).advance(15 * ROUND_MS);
+
+    member.hear(event(B, 1), event(B, 3)).advance(ROUND_MS).said();
+
+    expect(member.advance(ROUND_MS).said()).toMatchObject([
+      { wanted: [range(2, 3, B), range(2, 3)] },
+    ]);
+  });
+
   it("skips only the events that have been missing for a minute", () => {
     const member = new Member().learn({ end: 4 });
     member.userEvents.repair.scheduleRound(member.nowMs);
