@@ -132,11 +132,11 @@ describe("a member with a gap", () => {
     expect(member.advance(20 * ROUND_MS).delivered).toBe("a1,a3,a5");
   });
 
-  it("requests the bucket of a session with an unknown start offset", () => {
+  it("requests only the report of a session with an unknown start offset", () => {
     const member = new Member().hear(event(A, 3), event(A + 32, 1), event(B, 1));
 
     expect(member.advance(ROUND_MS).said()).toMatchObject([
-      { buckets: 1 << A, known: [{ sessionId: A + 32, end: 2 }], wanted: [], unknown: [A] },
+      { buckets: 0, known: [], wanted: [], unknown: [A] },
     ]);
   });
 
@@ -215,7 +215,7 @@ describe("a digest", () => {
     expect(member.said()).toMatchObject([{ buckets: 1 << B, known: [{ sessionId: B, end: 2 }] }]);
   });
 
-  it("is ignored if it comes from an earlier release, as is a request without a cluster ID", () => {
+  it("is ignored without a cluster ID, as is a request", () => {
     const member = new Member();
 
     expect(member.handle({ ...digestOf(member), cluster: 0 }).said()).toEqual([]);

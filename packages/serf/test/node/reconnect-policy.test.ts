@@ -185,7 +185,7 @@ describe("a restart", () => {
     },
   );
 
-  it("adds a timestamp once to failed members in a snapshot from an earlier release", async () => {
+  it("adds a timestamp once to failed members in a snapshot that has none", async () => {
     writeFileSync(join(directory, "a"), "# failed: web 1 198.18.0.9:7946\n");
 
     for (let count = 0; count < 2; count += 1) {

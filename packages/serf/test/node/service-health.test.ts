@@ -269,17 +269,14 @@ describe("the tags of a member with a service", () => {
   it.each([
     [{ deleted: ["service.web"] }, undefined],
     [{ set: serviceTags([{ name: "web", port: 80, check: "critical" }]) }, "web critical"],
-  ])(
-    "can still change a service without a check, as in earlier releases: %j",
-    async (change, seen) => {
-      const { announce, seenAfter, serf, network } = await cluster();
-      await announce();
+  ])("can still change a service without a check: %j", async (change, seen) => {
+    const { announce, seenAfter, serf, network } = await cluster();
+    await announce();
 
-      await network.until(serf.updateTags(change));
+    await network.until(serf.updateTags(change));
 
-      expect([await seenAfter(500), warnings]).toEqual([seen, []]);
-    },
-  );
+    expect([await seenAfter(500), warnings]).toEqual([seen, []]);
+  });
 });
 
 it.each([

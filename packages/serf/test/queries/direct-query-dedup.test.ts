@@ -88,10 +88,10 @@ describe("a direct query", () => {
     expect(start(snapshot.recover()).hear([1, 2, 3]).ran).toBe("3");
   });
 
-  it("from an earlier release, without a sequence number, is deduplicated until just after its timeout", () => {
-    const receiver = new Receiver().hear([0, 0]).advance(3_000).hear([0]);
+  it("without a sequence number is deduplicated by Lamport time, as in HashiCorp Serf", () => {
+    const receiver = new Receiver().hear([0, 0]).advance(600_000).hear([0]);
 
-    expect([receiver.ran, receiver.advance(1).hear([0]).ran]).toEqual(["0", "0,0"]);
+    expect([receiver.ran, receiver.hear([0], 7, 2n).ran]).toEqual(["0", "0,0"]);
   });
 
   it("is not retransmitted over a connection that opens after the query has ended", () => {

@@ -9,6 +9,7 @@ import {
   WAITING_RESPONSE_LIMIT,
   WAITING_BYTES_LIMIT,
 } from "../../src/queries/large-response-throttle.ts";
+import { nameHash } from "../../src/core/random-id.ts";
 import { swimMember } from "../support/scripted-swim.ts";
 import { SerfParts } from "../support/serf-parts.ts";
 
@@ -30,6 +31,7 @@ class Responder extends SerfParts {
       kind: "query",
       lamportTime: 1n,
       id,
+      eventId: { sessionId: nameHash(sourceNode), number: id },
       name,
       payload: undefined,
       ...requester,

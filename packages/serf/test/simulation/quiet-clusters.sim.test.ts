@@ -40,7 +40,7 @@ describe.each(["stopped", "partitioned"])("a member that was %s", (cause) => {
     { eventBufferSlots: 512, ran: HOURLY },
     { eventBufferSlots: 16, ran: [...HOURLY.slice(4), "lost"] },
   ])("detects a loss behind a truncated session list with $eventBufferSlots slots", (situation) => {
-    // 0.3.0 truncates its list after 16 sessions, which is much quicker to reach than 512.
+    // Truncate the list after 16 sessions, which is much quicker to reach than 512.
     const retiredReports = Reflect.get(SessionTable.prototype, "retiredReports");
     const spy = vi.spyOn(SessionTable.prototype, "retiredReports").mockImplementation(function (
       this: SessionTable,

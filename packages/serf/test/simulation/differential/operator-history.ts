@@ -181,7 +181,7 @@ class Operator {
     this.steps.push({ kind: "rejoin", name: this.#anyone(), seed: this.#anyone() });
   }
 
-  /** Produces more retired sender sessions than the 16 that 0.2.0 and 0.3.0 report on. */
+  /** Produces more retired sender sessions than the 16 that are never presumed to be idle. */
   weekend(): void {
     for (let hour = 0; hour < 19; hour += 1) {
       this.deploy();
