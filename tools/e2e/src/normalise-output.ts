@@ -46,7 +46,7 @@ function normaliseText(text: string): string {
   return sortTags(body)
     .replaceAll(/127\.0\.0\.1:\d+/g, "ADDRESS")
     // The wording of these two errors varies between builds of HashiCorp Serf. In particular,
-    // older releases leave the port out of "Failed to join".
+    // some builds leave the port out of "Failed to join".
     .replaceAll("address tcp/", "lookup tcp/")
     .replaceAll("Failed to join 127.0.0.1: ", "Failed to join ADDRESS: ")
     .replaceAll(/"port": \d+/g, '"port": PORT')

@@ -4,7 +4,7 @@ import { parseDeclarationFile } from "../src/declaration-file.ts";
 /** This has the layout that the compiler emits. */
 const { declarations, exports } = parseDeclarationFile(`/** A module. */
 export { 
-/** @deprecated Use \`Member\`. */
+/** See \`Member\`. */
 Driver, } from "./driver.ts";
 /** @internal */
 export declare function helper(glob: "/*", other: "*/"): void;

@@ -8,8 +8,6 @@
  *
  * - `copy_of`: the drain file is only a copy, so the tags file wins.
  * - `newer_than`: the tags file may be stale, so the drain file wins.
- *
- * Earlier releases ignore the extra key.
  */
 import type { Tags } from "@x/serf";
 import { isDrainTag, tagsWhere } from "@x/services/internal";

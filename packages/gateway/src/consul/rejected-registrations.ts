@@ -35,6 +35,6 @@ function reasonOf(error: ServiceError | HttpProblem): string {
   if (!(error instanceof ServiceError))
     return error.reason ?? `${error.status} ${statusTitle(error.status)}`;
   if (error.rejection !== undefined) return rejectionText(error.rejection);
-  // HashiCorp Serf and older releases give a sidecar no structured reason.
+  // HashiCorp Serf gives a sidecar no structured reason.
   return `the agent responded with '${error.code}': see the HTTP response for details`;
 }

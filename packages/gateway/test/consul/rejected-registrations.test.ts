@@ -84,7 +84,7 @@ describe("a rejected registration", () => {
     expect(lines).toHaveLength(1);
   });
 
-  it("is logged without the message of an older agent", () => {
+  it("is logged without the message of a HashiCorp Serf agent", () => {
     const error = new ServiceError("refused", `'port' must be an integer, got ${SECRET_URL}`);
 
     const text = rejectionLine({ kind: "service", address: "::1", body: { Name: "db" }, error });

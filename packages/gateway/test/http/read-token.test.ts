@@ -78,7 +78,12 @@ describe("an agent call made with the read token", () => {
     const agent = new ScriptedAgent();
     agent.callResult = { self: "a", knowledge: { reason: "nobody at exec:seeds -p secret" } };
 
-    const page = await redactedAgent(agent).call("catalogue", { Cursor: "", Wait: false });
+    const page = await redactedAgent(agent).call("catalogue", {
+      Cursor: "",
+      Wait: false,
+      Service: "",
+      Deltas: false,
+    });
 
     expect(page).toEqual({ self: "a", knowledge: { reason: "nobody at exec:(hidden)" } });
   });
@@ -93,7 +98,12 @@ describe("an agent call made with the read token", () => {
     const agent = new ScriptedAgent();
     agent.callResult = { self: "a", knowledge: { reason } };
 
-    const page = await redactedAgent(agent).call("catalogue", { Cursor: "", Wait: false });
+    const page = await redactedAgent(agent).call("catalogue", {
+      Cursor: "",
+      Wait: false,
+      Service: "",
+      Deltas: false,
+    });
 
     expect(page).toEqual({ self: "a", knowledge: { reason: shown } });
   });

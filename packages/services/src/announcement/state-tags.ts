@@ -24,8 +24,7 @@ const REASON_PREFIX = "serf.drained.";
 const DOCUMENT_VALUE = /^([\w-]{1,64}):([^:]*)/;
 /**
  * The state letter in the `serf.services` tag for an instance that consumers must skip: one without
- * a first check result or, from older versions, a removed one. Every other letter is the initial of
- * a state's name.
+ * a first check result. Every other letter is the initial of a state's name.
  */
 const REMOVED_LETTER = "g";
 

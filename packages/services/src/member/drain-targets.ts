@@ -56,8 +56,7 @@ export function targetFlag({ service, id }: DrainTarget): string {
 
 /**
  * Looks up a drain target among the instances, and returns it with the capitalisation that the
- * member announces. The capitalisation matters because older releases match drain tags
- * case-sensitively.
+ * member announces.
  *
  * @throws {ServiceError} `not-found` for an unknown target. If a mistyped name were accepted, the
  *   operator might stop a service that is still receiving traffic.

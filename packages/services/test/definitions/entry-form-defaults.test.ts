@@ -1,9 +1,9 @@
 import { formOf } from "../../src/definitions/entry-form-defaults.ts";
-import { readDeclarations, readDefinitions } from "../../src/definitions/instance-definition.ts";
+import { readDeclarations } from "../../src/definitions/instance-definition.ts";
 import { describe, expect, it } from "vitest";
 
 const web = (check: object, more: object = {}) => ({ name: "web", port: 80, check, ...more });
-const checkOf = (entry: unknown) => readDefinitions([entry])[0]?.checks[0];
+const checkOf = (entry: unknown) => readDeclarations([entry]).instances[0]?.checks[0];
 
 describe("the format of a definition", () => {
   it.each([
@@ -52,9 +52,11 @@ describe("a definition from a Consul client", () => {
     { Proxy: { MeshGateway: {}, Expose: { Paths: [] } }, Namespace: "default" },
     { Check: { HTTP: null, Interval: "0s", TTL: "", Header: {} } },
   ])("may contain the zero values %j", (unused) => {
-    expect(readDefinitions([{ service: { Name: "web", ...unused } }])[0]?.entry).toEqual({
-      service: { name: "web" },
-    });
+    expect(readDeclarations([{ service: { Name: "web", ...unused } }]).instances[0]?.entry).toEqual(
+      {
+        service: { name: "web" },
+      },
+    );
   });
 
   it("may have an IPv4 address in brackets", () => {

@@ -57,7 +57,7 @@ describe("ChangePoller", () => {
           if (kind === "suspect") known.update({ suspects: [name] }, 0);
           else if (kind === "reap") known.update({ removed: [name] }, 0);
           else if (kind === "restart") {
-            known.noteRestart(0, 0);
+            known.noteRestart(0);
             known.update({ listed: [name], isComplete: true }, 0);
           } else enter(known, member(name, {}, { status: kind }), offers);
         }

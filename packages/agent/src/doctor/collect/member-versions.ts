@@ -11,8 +11,8 @@ import {
 /** A member's self-reported software details. Treat all strings as untrusted input. */
 export interface MemberProgram {
   /**
-   * The name of the Serf implementation. Absent if the member does not report one: HashiCorp Serf,
-   * older releases and applications that embed the library do not.
+   * The name of the Serf implementation. Absent if the member does not report one: HashiCorp Serf
+   * and applications that embed the library do not.
    */
   readonly program?: string;
   readonly version?: string;

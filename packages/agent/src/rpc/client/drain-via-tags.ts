@@ -1,6 +1,6 @@
 /**
- * Starts and ends drains by editing the member's tags. This is the fallback for HashiCorp Serf and
- * for older releases, which have no `drain` command.
+ * Starts and ends drains by editing the member's tags. This is the fallback for HashiCorp Serf,
+ * which has no `drain` command.
  */
 import type { Tags } from "@x/serf";
 import {
@@ -69,7 +69,7 @@ export function restartWarnings(survives: string | undefined): readonly string[]
 
 /** Creates the error for a feature that the connected agent does not support. */
 export function unsupported(what: string): ServiceError {
-  const text = `${what} is not supported by this agent, which is HashiCorp Serf or an older release`;
+  const text = `${what} is not supported by this agent, which is HashiCorp Serf`;
   return new ServiceError("unsupported", text);
 }
 

@@ -1,4 +1,4 @@
-/** Feature detection for RPC commands that HashiCorp Serf and older releases lack. */
+/** Feature detection for RPC commands that HashiCorp Serf lacks, or that are newer than the agent. */
 import type { CommandName, RequestBody, ResponseBody } from "../commands/command.ts";
 import { refusalOf, RpcError } from "./rpc-error.ts";
 import type { Cancellable, RpcSession } from "./rpc-session.ts";

@@ -119,7 +119,7 @@ describe("loadConfig (agent specification §1, §2)", () => {
     });
   });
 
-  it("treats 0, false and an empty string as unset only where earlier releases did", () => {
+  it("treats 0, false and an empty string as unset only for the documented settings", () => {
     const first = file("1.json", {
       label: "a",
       disable_rpc: true,
