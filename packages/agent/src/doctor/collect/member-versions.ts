@@ -28,6 +28,8 @@ export interface MemberProgram {
    * - `unsaved`: the member has only `encrypt_key`, and a restart would undo a key change.
    */
   readonly keys?: KeyPersistence;
+  /** Present if the member accepts unencrypted messages from any address. */
+  readonly acceptsPlainText?: true;
 }
 
 /** A query that goes to all members and asks each one for an acknowledgement. */
@@ -94,7 +96,8 @@ function readProgram(text: string): MemberProgram {
   const size = typeof packetSizeBytes === "number" && { packetSizeBytes };
   const keys = KEY_PERSISTENCE_VALUES.find((each) => each === response?.keys);
   const more = { ...size, ...(isShort(build) && { build }), ...(keys && { keys }) };
-  return { program, version, runtime, ...more };
+  const plainText = response?.accepts_plain_text === true && { acceptsPlainText: true as const };
+  return { program, version, runtime, ...more, ...plainText };
 }
 
 function isShort(value: unknown): value is string {
