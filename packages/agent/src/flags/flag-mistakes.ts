@@ -23,9 +23,31 @@ export function flagsIn(words: readonly string[], specs: readonly FlagSpec[]): F
 export function missingValueWarnings(
   words: readonly string[],
   specs: readonly FlagSpec[],
-  { hasTrailingFlags = false }: { readonly hasTrailingFlags?: boolean } = {},
+  options: { readonly hasTrailingFlags?: boolean } = {},
 ): string[] {
-  const warnings = new Set<string>();
+  const warnings = swallowedFlags(words, specs, options).map(
+    ({ flag, taken }) =>
+      `-${flag.name} takes the following -${taken.name} as its value, not as a flag. ` +
+      `Check for an empty variable after -${flag.name}, or write -${flag.name}=VALUE.`,
+  );
+  return [...new Set(warnings)];
+}
+
+/** A flag, `taken`, that the parser reads as the value of the flag before it. */
+interface SwallowedFlag {
+  readonly flag: FlagSpec;
+  readonly taken: FlagSpec;
+  /** The position of `taken` in the command line. */
+  readonly index: number;
+}
+
+/** Finds the flags that `missingValueWarnings` warns about. */
+export function swallowedFlags(
+  words: readonly string[],
+  specs: readonly FlagSpec[],
+  { hasTrailingFlags = false }: { readonly hasTrailingFlags?: boolean } = {},
+): SwallowedFlag[] {
+  const swallowed: SwallowedFlag[] = [];
   for (let index = 0; index < words.length; index += 1) {
     const word = words[index] ?? "";
     const [flag] = flagsIn([word], specs);
@@ -33,11 +55,7 @@ export function missingValueWarnings(
     if (flag === undefined || flag.kind === "boolean" || word.includes("=")) continue;
     index += 1;
     const [taken] = flagsIn([words[index] ?? ""], specs);
-    if (taken === undefined) continue;
-    warnings.add(
-      `-${flag.name} takes the following -${taken.name} as its value, not as a flag. ` +
-        `Check for an empty variable after -${flag.name}, or write -${flag.name}=VALUE.`,
-    );
+    if (taken !== undefined) swallowed.push({ flag, taken, index });
   }
-  return [...warnings];
+  return swallowed;
 }
