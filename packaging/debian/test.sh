@@ -73,6 +73,13 @@ before=$(main_process)
 apt-get install --yes --reinstall "$(realpath "$1")" >/dev/null
 until_true "an upgrade starts the agent again" has_new_process
 until_true "after an upgrade it rejoins the cluster" both_alive
+before=$(main_process)
+echo '{"advertise": "203.0.113.1"}' >/etc/serf/public.json
+apt-get install --yes --reinstall "$(realpath "$1")" 2>&1 | grep "is a public address" >/dev/null ||
+  fail "an upgrade reports a configuration that it rejects"
+[ "$(main_process)" = "$before" ] || fail "such an upgrade leaves the agent running"
+echo "ok: an upgrade that rejects the configuration says why, and leaves the agent running"
+rm /etc/serf/public.json
 lines=$(journalctl --unit serf --no-pager | grep -c "Gracefully shutting down" || true)
 [ "$lines" = 0 ] || fail "a restart does not leave the cluster"
 echo "ok: a restart does not leave the cluster"
@@ -92,5 +99,6 @@ until_true "it listens on a Unix socket" serf members -rpc-addr="$socket"
 until_true "it warns of a keyring that it cannot write" logs "Move the file to /var/lib/serf"
 
 apt-get purge --yes serf-ts >/dev/null
+! systemctl is-active --quiet serf || fail "a purge stops the agent"
 [ "$(ls /var/lib/serf)" = hello ] || fail "a purge removes its files, and only those: $(ls /var/lib/serf)"
 echo "ok: a purge removes its files, and only those"
