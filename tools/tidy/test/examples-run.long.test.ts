@@ -1,9 +1,25 @@
-/** Checks that every package's examples run to completion without a process warning. */
+/**
+ * Checks that every package's examples, and those of the last release, run to completion with the
+ * current packages and without a process warning.
+ */
 import { execFile } from "node:child_process";
-import { readdirSync, readFileSync, existsSync } from "node:fs";
+import {
+  cpSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from "node:fs";
+import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { describe, expect, it } from "vitest";
+import { promisify } from "node:util";
+import { checkoutOf, documentedVersions } from "@x/test-support";
+import { afterAll, describe, expect, it } from "vitest";
 
 const root = fileURLToPath(new URL("../../../", import.meta.url));
 const tsx = join(root, "node_modules", "tsx", "dist", "cli.mjs");
@@ -11,39 +27,42 @@ const tsx = join(root, "node_modules", "tsx", "dist", "cli.mjs");
 /** These examples run until they are stopped, so @x/agent tests them separately. */
 const endless = new Set(["agent/watch-cluster.ts", "agent/watch-events.mjs"]);
 
-const examples = readdirSync(join(root, "packages"))
-  .filter((name) => existsSync(join(root, "packages", name, "examples")))
-  .flatMap((name) =>
-    readdirSync(join(root, "packages", name, "examples"))
-      .filter((file) => !file.startsWith("."))
-      .map((file) => `${name}/${file}`),
-  );
+/** A project that imports the current packages. In their own checkout, old examples would not. */
+const project = mkdtempSync(join(tmpdir(), "examples-"));
+afterAll(() => rmSync(project, { recursive: true }));
+writeFileSync(join(project, "package.json"), '{ "type": "module" }');
+mkdirSync(join(project, "node_modules"));
+symlinkSync(join(root, "packages"), join(project, "node_modules", "@x"), "junction");
 
-function run(example: string): Promise<{ stdout: string; stderr: string }> {
-  const [name = "", file = ""] = example.split("/");
-  const words = [tsx, "--conditions=@x/source", join(root, "packages", name, "examples", file)];
-  return new Promise((resolve, reject) => {
-    execFile(process.execPath, words, { timeout: 90_000 }, (error, stdout, stderr) => {
-      if (error) reject(new Error(`${example}: ${error.message}\n${stdout}${stderr}`));
-      else resolve({ stdout, stderr });
-    });
-  });
+/** Copies a version's examples into the project, and returns those that are programs. */
+async function copyExamples(version: string) {
+  const packages = join(await checkoutOf(version), "packages");
+  return readdirSync(packages)
+    .filter((name) => existsSync(join(packages, name, "examples")))
+    .flatMap((name) => {
+      const directory = join(project, version, name);
+      cpSync(join(packages, name, "examples"), directory, { recursive: true });
+      return readdirSync(directory)
+        .filter((file) => !file.startsWith("."))
+        .map((file) => ({ example: `${name}/${file}`, path: join(directory, file) }));
+    })
+    .map((each) => ({ ...each, version, code: readFileSync(each.path, "utf8") }))
+    // Skip modules that other examples import.
+    .filter(({ example, code }) => !endless.has(example) && !code.includes("export "));
 }
 
-describe("examples", () => {
-  const programs = examples.filter(
-    (example) =>
-      !endless.has(example) &&
-      // Skip modules that other examples import.
-      !readFileSync(join(root, "packages", example.replace("/", "/examples/")), "utf8").includes(
-        "export ",
-      ),
-  );
+const programs = (await Promise.all(documentedVersions().map(copyExamples))).flat();
 
-  it.concurrent.each(programs)(
-    "%s exits successfully, prints output and emits no process warning",
-    async (example) => {
-      const { stdout, stderr } = await run(example);
+describe("examples", () => {
+  it.concurrent.each(
+    programs.filter((one) => one === programs.find(({ code }) => code === one.code)),
+  )(
+    "$example of $version exits successfully, prints output and emits no process warning",
+    async ({ path }) => {
+      const words = [tsx, "--conditions=@x/source", path];
+      const { stdout, stderr } = await promisify(execFile)(process.execPath, words, {
+        timeout: 90_000,
+      });
 
       expect(stdout.trim()).not.toBe("");
       expect(stderr).not.toMatch(/^\(node:\d+\)/m);

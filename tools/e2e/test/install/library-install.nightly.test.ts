@@ -1,21 +1,18 @@
 import { execFile } from "node:child_process";
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
-import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
-import { downloadEnv } from "@x/test-support";
+import { checkoutOf, documentedVersions, downloadEnv } from "@x/test-support";
 import { describe, expect, it } from "vitest";
 
-const root = fileURLToPath(new URL("../../../../", import.meta.url));
-const directory = join(root, "examples", "node-program");
-
-describe("the examples in docs/guides/libraries.md", () => {
-  const programs = readdirSync(directory).filter((name) => !name.startsWith("."));
-
+describe.each(documentedVersions())("the examples in the library guide of %s", (version) => {
   it("behave as documented with the packed libraries", async () => {
+    const checkout = await checkoutOf(version);
+    const directory = join(checkout, "examples", "node-program");
+    const programs = readdirSync(directory).filter((name) => !name.startsWith("."));
     const script = join(import.meta.dirname, "try-node-program.mjs");
 
-    const { stdout } = await promisify(execFile)(process.execPath, [script], {
+    const { stdout } = await promisify(execFile)(process.execPath, [script, checkout], {
       env: downloadEnv(),
     });
 

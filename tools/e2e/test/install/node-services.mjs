@@ -26,9 +26,9 @@ const REQUEST_TIMEOUT_MS = 30_000;
  * @returns a summary line for each service.
  * @throws if any request failed.
  */
-export async function tryServices(project) {
-  cpSync(join(root, "examples", "node-services"), project, { recursive: true });
-  cpSync(join(root, "examples/recipes/sharding/limiter.mjs"), join(project, "limiter.mjs"));
+export async function tryServices(project, checkout = root) {
+  cpSync(join(checkout, "examples", "node-services"), project, { recursive: true });
+  cpSync(join(checkout, "examples/recipes/sharding/limiter.mjs"), join(project, "limiter.mjs"));
   const programs = [];
   const start = (...args) => {
     programs.push(startProgram([process.execPath, ...args], project));

@@ -1,7 +1,7 @@
 /**
  * Packs the libraries, installs them into an empty project with pnpm, and runs the examples from
  * docs/guides/libraries.md and examples/node-services. `npm run test:install` covers other
- * installers.
+ * installers. The argument is the checkout from which to take the examples.
  */
 import { execFileSync } from "node:child_process";
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
@@ -21,6 +21,7 @@ import { root } from "../../../run/prepare.mjs";
 const JEST = "jest@30.5.2";
 const HTTP_CLIENTS = ["undici@7.30.4", "ky@1.14.3", "axios@1.23.0", "openapi-fetch@0.17.0"];
 
+const [checkout = root] = process.argv.slice(2);
 const { packageManager } = JSON.parse(readFileSync(join(root, "package.json"), "utf8"));
 const directory = mkdtempSync(join(tmpdir(), "serf-node-program-"));
 try {
@@ -33,7 +34,7 @@ try {
     cwd: project,
     stdio: ["ignore", 2, 2],
   });
-  addPrograms(project);
+  addPrograms(project, checkout);
   const checks = {
     ...programChecks(project),
     ...integrationChecks(project),
@@ -44,7 +45,7 @@ try {
     await check();
     console.log(`ok: ${title}`);
   }
-  for (const line of await tryServices(project)) console.log(`ok: ${line}`);
+  for (const line of await tryServices(project, checkout)) console.log(`ok: ${line}`);
 } finally {
   rmSync(directory, { recursive: true, force: true });
 }
