@@ -6,8 +6,6 @@ export const RELOADED_SECRET_LIMIT = 32;
 /**
  * Every token that an agent has read. A token stays listed after a reload has replaced it, because
  * other agents may still accept it.
- *
- * @internal
  */
 export class SecretList implements Iterable<string> {
   readonly #permanent = new Set<string>();

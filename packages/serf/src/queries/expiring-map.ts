@@ -21,8 +21,6 @@ const ENTRY_BYTES = 192;
  *
  * A linked list tracks insertion order, because finding the first key of a `Map` becomes slow after
  * many deletions.
- *
- * @internal
  */
 export class ExpiringMap<Key, Value> {
   readonly #entries = new Map<Key, Entry<Key, Value>>();

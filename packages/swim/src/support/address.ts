@@ -105,7 +105,6 @@ export function isLinkLocal(address: string): boolean {
  * The C library accepts such strings: `010.001.002.003` becomes 8.1.2.3 (octal), and `10.1.2`
  * becomes 10.1.0.2. A typo could therefore connect to the wrong machine.
  *
- * @internal
  * @example
  * isMalformedIpv4("10.1.2"); // => true
  * isMalformedIpv4("10.1.0.2"); // => false

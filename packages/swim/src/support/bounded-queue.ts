@@ -9,17 +9,13 @@
  * @packageDocumentation
  */
 
-/** The capacity of a queue. An omitted limit means unlimited. @internal */
+/** The capacity of a queue. An omitted limit means unlimited. */
 export interface QueueLimits {
   readonly count?: number;
   readonly bytes?: number;
 }
 
-/**
- * The result of `offer`. `first-dropped` marks the first drop since the queue was last empty.
- *
- * @internal
- */
+/** The result of `offer`. `first-dropped` marks the first drop since the queue was last empty. */
 export type OfferOutcome = "dropped" | "first-dropped" | "queued";
 
 /** The minimum number of consumed slots before the backing array is compacted. */
@@ -28,8 +24,6 @@ const COMPACT_COUNT = 1_024;
 /**
  * A FIFO queue with amortised O(1) insertion and removal. When the queue is full, `offer` drops the
  * new item, whereas `displace` evicts the oldest items.
- *
- * @internal
  */
 export class BoundedQueue<Item> {
   readonly #countLimit: number;
@@ -135,11 +129,7 @@ export class BoundedQueue<Item> {
 
 type Next<Item> = IteratorResult<Item, undefined>;
 
-/**
- * A bounded queue with asynchronous reads. Concurrent `next` calls resolve in call order.
- *
- * @internal
- */
+/** A bounded queue with asynchronous reads. Concurrent `next` calls resolve in call order. */
 export class AsyncQueue<Item> {
   /** The buffered items that have not been read yet. */
   readonly waiting: BoundedQueue<Item>;

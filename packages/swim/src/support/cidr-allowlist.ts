@@ -10,7 +10,7 @@ interface Network {
   readonly prefixBits: number;
 }
 
-/** A list of CIDR blocks. An empty list allows all addresses. @internal */
+/** A list of CIDR blocks. An empty list allows all addresses. */
 export class NetworkList {
   readonly #networks: readonly Network[];
 

@@ -14,7 +14,6 @@ const MAPPED_PREFIX_BYTES = 12;
 /**
  * Formats an IP address as a string.
  *
- * @internal
  * @param bytes - 4 or 16 bytes. An IPv4-mapped address is formatted as IPv4.
  * @returns dotted IPv4, or IPv6 in the canonical form of RFC 5952.
  * @throws {RangeError} for any other length.
@@ -57,7 +56,6 @@ export function addressBytes(text: string): Uint8Array {
 /**
  * Normalises an IPv4-mapped address to 4 bytes.
  *
- * @internal
  * @returns a 4-byte view of a mapped address. Any other address is returned unchanged.
  * @throws {RangeError} unless there are 4 or 16 bytes.
  */
@@ -68,7 +66,7 @@ export function canonicalAddress(bytes: Uint8Array): Uint8Array {
   return isMapped(bytes) ? bytes.subarray(MAPPED_PREFIX_BYTES) : bytes;
 }
 
-/** Compares two addresses, treating an IPv4 address and its mapped form as equal. @internal */
+/** Compares two addresses, treating an IPv4 address and its mapped form as equal. */
 export function sameAddress(first: Uint8Array, second: Uint8Array): boolean {
   const firstStart = isMapped(first) ? MAPPED_PREFIX_BYTES : 0;
   const secondStart = isMapped(second) ? MAPPED_PREFIX_BYTES : 0;
@@ -86,8 +84,6 @@ export function sameAddress(first: Uint8Array, second: Uint8Array): boolean {
  * machines.
  *
  * Source: wire specification §13.
- *
- * @internal
  */
 export function isMemberAddress(bytes: Uint8Array): boolean {
   if (bytes.length !== 4 && bytes.length !== 16) return false;

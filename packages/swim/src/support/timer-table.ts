@@ -10,7 +10,7 @@ const IDLE = -1;
 /** The `heapIndex` of a timer that `runDue` has removed from the heap but has not run yet. */
 const DUE = -2;
 
-/** A handle for rescheduling or cancelling a timer. @internal */
+/** A handle for rescheduling or cancelling a timer. */
 export class Timer {
   dueMs: number;
   /** The insertion sequence number, which breaks ties between equal deadlines. */
@@ -30,7 +30,7 @@ export class Timer {
   }
 }
 
-/** A binary heap of timers: set, move and cancel in O(log n). @internal */
+/** A binary heap of timers: set, move and cancel in O(log n). */
 export class TimerTable {
   readonly #heap: Timer[] = [];
   /** The batch of timers that `runDue` is currently processing. */

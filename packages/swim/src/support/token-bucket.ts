@@ -12,8 +12,6 @@ export interface BucketBounds {
  *
  * Normally, call `take` before each operation. If the cost varies or is only known afterwards,
  * check `left` before the operation and call `charge` after it.
- *
- * @internal
  */
 export class TokenBucket {
   readonly #perSecond: number;

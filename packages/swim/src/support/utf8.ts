@@ -9,7 +9,7 @@
  * `TextEncoder` does not support this scheme, and is also slower for short strings.
  */
 
-/** The size of `encodeName(text)`. @internal */
+/** The size of `encodeName(text)`. */
 export function nameByteLength(text: string): number {
   let length = text.length;
   for (let i = 0; i < text.length; i += 1) {

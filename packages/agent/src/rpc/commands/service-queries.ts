@@ -15,7 +15,7 @@ export const INSTANCE_QUERY = "serf.instance";
  */
 export const CONFIRM_QUERY = "serf.confirm";
 
-/** The names of all queries about services. @internal */
+/** The names of all queries about services. */
 export const SERVICE_QUERIES: readonly string[] = [
   CHECK_QUERY,
   INSTANCE_QUERY,

@@ -24,8 +24,6 @@ export function dryRunServices(config: ServicesConfig, found: StateFiles): reado
 /**
  * Returns the warnings for `serf validate`, each with the `services` entry that caused it. Invalid
  * entries are skipped, because `dryRunServices` reports them.
- *
- * @internal
  */
 export async function serviceWarnings(
   config: Pick<ServicesConfig, "services">,

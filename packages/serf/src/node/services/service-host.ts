@@ -2,7 +2,7 @@
 import type { RunningSerf } from "../running-serf.ts";
 import type { ServiceList } from "./service-list.ts";
 
-/** An agent that runs a member, and shares that member with the embedding application. @internal */
+/** An agent that runs a member, and shares that member with the embedding application. */
 export interface ServiceHost {
   readonly serviceList: ServiceList;
   /** Makes the member leave, and then waits for the host's event handlers. It is idempotent. */
@@ -11,7 +11,7 @@ export interface ServiceHost {
 
 const hostsByMember = new WeakMap<RunningSerf, ServiceHost>();
 
-/** Registers a member's host. Call it before the application gets the member. @internal */
+/** Registers a member's host. Call it before the application gets the member. */
 export function setServiceHost(serf: RunningSerf, host: ServiceHost): void {
   hostsByMember.set(serf, host);
 }

@@ -6,8 +6,6 @@ import type { Socket } from "node:net";
  *
  * Node regards a connection as idle as soon as `response.end` has been called, even if most of the
  * body is still waiting to be sent, and has no option to exempt a connection.
- *
- * @internal
  */
 export function spareSockets(sockets: Iterable<Socket>, closeIdle: () => void): void {
   const originals = new Map(

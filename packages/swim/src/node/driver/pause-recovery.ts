@@ -21,8 +21,6 @@ type Driver = Pick<NodeDriver<unknown, unknown>, "call" | "isClosed" | "nowMs" |
 /**
  * Tracks whether the member list is stale after a process pause, and refreshes it on demand. It
  * sends traffic only when `catchUp` is called.
- *
- * @internal
  */
 export class PauseRecovery {
   readonly #core: Swim;

@@ -1,8 +1,6 @@
 /**
  * Wraps a core's callback-based operations in promises. Each promise settles when the operation
  * completes, its signal aborts or the member closes, so no call can hang forever.
- *
- * @internal
  */
 export class PendingCalls {
   readonly #rejecters = new Set<(reason: unknown) => void>();

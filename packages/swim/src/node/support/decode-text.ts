@@ -4,7 +4,7 @@
  * This matters on Windows, where PowerShell's `>` writes UTF-16 and editors add a BOM to UTF-8.
  */
 
-/** The decoded contents of a file. @internal */
+/** The decoded contents of a file. */
 export interface DecodedText {
   /** The contents, without the byte-order mark. */
   readonly text: string;
@@ -16,11 +16,7 @@ export interface DecodedText {
   readonly invalidLine?: number;
 }
 
-/**
- * Decodes a text file, detecting the encoding from its byte-order mark or first character.
- *
- * @internal
- */
+/** Decodes a text file, detecting the encoding from its byte-order mark or first character. */
 export function decodeText(bytes: Uint8Array): DecodedText {
   const encoding = encodingOf(bytes);
   const text = new TextDecoder(encoding).decode(bytes);

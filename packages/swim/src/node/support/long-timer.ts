@@ -19,7 +19,7 @@ export interface LongTimer {
   cancel(): void;
 }
 
-/** Options for `startLongTimer`. @internal */
+/** Options for `startLongTimer`. */
 export interface LongTimerOptions {
   /** Whether the timer keeps the process running. Default true, as with `setTimeout`. */
   readonly keepsAlive?: boolean;
@@ -28,7 +28,6 @@ export interface LongTimerOptions {
 /**
  * Calls `callback` once after `delayMs`.
  *
- * @internal
  * @param delayMs - may be `Infinity`, in which case the timer never fires.
  * @throws {RangeError} if `delayMs` is `NaN`.
  */
@@ -53,7 +52,6 @@ export function startLongTimer(
 /**
  * Sleeps for `delayMs`, or until `signal` aborts.
  *
- * @internal
  * @param startTimer - the timer implementation, which can be replaced to use virtual time.
  * @returns true if the delay elapsed, or false if the signal aborted.
  */

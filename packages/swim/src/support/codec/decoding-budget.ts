@@ -19,7 +19,7 @@ export const SPARE_VALUES = 64;
  */
 const VALUE_LIMIT = 1_048_576;
 
-/** Returns a reader for one message, which throws `too-many` when the budget is spent. @internal */
+/** Returns a reader for one message, which throws `too-many` when the budget is spent. */
 export function budgetedReader(
   bytes: Uint8Array,
   start: number,

@@ -9,12 +9,12 @@ const DESCRIPTION_LENGTH = 200;
 
 let rethrowsBugs = false;
 
-/** Disables the boundary in this process, so that fuzzers and tests fail on a bug. @internal */
+/** Disables the boundary in this process, so that fuzzers and tests fail on a bug. */
 export function rethrowDecoderBugs(shouldRethrow: boolean): void {
   rethrowsBugs = shouldRethrow;
 }
 
-/** Converts anything that a decoder has thrown to the reason for rejecting its input. @internal */
+/** Converts anything that a decoder has thrown to the reason for rejecting its input. */
 export function toWireError(error: unknown): WireError {
   if (error instanceof WireError) return error;
   if (rethrowsBugs) throw error;

@@ -74,8 +74,6 @@ export const MAX_RECORD_KEYS = 64;
  * Pre-encodes a field name for `MsgpackWriter.writeKey`.
  *
  * @throws {RangeError} if the name exceeds 31 bytes.
- *
- * @internal
  */
 export function encodeKey(name: string): Uint8Array {
   const length = nameByteLength(name);
@@ -104,7 +102,6 @@ function sortFields(names: readonly string[]): SortedFields {
 /**
  * The field names of one kind of record.
  *
- * @internal
  * @example
  * const fields = new MsgpackFields(["SeqNo", "Payload"]);
  * fields.names[1]; // => "Payload"

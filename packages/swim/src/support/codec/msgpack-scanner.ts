@@ -8,7 +8,7 @@
 import { WireError } from "./errors.ts";
 import { MAX_DEPTH, prefix } from "./msgpack-dialect.ts";
 
-/** Incrementally scans a single msgpack value. @internal */
+/** Incrementally scans a single msgpack value. */
 export class MsgpackScanner {
   /**
    * A stack with one entry for each array or map that the scanner is inside. An entry is the number

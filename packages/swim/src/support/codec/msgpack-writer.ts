@@ -24,7 +24,6 @@ const float = new DataView(new ArrayBuffer(8));
 /**
  * Encodes messages one at a time. Call `finish` after each message.
  *
- * @internal
  * @example
  * const writer = new MsgpackWriter();
  * writer.writeMapHeader(1);

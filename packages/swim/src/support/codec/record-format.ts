@@ -12,7 +12,7 @@ import { MsgpackFields, NIL } from "./msgpack-dialect.ts";
 import { MsgpackReader } from "./msgpack-reader.ts";
 import type { MsgpackWriter } from "./msgpack-writer.ts";
 
-/** The msgpack codec for one type. `read` throws only `WireError`. @internal */
+/** The msgpack codec for one type. `read` throws only `WireError`. */
 export interface Format<Value> {
   write(writer: MsgpackWriter, value: Value): void;
   read(reader: MsgpackReader): Value;
@@ -25,8 +25,6 @@ const ONLY_NIL = Uint8Array.of(NIL);
 /**
  * Returns the format's zero value, which is used for nil and for missing fields. Each call creates
  * new objects.
- *
- * @internal
  */
 export function zeroValue<Value>(format: Format<Value>): Value {
   return format.read(new MsgpackReader(ONLY_NIL));
@@ -44,31 +42,31 @@ export const bytes: Format<Uint8Array> = {
   read: (reader) => reader.readRawCopy(),
 };
 
-/** A boolean. @internal */
+/** A boolean. */
 export const flag: Format<boolean> = {
   write: (writer, value) => writer.writeBoolean(value),
   read: (reader) => reader.readBoolean(),
 };
 
-/** A 64-bit float. @internal */
+/** A 64-bit float. */
 export const float: Format<number> = {
   write: (writer, value) => writer.writeFloat64(value),
   read: (reader) => reader.readFloat64(),
 };
 
-/** An unsigned 64-bit integer, such as a Lamport time. @internal */
+/** An unsigned 64-bit integer, such as a Lamport time. */
 export const unsigned64: Format<bigint> = {
   write: (writer, value) => writer.writeUnsigned64(value),
   read: (reader) => reader.readUnsigned64(),
 };
 
-/** A signed 64-bit integer. @internal */
+/** A signed 64-bit integer. */
 export const signed64: Format<bigint> = {
   write: writeSigned,
   read: (reader) => reader.readSigned64(),
 };
 
-/** An integer from 0 to `max`. @internal */
+/** An integer from 0 to `max`. */
 export function unsigned(max: number): Format<number> {
   return {
     write(writer, value) {
@@ -81,12 +79,12 @@ export function unsigned(max: number): Format<number> {
   };
 }
 
-/** An integer from `min` to `max`, for a field that has a signed type in Go. @internal */
+/** An integer from `min` to `max`, for a field that has a signed type in Go. */
 export function signed(min: number, max: number): Format<number> {
   return { write: writeSigned, read: (reader) => reader.readSigned(min, max) };
 }
 
-/** Extends a format to allow `undefined`, which is encoded as nil. @internal */
+/** Extends a format to allow `undefined`, which is encoded as nil. */
 export function optional<Value>(format: Format<Value>): Format<Value | undefined> {
   return {
     write: (writer, value) =>
@@ -121,7 +119,7 @@ export function list<Item>(
   };
 }
 
-/** The entries of a map, which may be decoded lazily during iteration. @internal */
+/** The entries of a map, which may be decoded lazily during iteration. */
 export interface Entries<Value> extends Iterable<readonly [key: string, value: Value]> {
   readonly size: number;
 }
@@ -129,7 +127,6 @@ export interface Entries<Value> extends Iterable<readonly [key: string, value: V
 /**
  * A map with string keys.
  *
- * @internal
  * @param limit - the maximum number of entries accepted when decoding.
  * @param entries - the plural noun for the entries in error messages.
  */
@@ -156,7 +153,6 @@ export function mapOf<Value>(
 /**
  * Validates a declared element count before any element is decoded.
  *
- * @internal
  * @throws {WireError} `too-many` if `count` exceeds `limit`.
  */
 export function checkedCount(count: number, limit: number, items: string): number {
@@ -193,7 +189,7 @@ export function record<Value extends object>(
 
 const MISSING = Symbol("missing");
 
-/** The implementation of `record`. @internal */
+/** The implementation of `record`. */
 export class RecordFormat<Value extends object> implements Format<Value> {
   readonly #start: () => Value;
   readonly #fields: MsgpackFields;
