@@ -24,7 +24,11 @@ export function useVirtualTime(): void {
 }
 
 /** A runner whose scripts hang until the test ends them. A run is named by its script and event ID. */
-export function virtualScripts(order: HandlerOrder, specs: readonly string[]) {
+export function virtualScripts(
+  order: HandlerOrder,
+  specs: readonly string[],
+  syncSnapshot?: () => Promise<void>,
+) {
   const started: string[] = [];
   const warnings: string[] = [];
   const running = new Map<string, () => void>();
@@ -38,6 +42,7 @@ export function virtualScripts(order: HandlerOrder, specs: readonly string[]) {
     scriptContext: () => ({ environment: {}, secrets: [] }),
     timeoutMs: 0,
     nowMs: () => performance.now(),
+    syncSnapshot,
     runScript(script, { input }) {
       const name = nameRun(String(script), Number.parseInt(new TextDecoder().decode(input), 10));
       started.push(name);
