@@ -195,6 +195,56 @@ describe("an .hcl file", () => {
     },
   );
 
+  describe("with a syntax error", () => {
+    const BROKEN_CHECK = 'check {\n  service_id = "web"\n  tcp = ":80\n}';
+
+    it.each(["", "checks = []", "check {}"])(
+      "in a check stops an unchecked service from starting as passing: %j",
+      (rest) => {
+        const files = { "a.hcl": BROKEN_CHECK, "web.hcl": `service { name = "web"\n${rest}\n}` };
+
+        expect(examine(files)).toMatchObject({
+          services: [],
+          faults: [],
+          notices: expect.stringMatching(/skips the service web of '.*web\.hcl'/) as string,
+        });
+      },
+    );
+
+    it("in a check also skips an unchecked service that is passed with -config-file", () => {
+      const files = { "a.hcl": BROKEN_CHECK, "web.hcl": 'service { name = "web" }' };
+
+      const { services } = examine(files, (directory) => [
+        `-config-file=${directory}/web.hcl`,
+        `-config-dir=${directory}`,
+      ]);
+
+      expect(services).toEqual([]);
+    });
+
+    it("in a check keeps the services that have a check, in whichever file", () => {
+      const { faults, services } = examine({
+        "a.hcl": BROKEN_CHECK,
+        "b.hcl": `service { name = "own", check { ttl = "5s" } }
+          service { name = "api", id = "in-hcl" }
+          service { name = "in-json" }`,
+        "c.hcl": 'check { name = "c", service_id = "in-hcl", ttl = "5s" }',
+        "d.json": '{"check": {"name": "d", "service_id": "in-json", "ttl": "5s"}}',
+      });
+
+      expect([faults, services.length]).toEqual([[], 5]);
+    });
+
+    it("but no check keeps the other services", () => {
+      const job = '# No check yet.\njob "batch" {\n  service {\n    port = var.port\n  }\n}';
+
+      expect(examine({ "job.hcl": job, "web.hcl": 'service { name = "web" }' })).toMatchObject({
+        services: [{ service: { name: "web" } }],
+        faults: [],
+      });
+    });
+  });
+
   it("must be valid if it is passed with -config-file", () => {
     const { faults } = examine({ "a.hcl": "service {" }, (directory) => [
       `-config-file=${directory}/a.hcl`,
