@@ -2,6 +2,8 @@
 "use strict";
 // Ignore SIGHUP while the code loads, so that an early reload request does not kill the agent.
 process.on("SIGHUP", () => {});
+// Name lookups and the log need an I/O thread even while each state file's write is stalled.
+process.env.UV_THREADPOOL_SIZE ??= "8";
 const { writeFileSync } = require("node:fs");
 const { loadBundle } = require("../dist/bundle/load-bundle.cjs");
 

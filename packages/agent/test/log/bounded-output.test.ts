@@ -40,6 +40,21 @@ describe("BoundedOutput", () => {
     expect(losses).toEqual([10_000 - readBytes / line.length]);
   });
 
+  it("waits for earlier writes, even if the stream would complete an empty write first", async () => {
+    const pending: (() => void)[] = [];
+    const write = (text: string, done: () => void) => (text === "" ? done() : pending.push(done));
+    const output = new BoundedOutput({ write }, () => {});
+    output.write(line);
+    let isWritten = false;
+
+    const written = output.written(3_600_000).then(() => (isWritten = true));
+    await nextTurn();
+    expect(isWritten).toBe(false);
+
+    for (const done of pending) done();
+    await written;
+  });
+
   it("times out when waiting for a stalled reader", async () => {
     const stream = new PassThrough();
     const output = new BoundedOutput(stream, () => {});
