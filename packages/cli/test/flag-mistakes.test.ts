@@ -39,6 +39,32 @@ describe("a flag that takes another flag as its value", () => {
   });
 });
 
+describe("a query filter that follows the query name", () => {
+  const run = (line: string, isErrInteractive = true) =>
+    agent.serf(line.split(" "), { isErrInteractive });
+
+  it.each([
+    ["query restart -node=web-1", "-node"],
+    ["query restart --tag=role=web", "-tag"],
+    ["query restart -node web-1", "-node"],
+    ["query -tag=role=web restart -node=web-1", "-node"],
+  ])("is rejected on a terminal before anything is sent: %s", async (line, flag) => {
+    const { exitCode, stderr } = await run(line);
+
+    expect([exitCode, agent.asked]).toEqual([1, []]);
+    expect(stderr).toMatch(new RegExp(`^Error: ${flag} follows the query name.*\n$`));
+  });
+
+  it.each([
+    ["query restart -node=web-1", false],
+    ["query -- restart -node=web-1", true],
+  ])("is the payload of `%s` (terminal: %s)", async (line, isErrInteractive) => {
+    const { exitCode, stderr } = await run(line, isErrInteractive);
+
+    expect([exitCode, stderr, agent.asked.length > 0]).toEqual([0, "", true]);
+  });
+});
+
 describe("a flag that follows an argument", () => {
   const warning =
     "Warning: -rpc-auth is not read as a flag, because it follows an argument. Put flags first.\n";

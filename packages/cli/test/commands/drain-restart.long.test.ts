@@ -39,7 +39,19 @@ it.concurrent("a confirmed drain succeeds if it survives the restart", async (co
   context.expect(outcome).toEqual({ exitCode: 0, output: "" });
 });
 
-it.concurrent.for(["-strict", "-confirm-node=a"])(
+it.concurrent.for([
+  { keepsDrain: true, exitCode: 0 },
+  { keepsDrain: false, exitCode: 1 },
+])(
+  "a plain drain exits with $exitCode after a restart (drain kept: $keepsDrain)",
+  async ({ exitCode, keepsDrain }, context) => {
+    const outcome = await drainAcross(context, [], { keepsDrain });
+
+    context.expect(outcome.exitCode, outcome.output).toBe(exitCode);
+  },
+);
+
+it.concurrent.for(["-reason=plain", "-strict", "-confirm-node=a"])(
   "%s fails if the agent returns without the drain just before the wait ends",
   async (flag, context) => {
     // The command's catalogue is then still in its backoff.
@@ -85,6 +97,22 @@ it.concurrent.for([
     context.expect(await running, terminal.stdout + terminal.stderr).toBe(exitCode);
   },
 );
+
+it.concurrent("a plain drain fails if another command ends it during the wait", async (context) => {
+  const agents = new RunningAgents();
+  context.onTestFinished(() => agents.close());
+  const rpcAddress = `127.0.0.1:${await freePort()}`;
+  const { agent } = await agents.start("a", { rpcAddress });
+  await agent.startRpc("");
+  const terminal = new FakeTerminal({ environment: { SERF_RPC_ADDR: rpcAddress } });
+  const exitCode = runCli(["drain", "-wait=10s"], terminal);
+  await until("it waits", () => terminal.stdout.includes("Waiting"));
+
+  await agent.services.endDrain({});
+
+  context.expect(await exitCode).toBe(1);
+  context.expect(terminal.stdout).toContain("Error: the drain ended");
+});
 
 it.concurrent("a plain drain warns if the agent rejects its token", async (context) => {
   const { exitCode, output } = await drainAcross(context, [], { token: "second" });
