@@ -4,6 +4,8 @@
 set -eu
 
 serf=${SERF:-serf}
+# An inherited address could make this script tag another member. Only HashiCorp Serf needs one.
+[ -z "${SERF_SELF_RPC_ADDR:-}" ] || unset SERF_RPC_ADDR
 candidates=$("$serf" members -status=alive -tag candidate=yes -format=json)
 leads=$(printf '%s' "$candidates" | jq '[.members[]?.name] | min == env.SERF_SELF_NAME')
 
