@@ -346,6 +346,8 @@ export class Cluster {
     const core = new Serf(resolveSerfOptions({ ...serf, name, swim: swimOptions }), {
       ...environment,
       ...(this.#setup.keepsSnapshots !== false && { snapshot: this.snapshot(name).open() }),
+      // Members act as if they had a keyring file. `swimOf` supplies the keys at a restart.
+      saveKeyring: (_keys, settled) => settled(),
       enter: (action) => this.simulation.call(name, (_core, atMs) => action(atMs)),
       ...(kept && { recovered: kept.recover() }),
     });

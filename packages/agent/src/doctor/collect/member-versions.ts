@@ -26,6 +26,7 @@ export interface MemberProgram {
    * - `file`: the member saves every key change in a keyring file.
    * - `configured`: the member has only `encrypt_key`, and its keys have not changed.
    * - `unsaved`: the member has only `encrypt_key`, and a restart would undo a key change.
+   * - `outdated`: the member's keyring file was overwritten or removed, and lacks the keys in use.
    */
   readonly keys?: KeyPersistence;
   /** Present if the member accepts unencrypted messages from any address. */
@@ -42,7 +43,12 @@ export interface AckedQuery {
 /** Matches the output of `serf version`, from this implementation or from HashiCorp Serf. */
 const VERSION_OUTPUT = /^(?:Serf )?v?(\d[\w.+-]{0,40})\r?\nAgent Protocol: /;
 const TEXT_LIMIT = 64;
-const KEY_PERSISTENCE_VALUES: readonly KeyPersistence[] = ["file", "configured", "unsaved"];
+const KEY_PERSISTENCE_VALUES: readonly KeyPersistence[] = [
+  "file",
+  "configured",
+  "unsaved",
+  "outdated",
+];
 
 /**
  * Scales the timeout with the cluster size: 2 s for up to 9 members, 4 s for up to 99, and so on.

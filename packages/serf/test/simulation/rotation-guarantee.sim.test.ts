@@ -1,0 +1,129 @@
+/** The guarantee of `rotateKey`, with real cores on a simulated network. */
+import { SeededRandom } from "@x/simulator";
+import { runCount, workload } from "@x/test-support";
+import { afterEach, describe, expect, it, vi } from "vitest";
+import { isSuccess, OLD_KEY, type Result, RotatingCluster } from "../support/rotating-cluster.ts";
+
+afterEach(() => vi.restoreAllMocks());
+
+const latency = { kind: "uniform", minMs: 0.5, maxMs: 20 } as const;
+const seeds = (count: number): number[] => Array.from({ length: count }, (_, index) => index + 1);
+const messageOf = ([result]: Result[]): unknown =>
+  result instanceof Error ? result.message : result;
+
+async function expectSuccess(cluster: RotatingCluster, names = cluster.names): Promise<void> {
+  const [result] = await cluster.rotate(["m0"]);
+  if (!isSuccess(result)) expect.fail(`the rotation stopped: ${String(result)}`);
+  expect(result.key).not.toBe(OLD_KEY);
+  expect(cluster.savedKeys(names)).toEqual(names.map(() => [result.key]));
+}
+
+describe("a key rotation", () => {
+  it("locks nobody out despite overlaps, kills, crashes and pauses, and a rerun finishes it", async () => {
+    const outcomes = new Set<string>();
+    for (const seed of seeds(runCount(150))) {
+      const random = new SeededRandom(seed).fork("story");
+      const network = { latency, lossRatio: random.pick([0, 0, 0.05]) };
+      const cluster = new RotatingCluster({ seed, memberCount: 5, network });
+      const { simulation } = cluster;
+      const [killIndex, faultIndex] = [1, 2].map(() => random.pick([0, 1, 2, 3, 4, 5, -1, -1, -1]));
+      const before = (_: string, index: number): "kill" | undefined => {
+        if (index === faultIndex) {
+          const pauseMs = random.pick([0, 0, 2_500, 20_000]);
+          simulation.after(random.pick([0, 5, 20]), () =>
+            pauseMs === 0 ? simulation.crash("m4") : simulation.pause("m4").forMs(pauseMs),
+          );
+        }
+        return index === killIndex ? "kill" : undefined;
+      };
+      const hidesNames = random.pick([false, true]);
+      const afterMs = random.pick([0, 20, 50, 80, 120, 160, 250, 400]);
+      const second = random.pick([false, true]) ? [["m1", { afterMs, hidesNames }] as const] : [];
+
+      const results = await cluster.rotate(["m0", { before, hidesNames }], ...second);
+      simulation.runFor(25_000);
+
+      expect({ seed, isSplit: cluster.isSplit }).toEqual({ seed, isSplit: false });
+      if (results.some(isSuccess)) expect(cluster.savedKeys().flat()).not.toContain(OLD_KEY);
+      for (const each of results)
+        outcomes.add(isSuccess(each) ? "rotated" : each === "killed" ? each : "stopped");
+      if (!simulation.isRunning("m4")) {
+        cluster.restart("m4");
+        cluster.join("m4", "m0", { attempts: 10 });
+      }
+      simulation.runUntil(() => cluster.agreesOn(cluster.names), { withinMs: 120_000 });
+      await expectSuccess(cluster);
+      vi.restoreAllMocks();
+    }
+    expect([...outcomes].toSorted()).toEqual(["killed", "rotated", "stopped"]);
+  }, 300_000);
+
+  it.each(seeds(workload({ local: 1, full: 5 })))(
+    "succeeds among 50 members that lose every tenth packet and resend nothing (seed %i)",
+    async (seed) => {
+      // HashiCorp Serf members never resend a response, so nearly every attempt lacks some.
+      const options = { reaskMemberLimit: 0 };
+      const cluster = new RotatingCluster({ seed, memberCount: 50, network: { latency }, options });
+      cluster.simulation.impair({ from: "all", to: "all", lossRatio: 0.1 });
+
+      await expectSuccess(cluster);
+    },
+    60_000,
+  );
+
+  it.each([false, true])(
+    "names a member that falls silent (names hidden: %s)",
+    async (hidesNames) => {
+      // The member is never declared failed.
+      const swim = { suspicionMultiplier: 1_000 };
+      for (const silentIndex of [0, 1, 2, 3, 4, 5]) {
+        const cluster = new RotatingCluster({ seed: 1, memberCount: 3, swim });
+        const before = (_: string, index: number): void => {
+          if (index === silentIndex) cluster.simulation.crash("m2");
+        };
+
+        const results = await cluster.rotate(["m0", { before, hidesNames }]);
+
+        expect(messageOf(results)).toMatch(/would lock out m2 \(no response\).*force-leave/);
+        expect(cluster.isSplit).toBe(false);
+      }
+    },
+  );
+
+  it("waits for a failed member, and finishes once that member is forced to leave", async () => {
+    const cluster = new RotatingCluster({ seed: 1, memberCount: 2 });
+    cluster.simulation.crash("m1");
+    cluster.simulation.runFor(60_000);
+
+    expect(messageOf(await cluster.rotate(["m0"]))).toBe(
+      "a new key would lock out m1 (failed). Bring each back, or run 'serf force-leave NAME', and then rotate again",
+    );
+    cluster.call("m0", (core, nowMs) => core.forceLeave("m1", { prune: false }, nowMs, () => {}));
+
+    expect(await cluster.rotate(["m0"])).toMatchObject([{ memberCount: 1, leftMembers: ["m1"] }]);
+  });
+
+  it.each([
+    [{ unsaved: ["m2"] }, "would lose the new key on m2 (no keyring file)"],
+    [{ full: ["m2"] }, "'install' failed on m2 (no space left on device)"],
+    [{ memberCount: 1 }, "this member knows no other"],
+  ])("changes nothing with %j", async (setup, text) => {
+    const cluster = new RotatingCluster({ seed: 1, memberCount: 3, ...setup });
+
+    expect(messageOf(await cluster.rotate(["m0"]))).toContain(text);
+    expect(cluster.savedKeys()).toEqual(cluster.names.map(() => [OLD_KEY]));
+  });
+
+  it("stops if a member joins with the old key, and the next rotation includes it", async () => {
+    const cluster = new RotatingCluster({ seed: 1, memberCount: 3, network: { latency } });
+    const before = (_: string, index: number): void => {
+      if (index !== 2) return;
+      cluster.add("late");
+      cluster.join("late", "m0");
+      cluster.simulation.runFor(1_000);
+    };
+
+    expect(messageOf(await cluster.rotate(["m0", { before }]))).toContain("late joined or left");
+    await expectSuccess(cluster);
+  });
+});
