@@ -12,7 +12,10 @@ import { Cluster, type ClusterSetup } from "./cluster.ts";
 const FIRST_KEY = new Uint8Array(32).fill(1);
 export const OLD_KEY: string = encodeBase64(FIRST_KEY);
 
-interface Setup extends Pick<ClusterSetup, "seed" | "memberCount" | "network" | "options" | "swim"> {
+interface Setup extends Pick<
+  ClusterSetup,
+  "seed" | "memberCount" | "network" | "options" | "swim"
+> {
   /** The members that have no keyring file. */
   readonly unsaved?: readonly string[];
   /** The members that cannot write their keyring file. */
