@@ -3,13 +3,15 @@
  * `path-tests-by-probe.ts` is more precise, but must run inside the agent.
  */
 import { RpcError } from "../../rpc/client/rpc-error.ts";
-import { isLiving, type PathTests, type UdpPath } from "../facts/examination.ts";
+import { isLiving, type PathTests, type TcpOutcome, type UdpPath } from "../facts/examination.ts";
 import {
   failedPings,
   isSendingForbidden,
   keyMismatchAddresses,
+  type LogLine,
   readLog,
 } from "../facts/log-parser.ts";
+import { formatEndpoint } from "../facts/quoting.ts";
 import { type Acks, isOnTime, pingAll, type PingOptions } from "./reachability-query.ts";
 import type { PathTestInput, DoctorTarget } from "./doctor-target.ts";
 
@@ -57,7 +59,7 @@ type Ping = (options: PingOptions) => Promise<Acks>;
  */
 export async function queryPaths(
   doctorTarget: Pick<DoctorTarget, "ask" | "log">,
-  { self, members, targets, gossipAcks }: PathTestInput,
+  { self, members, targets, gossipAcks, contacts }: PathTestInput,
 ): Promise<PathTests> {
   const alive = members.filter(isLiving).map(({ name }) => name);
   const ping: Ping = (options) => pingAll(doctorTarget.ask, alive, options);
@@ -85,10 +87,14 @@ export async function queryPaths(
     const large = largePacketLosses?.has(name) === true && { passingBytes: ASSUMED_PASSING_BYTES };
     return { udp: "works", delayMs: ack.delayMs, ...large };
   };
+  const tcp = await contacts;
   const paths = new Map(
     targets.map((member): [string, UdpPath] => {
       const path = isLiving(member) ? pathOf(member.name) : {};
-      const hasOtherKey = path.udp !== "works" && otherKeys.has(member.address);
+      const hasOtherKey =
+        path.udp !== "works" &&
+        otherKeys.has(member.address) &&
+        isKeyErrorOf(member, { log, members, tcp: tcp.get(member.name) });
       return [member.name, hasOtherKey ? { ...path, refusal: "key" } : path];
     }),
   );
@@ -98,6 +104,32 @@ export async function queryPaths(
     `${sizes}, and inbound TCP connections: this agent does not support these tests. Run serf doctor against a current TypeScript agent.`,
   ];
   return { paths, unchecked: alive.length > 1 ? unchecked : [] };
+}
+
+interface KeyErrorFacts extends Pick<PathTestInput, "members"> {
+  readonly log: readonly LogLine[];
+  readonly tcp: TcpOutcome | undefined;
+}
+
+/**
+ * Whether the key errors from a member's IP address come from that member, and not from another
+ * agent on its machine. An inbound TCP connection has an ephemeral port, so its error counts only if
+ * the member is alone at the address and may be running.
+ */
+function isKeyErrorOf(
+  member: PathTestInput["members"][number],
+  { log, members, tcp }: KeyErrorFacts,
+): boolean {
+  const endpoint = formatEndpoint(member);
+  const withEndpoint = log.filter(
+    ({ text }) => text.endsWith(` from=${endpoint}`) || text.includes(` to join ${endpoint}: `),
+  );
+  if (keyMismatchAddresses(withEndpoint).has(member.address)) return true;
+  const isShared = members.some(
+    ({ name, address, status }) =>
+      name !== member.name && address === member.address && status !== "left",
+  );
+  return !isShared && tcp !== "refused" && tcp !== "unanswered";
 }
 
 /**
