@@ -4,7 +4,7 @@ import { crowd, FakeGateway } from "./support/fake-gateway.ts";
 import { Firefox, firefoxPath } from "./support/firefox.ts";
 
 /** WebDriver's codes for these keys. */
-const [ENTER, CONTROL] = ["\uE007", "\uE009"];
+const [ENTER, CONTROL, HOME] = ["\uE007", "\uE009", "\uE011"];
 /** Holds back the response to the next poll until the user leaves the page. */
 const HOLD_POLL = `new Promise((held) => {
   const original = window.fetch.bind(window);
@@ -41,5 +41,45 @@ describe.skipIf(firefoxPath === undefined)("the dashboard in Firefox", () => {
     server.fail(server.members.slice(1, 2));
     await firefox.command("Back");
     await expect.poll(text).toContain("1 of 5 members has failed");
+  });
+
+  it("sends only what was asked for, undoes clicks on Back, and signs out", async () => {
+    const server = await FakeGateway.start(crowd(5), "secret");
+    onTestFinished(() => server.close());
+    const firefox = await Firefox.start();
+    const text = () => firefox.evaluate("document.body.innerText");
+    const hash = () => firefox.evaluate("location.hash");
+    await firefox.command("Navigate", { url: `${server.insecureUrl}#panel=query` });
+    await firefox.type("input:focus", `secret${ENTER}`);
+
+    await firefox.type("[placeholder=uptime]", "restart");
+    await firefox.click(".drawer summary");
+    await firefox.type("[placeholder='role=web']", `=web${ENTER}`);
+    await expect.poll(text).toContain("The query was not sent.");
+    await firefox.type("[placeholder='role=web']", `${HOME}role`);
+    await firefox.doubleClick(".drawer [type=submit]");
+    await expect.poll(text).toContain("up 3 days");
+    await firefox.click(".drawer .close");
+
+    server.fail(server.members.slice(1, 3));
+    server.join(server.members.slice(1, 4));
+    await expect.poll(text).toMatch(/node-3 joined[^]*2 members recovered/);
+    expect(server.sentCount).toBe(1);
+
+    await firefox.click(".chip");
+    await firefox.click("[data-row]");
+    await firefox.click(".near .link");
+    await firefox.command("Back");
+    await expect.poll(hash).toBe("#search=is:alive&member=node-0");
+    await firefox.click(".drawer .close");
+    await expect.poll(hash).toBe("#search=is:alive");
+    await firefox.command("Back");
+    await expect
+      .poll(() => firefox.evaluate("document.querySelector('[type=search]').value"))
+      .toBe("");
+
+    await firefox.click(".top-bar .link");
+    await firefox.click("[type=password]");
+    expect(await firefox.evaluate("sessionStorage.getItem('serf-rpc-key')")).toBeNull();
   });
 });

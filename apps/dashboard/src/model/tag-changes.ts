@@ -16,7 +16,7 @@ import {
 import { grouped } from "./grouped.ts";
 import type { TagChange } from "./member-change.ts";
 import { isServiceTag } from "./services.ts";
-import type { ExplainedActivity } from "./timeline.ts";
+import type { ExplainedActivity } from "./timeline-entry.ts";
 
 type Tags = SourceMember["tags"];
 type ServiceChange = Extract<TagChange, { kind: "service" }>;
@@ -71,7 +71,7 @@ export class TagChanges {
     });
     if (kind !== "member-update" || members.length === 0) return [activity];
     return grouped(updates, ({ update }) => [update]).map((group) => ({
-      kind,
+      ...activity,
       names: group.map(({ name }) => name),
       ...group[0].update,
     }));

@@ -1,7 +1,7 @@
 /** Web Storage that also works where the browser blocks it or its quota is exhausted. */
 
 /** The part of `Storage` that the dashboard uses. */
-export type ItemStorage = Pick<Storage, "getItem" | "setItem">;
+export type ItemStorage = Pick<Storage, "getItem" | "setItem" | "removeItem">;
 
 /** Wraps a storage area. An item that cannot be stored is kept in memory until the page closes. */
 export function browserStorage(area: "localStorage" | "sessionStorage"): ItemStorage {
@@ -21,6 +21,14 @@ export function browserStorage(area: "localStorage" | "sessionStorage"): ItemSto
         unsaved.delete(key);
       } catch {
         unsaved.set(key, value);
+      }
+    },
+    removeItem(key) {
+      unsaved.delete(key);
+      try {
+        window[area].removeItem(key);
+      } catch {
+        // Storage is blocked, so the item was only in memory.
       }
     },
   };

@@ -120,6 +120,10 @@ function ChartBox({ chart, model }: ChartBoxProps): ComponentChild {
               <span
                 class={`stroke stroke-${line.colour}${line.isDashed === true ? " dashed" : ""}`}
               />
+              {line.figure === "messagesPerMinute" &&
+                statsHistory.isRatePartial &&
+                (statsHistory.latest(line.figure) ?? 0) > 0 &&
+                "at least "}
               <Value line={line} value={statsHistory.latest(line.figure)} />
             </li>
           ))}

@@ -48,5 +48,5 @@ export function unavailableReason(
   // A client that may make changes lacks a permission only if the agent has no token.
   if (may.change)
     return `You can ${permission.action} here only if the agent has an RPC token. Set rpc_auth, or use the CLI.`;
-  return `Your token has no permission to ${permission.action}. Paste this page's address into a new tab, and enter the agent's RPC token (rpc_auth) there.`;
+  return `Your token has no permission to ${permission.action}. Sign out, and enter the agent's RPC token (rpc_auth).`;
 }

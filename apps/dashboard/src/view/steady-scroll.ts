@@ -1,7 +1,9 @@
 /** Scroll anchoring for changes that browsers do not compensate for, such as a change of width. */
-import { useLayoutEffect, useMemo } from "preact/hooks";
+import { useLayoutEffect, useMemo, useRef } from "preact/hooks";
 
 const SECTIONS = ".service, .overview > .panel, .chart";
+/** How long after its last movement the pointer may be about to click. */
+const AIMING_MS = 2_000;
 
 /**
  * A hook that keeps what the user is looking at in the same place on the screen when `layout`
@@ -25,6 +27,33 @@ export function useSteadyScroll(layout: string): void {
     // A closing panel returns the focus to the page, where it must be visible.
     if (focused === null) focusedPart()?.scrollIntoView({ block: "nearest" });
   }, [before]);
+}
+
+/**
+ * A hook that keeps the member table under a moving or pressed pointer when the headline or the
+ * cards above it change their height. A resting pointer does not count, because the page would
+ * scroll a new failure out of view.
+ */
+export function useSteadyTable(): void {
+  const aimsUntilMs = useRef(-Infinity);
+  useLayoutEffect(() => {
+    const note = ({ buttons, timeStamp }: PointerEvent): void => {
+      aimsUntilMs.current = buttons === 0 ? timeStamp + AIMING_MS : Infinity;
+    };
+    const types = ["pointermove", "pointerdown", "pointerup", "pointercancel"] as const;
+    for (const type of types) addEventListener(type, note);
+    return () => {
+      for (const type of types) removeEventListener(type, note);
+    };
+  }, []);
+  // This runs while rendering, and so measures the old layout.
+  const isAiming = performance.now() < aimsUntilMs.current;
+  const table = isAiming ? document.querySelector(".table-box:hover") : null;
+  const top = table?.getBoundingClientRect().top ?? 0;
+  useLayoutEffect(() => {
+    const shiftPx = table?.isConnected === true ? table.getBoundingClientRect().top - top : 0;
+    if (shiftPx !== 0) scrollBy(0, shiftPx);
+  });
 }
 
 function focusedPart(): Element | null {

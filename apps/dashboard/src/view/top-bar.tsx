@@ -8,9 +8,11 @@ interface TopBarProps {
   readonly model: ClusterModel;
   readonly panels: readonly PanelKind[];
   readonly show: (kind: PanelKind) => void;
+  /** `undefined` if the user has not entered a token. */
+  readonly signOut: (() => void) | undefined;
 }
 
-export function TopBar({ model, panels, show }: TopBarProps): ComponentChild {
+export function TopBar({ model, panels, show, signOut }: TopBarProps): ComponentChild {
   const encrypted = model.figures["serf"]?.["encrypted"];
   return (
     <nav class="top-bar" aria-label="Actions">
@@ -25,6 +27,14 @@ export function TopBar({ model, panels, show }: TopBarProps): ComponentChild {
             {encrypted === "true" && ", encrypted"}
             {!model.status.may.change && ", read-only"}
           </span>
+        )}
+        {signOut !== undefined && (
+          <>
+            {" "}
+            <button type="button" class="link" onClick={signOut}>
+              Sign out
+            </button>
+          </>
         )}
       </p>
       <div class="buttons">

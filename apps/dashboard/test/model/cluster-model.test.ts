@@ -88,6 +88,61 @@ describe("ClusterModel", () => {
     expect(before).toMatchObject({ kind: "user", name: "deploy", payload: "v2" });
   });
 
+  it.each([
+    ["before the page was opened", []],
+    ["a minute earlier", [{ kind: "member-failed", atMs: -50_000, names: ["old"] } as const]],
+  ])("names the change before the latest failures, although a member failed %s", (_, history) => {
+    const model = new ClusterModel();
+    model.happened({ kind: "user", atMs: -60_000, name: "backup", payload: "" }, true);
+    for (const event of history) model.happened(event, true);
+    model.membersListed([...records(9), record("old", { status: "failed" })], 1_000);
+    model.happened({ kind: "user", atMs: 2_000, name: "deploy", payload: "" }, false);
+    model.happened({ kind: "member-failed", atMs: 9_000, names: ["m1"] }, false);
+    model.happened({ kind: "user", atMs: 10_000, name: "tick", payload: "" }, false);
+    model.happened({ kind: "member-failed", atMs: 12_000, names: ["m2"] }, false);
+
+    expect(summaryOf(model)).toMatchObject({
+      before: { name: "deploy" },
+      firstFailed: { name: "m1" },
+    });
+  });
+
+  it("reports the recovery of a member that failed before the known history", () => {
+    const model = new ClusterModel();
+    model.membersListed([record("a", { status: "failed" })], 1_000);
+
+    model.happened({ kind: "member-join", atMs: 5_000, names: ["a"] }, false);
+
+    expect(model.timeline.entries).toMatchObject([{ kind: "member-recovered" }]);
+  });
+
+  it("does not date the other members from the agent's own start", () => {
+    const model = loaded(3);
+    model.statsRead({ agent: { name: "m0" } }, 1_000);
+
+    model.happened({ kind: "member-join", atMs: 5_000, names: ["m0", "m1"] }, false);
+    model.happened({ kind: "member-join", atMs: 30_000, names: ["m2"] }, false);
+    model.membersListed(records(3), 31_000);
+
+    expect(model.memberList.map(({ isSinceExact }) => isSinceExact)).toEqual([true, false, true]);
+  });
+
+  it("counts replayed events in the rate, as a lower bound until it has seen a whole minute", () => {
+    const model = new ClusterModel();
+    const rate = () => [
+      model.statsHistory.latest("messagesPerMinute"),
+      model.statsHistory.isRatePartial,
+    ];
+    for (let index = 1; index <= 1_300; index += 1)
+      model.happened({ kind: "user", atMs: index * 10, name: "tick", payload: `${index}` }, true);
+
+    model.membersListed(records(1), 20_000);
+    expect(rate()).toEqual([1_300, true]);
+
+    model.statsRead({}, 70_000);
+    expect(rate()).toEqual([300, false]);
+  });
+
   it("shows a member as suspect until the suspicion is refuted", () => {
     const model = loaded(3);
     model.happened({ kind: "member-suspected", atMs: 2_000, names: ["m1"] }, false);

@@ -140,3 +140,52 @@ describe("memberFilter", () => {
     expect(countAfter("paris", "passing")).toBe(0);
   });
 });
+
+describe("a search among members with several instances", () => {
+  const hosts = new ClusterModel();
+  const members = [
+    record("a", {
+      tags: { "service.web": "80:passing", "service.exporter": "91:passing", dc: "oslo" },
+    }),
+    record("b", { tags: { "service.web": "80:passing", "service.exporter": "91:critical" } }),
+    record("critical", { tags: { "service.web": "80:warning" } }),
+  ];
+  const documents: Readonly<Record<string, object>> = {
+    "a web": { meta: { version: "1.2" }, service_tags: ["stable"] },
+    "b web": { meta: { version: "1.20" }, service_tags: ["unstable"] },
+    "b exporter": { meta: { version: "1.2" } },
+  };
+  hosts.membersListed(members, 0);
+  hosts.servicesListed(
+    servicesJson(members).map((service) => ({
+      ...service,
+      instances: service.instances.map((each) => ({
+        ...each,
+        ...documents[`${each.name} ${service.name}`],
+      })),
+    })),
+    0,
+  );
+
+  it.each([
+    ["service:web version=1.2", ["a web"]],
+    ["version=1.2", ["a web", "b exporter"]],
+    ["version=1.20 is:critical", []],
+    ["web is:critical", []],
+    ["is:critical", ["b exporter"]],
+    ["is:warning", ["critical web"]],
+    ["tag=stable", ["a web"]],
+    ["tag:stable", ["a web", "b web"]],
+    ["service:web dc=oslo", ["a web"]],
+    ["service:web service:exporter:critical", ["b exporter", "b web"]],
+  ])("%j describes %j", (text, instances) => {
+    const filter = memberFilter(text);
+    const found = filter(hosts.memberList, hosts.services).flatMap((member) => {
+      const described = filter.instancesOf(member, hosts.services.instancesOn(member.name));
+      expect(described).not.toEqual([]);
+      return described.map(({ name, service }) => `${name} ${service}`);
+    });
+
+    expect(found.toSorted()).toEqual(instances);
+  });
+});

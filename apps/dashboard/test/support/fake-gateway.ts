@@ -47,6 +47,12 @@ export class FakeGateway {
   agent: "there" | "away" | "away, its figures too" = "there";
   /** Whether the agent reports that its gossip is encrypted. */
   isEncrypted = false;
+  /** The responses to a query, by member. By default, the first twenty members respond alike. */
+  responses: ReadonlyMap<string, string>;
+  /** How many queries and user events clients have sent. */
+  sentCount = 0;
+  /** Delays the rejection of a wrong token, as a real gateway does. */
+  rejection: Promise<void> = Promise.resolve();
   readonly #server: Server;
   readonly #numbers: ReadonlyMap<string, number>;
   readonly #catalogue = new Catalogue<ClusterMember>();
@@ -54,6 +60,7 @@ export class FakeGateway {
 
   private constructor(members: readonly FakeMember[], key: string) {
     this.members = members;
+    this.responses = new Map(members.slice(0, 20).map(({ name }) => [name, "up 3 days"]));
     this.#numbers = new Map(members.map(({ name }, index) => [name, index]));
     this.#update(members);
     this.#server = createServer(({ headers, url = "" }, response) => {
@@ -61,7 +68,8 @@ export class FakeGateway {
       if (path.startsWith("/ui/"))
         return void this.#sendFile(path.slice(4) || "index.html", response);
       if (key !== "" && headers.authorization !== `Bearer ${key}`) {
-        response.writeHead(401).end(JSON.stringify({ detail: "No token was sent." }));
+        const body = JSON.stringify({ detail: "No token was sent." });
+        void this.rejection.then(() => response.writeHead(401).end(body));
         return undefined;
       }
       if (path === "/v1/agent" && this.agent === "away, its figures too") {
@@ -69,6 +77,8 @@ export class FakeGateway {
         return undefined;
       }
       if (path === "/v1/dashboard/changes") return void this.#sendChanges(url, response);
+      if (path === "/v1/queries" || path === "/v1/events") this.sentCount += 1;
+      if (path === "/v1/events") return void response.writeHead(204).end();
       if (path === "/v1/queries") return void this.#sendResponses(response);
       const body = this.#bodyFor(path);
       response.writeHead(body === undefined ? 404 : 200, { "content-type": "application/json" });
@@ -107,12 +117,12 @@ export class FakeGateway {
    * Marks the members as failed and emits one event per member, like an agent without coalescing.
    */
   fail(members: readonly FakeMember[]): void {
-    for (const member of members) member.status = "failed";
-    this.#update(members);
-    this.tell(
-      "events",
-      members.map((member) => ({ event: "member-failed", members: [this.#listed(member)] })),
-    );
+    this.#change(members, "failed", "member-failed");
+  }
+
+  /** Marks the members as alive, and emits their joins. */
+  join(members: readonly FakeMember[]): void {
+    this.#change(members, "alive", "member-join");
   }
 
   /** Emits a partition event for the members. */
@@ -133,6 +143,15 @@ export class FakeGateway {
     await new Promise((resolve) => this.#server.close(resolve));
   }
 
+  #change(members: readonly FakeMember[], status: string, event: string): void {
+    for (const member of members) member.status = status;
+    this.#update(members);
+    this.tell(
+      "events",
+      members.map((member) => ({ event, members: [this.#listed(member)] })),
+    );
+  }
+
   #update(changed: readonly FakeMember[]): void {
     const members = changed.map(({ name, status, tags }) => {
       const number = this.#numbers.get(name) ?? 0;
@@ -149,12 +168,9 @@ export class FakeGateway {
     response.end(JSON.stringify({ time: new Date(), log, events, catalogue }));
   }
 
-  /** Streams the same response to a query from the first twenty members. */
   #sendResponses(response: ServerResponse): void {
-    for (const { name } of this.members.slice(0, 20))
-      response.write(
-        `${JSON.stringify({ event: "response", from: name, payload: "up 3 days" })}\n`,
-      );
+    for (const [from, payload] of this.responses)
+      response.write(`${JSON.stringify({ event: "response", from, payload })}\n`);
     response.end(`${JSON.stringify({ event: "done" })}\n`);
   }
 

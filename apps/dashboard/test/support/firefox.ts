@@ -24,7 +24,12 @@ const PREFERENCES = {
   "docshell.shistory.bfcache.allow_unload_listeners": true,
 };
 
-type Reply = readonly [type: 1, id: number, error: Error | null, result: { value?: unknown }];
+type Reply = readonly [
+  type: 1,
+  id: number,
+  error: Error | null,
+  result: { value?: unknown } | null,
+];
 
 export class Firefox {
   readonly #socket: Socket;
@@ -70,7 +75,7 @@ export class Firefox {
     this.#socket.write(`${Buffer.byteLength(json)}:${json}`);
     const [[, , error, result]] = (await once(this.#messages, "message")) as [Reply];
     if (error !== null) throw new Error(`${name} failed: ${error.message}`);
-    return result.value;
+    return result?.value;
   }
 
   /** Evaluates an expression as one of the page's own scripts would, and awaits its result. */
@@ -80,6 +85,13 @@ export class Firefox {
 
   async click(selector: string): Promise<void> {
     await this.command("ElementClick", { id: await this.#find(selector) });
+  }
+
+  async doubleClick(selector: string): Promise<void> {
+    const origin = { "element-6066-11e4-a52e-4f735466cecf": await this.#find(selector) };
+    const click = ["pointerDown", "pointerUp"].map((type) => ({ type, button: 0 }));
+    const actions = [{ type: "pointerMove", x: 0, y: 0, origin }, ...click, ...click];
+    await this.command("PerformActions", { actions: [{ type: "pointer", id: "mouse", actions }] });
   }
 
   async type(selector: string, text: string): Promise<void> {

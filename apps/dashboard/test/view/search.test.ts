@@ -74,7 +74,7 @@ it("finds a member by every word that shows its state, a service, a tag or metad
     model.servicesListed(services, 0);
 
     const shared = { nowMs: 0, open: () => {} };
-    const table = { members: model.memberList, services: model.services };
+    const table = { members: model.memberList, services: model.services, filter: undefined };
     const words = [
       renderToString(h(MemberTable, { ...shared, ...table, chosen: NAME, ownName: "other" })),
       renderToString(h(MemberDrawer, { ...shared, name: NAME, model, source, close: () => {} })),

@@ -1,5 +1,5 @@
 import { describe, expect, it, onTestFinished, vi } from "vitest";
-import { ViewHistory } from "../../src/view/view-history.ts";
+import { type Step, ViewHistory } from "../../src/view/view-history.ts";
 
 interface View {
   readonly search: string;
@@ -65,9 +65,9 @@ function openTab(url: string) {
   vi.stubGlobal("addEventListener", tab.addEventListener.bind(tab));
   vi.stubGlobal("removeEventListener", tab.removeEventListener.bind(tab));
   let view = viewOf(url);
-  const change = (part: Partial<View>): void => {
+  const change = (part: Partial<View>, step?: Step): void => {
     view = { ...view, ...part };
-    viewHistory.write();
+    viewHistory.write(step);
   };
   const viewHistory = new ViewHistory({
     urls: () => ({
@@ -135,6 +135,36 @@ describe("ViewHistory", () => {
     expect(settled()).toBe("#&help");
     tab.back();
     expect(settled()).toBe("#");
+  });
+
+  it.each([undefined, "log"])("undoes a search step on Back, with the panel %s", (panel) => {
+    const { tab, change, settled } = openTab("#old");
+    change({ panel });
+    const before = settled();
+    change({ search: "new" }, "search");
+
+    tab.back();
+
+    expect(settled()).toBe(before);
+  });
+
+  it("returns to the previous panel on Back", () => {
+    const { tab, change, settled } = openTab("#");
+    for (const panel of ["a", "b"]) change({ panel }, "panel");
+
+    tab.back();
+
+    expect(settled()).toBe("#&a");
+  });
+
+  it("goes back past all of a panel's entries, of which a browser can keep 50", () => {
+    const { tab, change, settled } = openTab("#");
+    for (let index = 0; index < 60; index += 1) change({ panel: `m${index}` }, "panel");
+    expect(tab.length).toBeLessThan(50);
+
+    change({ panel: undefined });
+
+    expect([settled(), tab.index]).toEqual(["#", 1]);
   });
 
   it("stays on the page when it closes a panel that a link opened", () => {

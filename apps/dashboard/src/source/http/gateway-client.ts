@@ -25,14 +25,14 @@ interface RequestOptions {
   readonly signal?: AbortSignal;
   /** Called if the change was applied, but could not be saved. */
   readonly onWarning?: (text: string) => void;
+  /** Called when a successful response has arrived in full, or a stream has begun. */
+  readonly onResponse?: () => void;
 }
 
 /** The options of a request for a single JSON response. */
 export interface JsonOptions extends RequestOptions {
   /** The timeout for the whole response, including its body. Default 30 seconds. */
   readonly timeoutMs?: number;
-  /** Called when a successful response has arrived in full. */
-  readonly onResponse?: () => void;
 }
 
 /** Statuses that a proxy returns when its upstream is unavailable. */
@@ -70,10 +70,7 @@ export class GatewayClient {
       const response = this.#readJson(method, path, { ...options, signal: request.signal });
       return await Promise.race([response, expiry]);
     } catch (error) {
-      if (method === "GET" || !(error instanceof GatewayError) || error.status !== 0) throw error;
-      // A paused agent carries out the request when it resumes.
-      const text = `${this.serverName} is not responding. Your request may still take effect.`;
-      throw new GatewayError(0, text, undefined, error);
+      throw this.#withUnknownOutcome(method, error);
     } finally {
       request.abort();
     }
@@ -86,9 +83,27 @@ export class GatewayClient {
     options: RequestOptions,
     onRecord: (record: unknown) => void,
   ): Promise<void> {
-    const response = await this.#request(method, path, "application/x-ndjson", options);
-    if (response.body === null) return;
-    const reader = response.body.pipeThrough(new TextDecoderStream()).getReader();
+    try {
+      const response = await this.#request(method, path, "application/x-ndjson", options);
+      options.onResponse?.();
+      if (response.body !== null) await this.#readLines(response.body, onRecord);
+    } catch (error) {
+      throw this.#withUnknownOutcome(method, error);
+    }
+  }
+
+  /** Explains that a change without a response may happen anyway, as when a paused agent resumes. */
+  #withUnknownOutcome(method: string, error: unknown): unknown {
+    if (method === "GET" || !(error instanceof GatewayError) || error.status !== 0) return error;
+    const text = `${this.serverName} is not responding. Your request may still take effect.`;
+    return new GatewayError(0, text, undefined, error);
+  }
+
+  async #readLines(
+    body: NonNullable<Response["body"]>,
+    onRecord: (record: unknown) => void,
+  ): Promise<void> {
+    const reader = body.pipeThrough(new TextDecoderStream()).getReader();
     let rest = "";
     for (;;) {
       const { done, value } = await this.#wrapNetworkError(reader.read());

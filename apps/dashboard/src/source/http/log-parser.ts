@@ -1,6 +1,6 @@
 /**
  * Parses the agent's log lines into events. The dashboard needs them for what the gateway's event
- * stream can lack: suspicions, key operations and older events.
+ * stream can lack: suspicions, key operations, the agent's start and older events.
  *
  * An agent replays its last 512 lines to each new log subscriber. Our agent and HashiCorp Serf log
  * member events in the same format.
@@ -46,6 +46,7 @@ export function readLogLine(line: string, timeMs?: number): Activity | undefined
   if (suspect !== undefined) return { kind: "member-suspected", atMs, names: [suspect] };
   const [, step] = /^serf: Received (install|use|remove)-key query/.exec(text) ?? [];
   if (step !== undefined) return { kind: "key", atMs, step: step as KeyChange };
+  if (text === "agent: Serf agent starting") return { kind: "agent-started", atMs };
   if (KEY_REFUSED.test(text)) return { kind: "key", atMs, step: "refused" };
   const [, what, name] = /^agent: Received event: (user-event|query): (.*)$/s.exec(text) ?? [];
   if (name === undefined) return undefined;

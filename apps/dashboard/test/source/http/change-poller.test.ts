@@ -92,6 +92,22 @@ describe("ChangePoller", () => {
     ]);
   });
 
+  it("reports no change of metadata when a new member's document arrives late", async () => {
+    const { agent, model, poll, timeline } = await openTab();
+    await poll();
+    const tags = { "service.web": "80:passing", "serf.services": "late:p" };
+    agent.known.update({ members: [member("new", tags, { status: "failed" })] }, 0);
+    agent.known.update({ members: [member("new", tags)] }, 0);
+    await poll();
+    expect(model.services.instancesOn("new")).toMatchObject([{ meta: {} }]);
+
+    enter(agent.known, member("new"), [{ service: "web", port: 80, meta: { version: "1.2" } }]);
+    await poll();
+
+    expect(model.services.instancesOn("new")).toMatchObject([{ meta: { version: "1.2" } }]);
+    expect(timeline()).toEqual(["new added web"]);
+  });
+
   it("lets the member list override a delayed event", async () => {
     const { agent, model, poll, timeline } = await openTab();
     await poll();

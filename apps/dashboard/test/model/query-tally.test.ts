@@ -1,0 +1,20 @@
+import { expect, it } from "vitest";
+import { ClusterModel } from "../../src/model/cluster-model.ts";
+import { QueryTally } from "../../src/model/query-tally.ts";
+import { record, records } from "../support/member-records.ts";
+
+it("accounts for every member that a query names", () => {
+  const model = new ClusterModel();
+  model.membersListed([...records(3), record("dead", { status: "failed" })], 0);
+  const nodes = [...model.members.keys()];
+  const query = { name: "load", payload: "", nodes, tags: {}, timeoutMs: undefined };
+  const tally = new QueryTally(query, model.members);
+
+  tally.add({ kind: "response", from: "m0", payload: "fine" });
+  tally.add({ kind: "ack", from: "m1" });
+  tally.add({ kind: "done", missing: ["m2"] });
+
+  expect(tally.groups).toEqual([{ payload: "fine", names: ["m0"] }]);
+  expect([tally.silent, tally.missing]).toEqual([["m1"], ["dead", "m2"]]);
+  expect(tally.acknowledgedCount).toBe(2);
+});
