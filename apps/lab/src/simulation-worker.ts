@@ -59,10 +59,10 @@ function run(): void {
 }
 
 function postState(cluster: LabCluster): void {
-  const { core, cutOff, isStarting, isWatching, killed, nowMs, paused } = cluster;
+  const { core, cutOff, isStarting, isWatching, killed, nowMs, paused, watched } = cluster;
   post({
     kind: "state",
-    state: { nowMs, speed, isStarting, isWatching, killed, paused, cutOff },
+    state: { nowMs, speed, isStarting, watched, isWatching, killed, paused, cutOff },
   });
   if (core === undefined || !isWatching) return;
   cluster.checkSuspicions();
@@ -94,6 +94,7 @@ scope.onmessage = ({ data }) => {
   if (data.kind === "pause") lab.pause(data.names);
   if (data.kind === "resume") lab.resume(data.names);
   if (data.kind === "cut-off") lab.cut(data.names);
+  if (data.kind === "reconnect") lab.reconnect(data.names);
   if (data.kind === "call") handleCall(lab, data.id, data.call, post);
   postedMs = 0;
 };

@@ -103,6 +103,15 @@ describe.skipIf(chromiumPath === undefined)("the lab by keyboard alone", () => {
     await press("Escape");
   });
 
+  it("advises resuming the observed member if it is paused", async () => {
+    await page.evaluate('location.hash = "members=10&member=web-1"');
+    await page.getByRole("dialog").getByRole("button", { name: "Pause" }).press("Enter");
+    await page.getByText("is paused. Resume it from the simulation bar.").waitFor();
+
+    await page.getByRole("button", { name: "Resume 1 paused" }).press("Enter");
+    await headline(page, "All 10 members are alive.");
+  });
+
   it("restarts a member after a key rotation, and keeps the cluster when the view changes", async () => {
     await page.evaluate('location.hash = "members=10&panel=keys"');
     await page.getByRole("button", { name: "List the keys" }).press("Enter");
