@@ -32,18 +32,17 @@ async function runExpectingFailure(...more: string[]): Promise<FakeWorld> {
 }
 
 describe("runAgentProgram", () => {
-  it("warns if an empty variable turns -encrypt into a value, without printing the key", async () => {
-    const key = "BsR2BNqtUt1BRwYVNnc6fw==";
-    const world = new FakeWorld();
-    const running = runAgentProgram([...words, "-role", `-encrypt=${key}`], world);
-    await world.prints("EventMemberJoin: foo");
+  it.each(["-role", "-tag", "-protocol", "-bind", "-retry-interval", "-config-file"])(
+    "does not start if %s takes -encrypt as its value, and does not print the key",
+    async (flag) => {
+      const key = "BsR2BNqtUt1BRwYVNnc6fw==";
 
-    world.send("SIGINT");
+      const { stdout, stderr } = await runExpectingFailure(flag, `-encrypt=${key}`);
 
-    expect(await running).toBe(0);
-    expect(world.stderr).toMatch(/^Warning: -role takes the following -encrypt as its value.*\n$/);
-    expect(world.stdout + world.stderr).not.toContain(key);
-  });
+      expect(stderr).toContain(`${flag} takes the following -encrypt as its value`);
+      expect(stdout + stderr).not.toContain(key.slice(0, 8));
+    },
+  );
 
   it.each(["-protocol", "-tag"])("names the missing value of %s if startup fails", async (flag) => {
     const { stderr } = await runExpectingFailure(flag, "-rejoin");

@@ -7,12 +7,12 @@ import { startNode } from "@x/gateway/node";
 import { freePort } from "@x/test-support";
 import { expect, it, onTestFinished } from "vitest";
 
-async function setUp() {
+async function setUp(rpcHost = "127.0.0.1") {
   const directory = mkdtempSync(join(tmpdir(), "failed-start-"));
   onTestFinished(() => rmSync(directory, { recursive: true, force: true, maxRetries: 3 }));
   const config = {
     bind: `127.0.0.1:${await freePort()}`,
-    rpcAddress: `127.0.0.1:${await freePort()}`,
+    rpcAddress: `${rpcHost}:${await freePort()}`,
     snapshotPath: join(directory, "snapshot"),
     encryptKey: "5K9OtfP7efFrNKe5WCQvXvnaXJ5cWP0SvXiwe0kkjM4=",
     encryptVerifyIncoming: false,
@@ -49,11 +49,11 @@ it.each([
 });
 
 it.each([
-  ["the member has started", "Unencrypted messages are accepted"],
-  ["the agent has been created", "is corrupt"],
-  ["the RPC server has started", "The RPC port has no token"],
-])("frees the ports if a start fails after %s", async (_, line) => {
-  const { config } = await setUp();
+  ["the member has started", "Unencrypted messages are accepted", "127.0.0.1"],
+  ["the agent has been created", "is corrupt", "127.0.0.1"],
+  ["the RPC server has started", "without a token", "0.0.0.0"],
+])("frees the ports if a start fails after %s", async (_, line, rpcHost) => {
+  const { config } = await setUp(rpcHost);
   writeFileSync(`${config.snapshotPath}.instances`, "{");
 
   await expect(startNode({ config, log: logFailingAt(line) })).rejects.toThrow("injected failure");

@@ -72,7 +72,8 @@ describe("an operator", () => {
       `-encrypt=${key}`,
     ]);
 
-    expect(exitCode).toBe(0);
+    expect(exitCode).toBe(1);
+    expect(stdout).toContain("-encrypt would be ignored");
     expect(stderr).toMatch(/^Warning: -role takes the following -encrypt as its value.*\n$/);
     expect(stdout + stderr).not.toContain(key);
   });

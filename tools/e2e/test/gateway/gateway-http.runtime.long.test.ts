@@ -1,6 +1,9 @@
 /** Tests the HTTP API with `curl`, both in our agent and as a sidecar for HashiCorp Serf. */
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
 import { freePort, until } from "@x/test-support";
-import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
 import { AgentGroup, type AgentProcess } from "../../src/agent-process.ts";
 import { curl, type CurlResponse, RunningProgram } from "../../src/running-program.ts";
 import { ourProgram, programOnPath, referenceProgram } from "../../src/programs.ts";
@@ -159,17 +162,51 @@ describe.skipIf(reference === undefined || programOnPath("curl") === undefined)(
         expect((await curl(`${base()}v1/coordinates`)).body).toContain('"name": "other"');
       });
 
-      it("rotates keys across the cluster", async () => {
+      it("rotates keys across the cluster, but only with a token", async () => {
+        expect((await curl(`${base()}v1/keys`)).status).toBe(403);
+        const [token, http] = ["an-rpc-token", `127.0.0.1:${await freePort()}`];
+        const directory = mkdtempSync(join(tmpdir(), "gateway-http-"));
+        onTestFinished(() => rmSync(directory, { recursive: true }));
+        const config = join(directory, "secrets.json");
+        writeFileSync(config, JSON.stringify({ encrypt_key: key, rpc_auth: token }));
+        const flags = [`-config-file=${config}`];
+        const first = await group.start(ours, {
+          node: "first",
+          token,
+          flags: index === 0 ? [...flags, `-http-addr=${http}`] : flags,
+        });
+        const second = await group.start(other.program, {
+          node: "second",
+          token,
+          flags: [...flags, `-join=${first.bind}`],
+        });
+        if (index === 1) {
+          const words = [
+            "ui",
+            `-http-addr=${http}`,
+            `-rpc-addr=${second.rpc}`,
+            `-rpc-auth=${token}`,
+          ];
+          const sidecar = RunningProgram.serf(ours, words);
+          onTestFinished(async () => void (await sidecar.kill()));
+          await sidecar.sees("ui/");
+        }
+        for (const each of [first, second]) await each.lists({ first: "alive", second: "alive" });
+        const ask = (path: string, ...words: string[]): Promise<CurlResponse> =>
+          curl(`http://${http}/v1/keys${path}`, "--oauth2-bearer", token, ...words);
+        const change = async (step: string, to: string): Promise<number> =>
+          (await ask(`/${step}`, "-d", JSON.stringify({ key: to }))).status;
         const keys = async (): Promise<unknown> =>
-          (JSON.parse((await curl(`${base()}v1/keys`)).body) as { keys: unknown }).keys;
+          (JSON.parse((await ask("")).body) as { keys: unknown }).keys;
 
-        expect((await post("v1/keys/install", { key: otherKey })).status).toBe(200);
+        expect(await change("install", otherKey)).toBe(200);
         expect(await keys()).toEqual({ [key]: 2, [otherKey]: 2 });
-        const { stdout } = await agent().command(ours, ["keys", "-list", "-format=json"]);
-        expect((await curl(`${base()}v1/keys`)).body).toBe(stdout);
-        expect((await post("v1/keys/use", { key: otherKey })).status).toBe(200);
-        expect((await post("v1/keys/use", { key })).status).toBe(200);
-        expect((await post("v1/keys/remove", { key: otherKey })).status).toBe(200);
+        const served = index === 0 ? first : second;
+        const { stdout } = await served.command(ours, ["keys", "-list", "-format=json"]);
+        expect((await ask("")).body).toBe(stdout);
+        expect(await change("use", otherKey)).toBe(200);
+        expect(await change("use", key)).toBe(200);
+        expect(await change("remove", otherKey)).toBe(200);
         expect(await keys()).toEqual({ [key]: 2 });
       });
 

@@ -140,7 +140,7 @@ describe.skipIf(reference === undefined || programOnPath("curl") === undefined)(
 
       expect([status, body]).toEqual([403, expect.stringContaining("Set rpc_auth_file")]);
       expect((await curl(`${base}v1/members`)).status).toBe(200);
-      await program.sees("Keyring requests are rejected. Set rpc_auth_file");
+      await program.sees("even though RPC is restricted. Set rpc_auth_file");
     }
   });
 });

@@ -34,6 +34,48 @@ function errorsOf(...words: string[]): readonly string[] {
   throw new Error("no fault");
 }
 
+describe("a flag that supplies a key, a token or a configuration", () => {
+  const flags = [
+    "encrypt",
+    "keyring-file",
+    "rpc-auth-file",
+    "services-token-file",
+    "http-read-token",
+    "config-file",
+    "config-dir",
+  ];
+
+  it.each(flags)("is an error if -%s is read as another flag's value", (name) => {
+    for (const words of [[`-${name}=secret`], [`--${name}`, "secret"]]) {
+      const [error] = errorsOf("-role", ...words);
+
+      expect(error).toContain(`-${name} would be ignored: -role has no value`);
+      expect(error).not.toContain("secret");
+    }
+  });
+
+  it.each(flags)("is an error if -%s follows a stray argument", (name) => {
+    expect(errorsOf("-rejoin", "true", "-node=a", `-${name}=secret`)).toEqual([
+      expect.stringMatching(`-${name} would be ignored: .* write -rejoin=true`),
+    ]);
+  });
+
+  it("is an error even if the same flag is also read", () => {
+    const flag = "-encrypt=BsR2BNqtUt1BRwYVNnc6fw==";
+
+    expect(errorsOf(flag, "-role", flag)).toHaveLength(1);
+  });
+
+  it.each([
+    [["-role", "-encrypt="]],
+    [["-rejoin", "true", "-encrypt="]],
+    [["-rejoin", "true", "-encrypt", ""]],
+    [["-role", "-rejoin"]],
+  ])("is not missed in %j", (words) => {
+    expect(load(...words).encryptKey).toBe("");
+  });
+});
+
 describe("loadConfig (agent specification §1, §2)", () => {
   it("falls back to the host name and the documented defaults", () => {
     const config = load();

@@ -30,7 +30,7 @@ describe("the HTTP server", () => {
 
   it("warns at startup if it is less restricted than the RPC server", async () => {
     expect((await serve({ isRpcPrivate: true })).warnings).toEqual([
-      expect.stringMatching(/Keyring requests are rejected\. Set rpc_auth_file/),
+      expect.stringMatching(/even though RPC is restricted\. Set rpc_auth_file/),
     ]);
     expect((await serve({ isRpcPrivate: true, token: "secret" })).warnings).toEqual([]);
   });
