@@ -60,9 +60,8 @@ export interface Setting<Value = unknown> {
    * Returns true if a value should be treated as unset. Such a value overrides neither the default
    * nor a value from an earlier file.
    *
-   * {@link legacySetting} uses this to ignore 0, `false` and `""`. HashiCorp Serf and older
-   * releases ignore these values, and existing configuration files rely on that. Omit it for new
-   * settings.
+   * {@link legacySetting} uses this to ignore 0, `false` and `""`. HashiCorp Serf ignores these
+   * values, and existing configuration files rely on that. Omit it for new settings.
    */
   readonly ignores?: (value: unknown) => boolean;
 }

@@ -69,7 +69,7 @@ export function restartWarnings(survives: string | undefined): readonly string[]
 
 /** Creates the error for a feature that the connected agent does not support. */
 export function unsupported(what: string): ServiceError {
-  const text = `${what} is not supported by this agent, which is HashiCorp Serf`;
+  const text = `${what} is not supported by this agent, which may be HashiCorp Serf`;
   return new ServiceError("unsupported", text);
 }
 
