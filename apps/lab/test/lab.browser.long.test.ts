@@ -129,6 +129,24 @@ describe.skipIf(chromiumPath === undefined)("the lab by keyboard alone", () => {
     await page.waitForURL(/#members=10$/);
   });
 
+  it("shows the outcome of a key rotation whose panel was closed meanwhile", async () => {
+    const button = (name: string) => page.getByRole("button", { name });
+    await page.evaluate('location.hash = "members=10&panel=keys"');
+    await button("List the keys").press("Enter");
+    await button("Rotate the key").waitFor();
+    await button("Stop clock").press("Enter");
+    await button("Rotate the key").press("Enter");
+    await button("Rotating").waitFor();
+    await closePanel(page);
+
+    await button("Start clock").press("Enter");
+
+    const outcome = page.getByRole("main").getByText("The key was rotated.");
+    await outcome.waitFor();
+    await button("Dismiss").press("Enter");
+    await outcome.waitFor({ state: "detached" });
+  });
+
   it("pauses the timeline and stops the clock", async () => {
     const held = page.getByRole("region", { name: "Timeline" }).locator("[aria-pressed=true]");
     await press("p");

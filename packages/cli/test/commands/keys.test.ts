@@ -36,6 +36,13 @@ describe("serf keys (CLI specification §5.11)", () => {
     expect([exitCode, stderr]).toEqual([0, expect.stringMatching(warning)]);
   });
 
+  it("rejects -rotate together with another action, before it asks the agent", async () => {
+    const { exitCode, stdout } = await agent.serf(["keys", "-rotate", `-use=${key}`]);
+
+    expect([exitCode, agent.asked]).toEqual([1, []]);
+    expect(stdout).toContain("Only one of -rotate, -install");
+  });
+
   it("lists the keys, sorted and aligned, with how many members hold each", async () => {
     agent.keyOutcome = {
       keys: new Map([
