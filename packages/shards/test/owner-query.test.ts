@@ -52,6 +52,61 @@ describe("an owner query", () => {
     expect(await network.until(slow.query("who").ask(key), { withinMs: 10 })).toBe(next);
   });
 
+  it("retries while the owner is busy, and does not blame its handler", async () => {
+    await using network = createTestNetwork({ latencyMs: 1 });
+    const [owner, router] = await network.startCluster(["a", "b"]);
+    const where = ({ name }: { name: string }): boolean => name === "a";
+    const slowly = (): Promise<unknown> =>
+      new Promise((resolve) => network.clock.startTimer(() => resolve("done"), 500));
+    void followShards(owner, { where }).query("work").answer(slowly);
+    const query = followShards(router, { where }).query("work");
+
+    const calls = Array.from({ length: 1_100 }, (_, index) => query.ask(`user:${index}`));
+    const hasty = query.ask("user:0", undefined, { timeoutMs: 300 });
+
+    await expect(network.until(hasty)).rejects.toMatchObject({ code: "query-limit" });
+    expect(new Set(await network.until(Promise.all(calls)))).toEqual(new Set(["done"]));
+  });
+
+  it.for([
+    { fault: "partition", silent: ["c"] },
+    { fault: "partition", silent: ["c", "d"] },
+    { fault: "pause", silent: ["c"] },
+  ])("keeps serving the other keys during a $fault of $silent", async ({ fault, silent }) => {
+    // The quick suite has a sixtieth of the default slots, and of 3,000 calls per second.
+    const [outstandingQueryLimit, callsPerStep] = isFullSuite() ? [4_096, 60] : [64, 1];
+    await using network = createTestNetwork({ latencyMs: 1 });
+    const members = await network.startCluster(["a", "b", "c", "d"], { outstandingQueryLimit });
+    for (const member of members) {
+      const handle = (): Promise<void> =>
+        new Promise((resolve) => network.clock.startTimer(resolve, 5));
+      void followShards(member).query("take").answer(handle);
+    }
+    const shards = followShards(members[0]);
+    const query = shards.query("take");
+    await network.advance(3_000);
+
+    if (fault === "pause") network.pause("c");
+    else network.partition(silent);
+    const calls: Promise<unknown>[] = [];
+    let slowestMs = 0;
+    for (let elapsedMs = 0; elapsedMs < 7_000; elapsedMs += 20) {
+      if (fault === "pause" && elapsedMs === 2_500) network.resume("c");
+      for (let count = 0; count < callsPerStep; count += 1) {
+        const [key, startMs] = [`user:${calls.length}`, network.clock.nowMs()];
+        const isUnaffected = elapsedMs < 2_000 && !silent.includes(shards.owner(key) ?? "");
+        const noteEnd = (): void => {
+          if (isUnaffected) slowestMs = Math.max(slowestMs, network.clock.nowMs() - startMs);
+        };
+        calls.push(query.ask(key).then(noteEnd, String));
+      }
+      await network.advance(20);
+    }
+
+    expect(new Set(await network.until(Promise.all(calls)))).toEqual(new Set([undefined]));
+    expect(slowestMs).toBeLessThan(20);
+  });
+
   it("waits for an owner, and rejects with no-owner on timeout", async () => {
     await using network = createTestNetwork();
     const router = await network.start({ name: NAMES[0] });
