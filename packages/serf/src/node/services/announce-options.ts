@@ -67,6 +67,12 @@ export interface AnnounceServiceOptions {
    * milliseconds. This period starts after `drainMs`. Default 10,000.
    */
   readonly finishMs?: number;
+  /**
+   * Called after `drainMs` of a graceful shutdown, so that you can close idle WebSockets or hand
+   * over state. By then, `server` accepts no new connections. The shutdown waits up to `finishMs`
+   * for a returned promise. An error causes a process warning, and the shutdown continues.
+   */
+  readonly onDrained?: () => unknown;
 }
 
 const { callback, number, record, text, texts } = argumentKinds;
@@ -100,6 +106,7 @@ const KINDS: Readonly<Record<keyof AnnounceServiceOptions, ArgumentKind>> = {
   state: stateKind,
   drainMs: number,
   finishMs: number,
+  onDrained: callback,
 };
 
 /**
