@@ -78,6 +78,29 @@ describe.skipIf(reference === undefined || programOnPath("dig", "bind9-dnsutils"
       expect((await dig("serf", "SOA"))[0]).toMatch(/^ns\.serf\. hostmaster\.serf\. \d+/);
     });
 
+    it.runIf(canCreateNamespaces())("responds from the address of an idle bridge", async () => {
+      // A bridge whose only port is down has no carrier, like Docker's without containers. The
+      // agent cannot run `ip`, as in our image. `dig` ignores a response from another address.
+      const script = `
+      idle() {
+        ip link add "$1" type bridge && ip link add "$1-a" type veth peer name "$1-b"
+        ip link set "$1-a" master "$1" && ip address add "$2/24" dev "$1" && ip link set "$1" up
+        until ip link show "$1" | grep -q 'state DOWN'; do sleep 0.05; done
+      }
+      ask() { dig +short +tries=1 +time=10 -p 8600 -b 10.99.0.1 "@$1" db-1.node.serf; }
+      ip link set lo up && ip address add 10.99.0.1/32 dev lo && idle early 10.99.1.1
+      unshare --mount sh -c 'mount --bind /dev/null "$(command -v ip)" && exec "$@"' sh \\
+        "$@" agent -node=db-1 -bind=127.0.0.1:7946 -dns-addr=0.0.0.0:8600 >/dev/null &
+      agent=$!
+      for _ in $(seq 200); do "$@" members >/dev/null && break; sleep 0.05; done
+      ask 10.99.1.1
+      idle late 10.99.2.1 && ask 10.99.2.1
+      kill -9 $agent`;
+      const words = ["--net", "sh", "-c", script, "sh", ours.executable, ...ours.words];
+
+      expect(await outputOf("unshare", words)).toBe("127.0.0.1\n127.0.0.1\n");
+    });
+
     it.runIf(canCreateNamespaces())("answers the system's resolver", async () => {
       const directory = mkdtempSync(join(tmpdir(), "serf-resolver-"));
       writeFileSync(join(directory, "resolv.conf"), "nameserver 127.0.0.1\n");
