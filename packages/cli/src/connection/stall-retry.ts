@@ -19,6 +19,6 @@ export async function retryAfterStall<Result>(
   }
 }
 
-/** Like `followAgent`, which would give up after two seconds of silence. */
+/** Like `followAgent`, but leaves it to the caller to give up on a hung agent. */
 export const followCatalogue: typeof followAgent = (client, ...options) =>
   retryAfterStall(client, () => followAgent(client, ...options));

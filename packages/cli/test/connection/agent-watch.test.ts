@@ -11,8 +11,11 @@ function pausable() {
   let resume = (): void => {};
   const stats = vi.fn<() => Promise<object>>(() => resumed);
   const abort = vi.fn<(reason: Error) => void>();
+  const client = { stats, abort, silentMs: Infinity };
   return {
-    client: { stats, abort } as unknown as RpcClient,
+    client: client as unknown as RpcClient,
+    /** Sets how long ago the last byte arrived. */
+    trickle: (silentMs: number) => void (client.silentMs = silentMs),
     stats,
     abort,
     pause: () => void (resumed = new Promise((resolve) => (resume = () => resolve({})))),
@@ -82,6 +85,20 @@ describe("HangTimeout", () => {
     agent.pause();
     await vi.advanceTimersByTimeAsync(15_000);
     expect(agent.abort.mock.calls).toEqual([[expect.objectContaining({ code: "timed-out" })]]);
+  });
+
+  it.each([200, 9_000])("waits for a response whose bytes arrive every %i ms", async (gapMs) => {
+    const agent = pausable();
+    using _ = new HangTimeout(agent.client);
+
+    agent.pause();
+    agent.trickle(gapMs);
+    await vi.advanceTimersByTimeAsync(60_000);
+    expect(agent.abort).not.toHaveBeenCalled();
+
+    agent.trickle(Infinity);
+    await vi.advanceTimersByTimeAsync(15_000);
+    expect(agent.abort).toHaveBeenCalledOnce();
   });
 
   it.each([true, false])("waits for the end of a postponement (recovers: %s)", async (recovers) => {

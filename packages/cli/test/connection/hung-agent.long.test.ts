@@ -1,4 +1,5 @@
 /** Makes the agent hang at every request that a command sends. */
+import { createServer } from "node:net";
 import { setTimeout as delay } from "node:timers/promises";
 import { isDeepStrictEqual } from "node:util";
 import { freePort, until } from "@x/test-support";
@@ -157,6 +158,20 @@ describe.concurrent("a stall that ends within the command's own time", () => {
       expect(await exitCode, terminal.stdout).toBe(0);
     },
   );
+
+  it("does not fail a registration with -wait", async ({ expect }) => {
+    await using proxy = await StallingProxy.start(await startAgent());
+    const port = await freePort();
+    const { terminal, exitCode } = serf(`register -wait=60s -service=web:${port}`, proxy);
+    await until("the command waits", () => terminal.stdout.includes("Registered"));
+
+    proxy.stall();
+    await delay(13_000);
+    await using _ = createServer((socket) => socket.destroy()).listen(port, "127.0.0.1");
+    proxy.resume();
+
+    expect(await exitCode, terminal.stdout).toBe(0);
+  });
 });
 
 it("serf drain -confirm-node fails if the agent hangs during the wait", async () => {

@@ -71,6 +71,7 @@ export class OptionalCommands {
     let session: RpcSession | undefined;
     try {
       session = await open({ signal: trial.signal });
+      session.principal = this.#session;
       return await call(session, { signal: trial.signal });
     } finally {
       this.#trials.delete(trial);
