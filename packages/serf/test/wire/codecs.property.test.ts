@@ -124,6 +124,12 @@ describe("the tag codec", () => {
     );
   });
 
+  it("are decoded in one order, whatever the order on the wire", () => {
+    const decoded = decodeTags(encodeTags({ zone: "a", role: "web", dc: "east" }, 5));
+
+    expect(Object.keys(decoded)).toEqual(["dc", "role", "zone"]);
+  });
+
   it("never throws, whatever the metadata", () => {
     fc.assert(
       fc.property(bytes(512), (meta) => {

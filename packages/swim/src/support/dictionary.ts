@@ -47,6 +47,16 @@ export function dictionaryOf<Value>(
   return target;
 }
 
+/**
+ * Sorts entries by name, and keeps the order of duplicates. Go encodes a map in random order, and
+ * each order would use up shared names of its own.
+ */
+export function sortedByName<Entry extends readonly [string, unknown]>(
+  entries: readonly Entry[],
+): Entry[] {
+  return entries.toSorted(([a], [b]) => Number(a > b) - Number(a < b));
+}
+
 /** Copies an object that `JSON.parse` has returned, which has a shape for each name. */
 export function dictionaryOfParsed<Value>(
   parsed: Readonly<Record<string, Value>>,
