@@ -46,9 +46,13 @@ function startUnderSystemd(settings: object): { agent: RunningProgram; told: () 
   const [record, config] = [join(place, "told"), join(place, "a.json")];
   writeFileSync(record, "");
   writeFileSync(config, JSON.stringify(settings));
-  writeFileSync(join(place, "systemd-notify"), `#!/bin/sh\necho "$1" >>'${record}'\n`, {
-    mode: 0o755,
-  });
+  writeFileSync(
+    join(place, "systemd-notify"),
+    `#!/bin/sh\necho "$1" $(echo "$2" | grep USEC) >>'${record}'\n`,
+    {
+      mode: 0o755,
+    },
+  );
   const env = {
     NOTIFY_SOCKET: join(place, "socket"),
     PATH: `${place}${delimiter}${process.env["PATH"]}`,
@@ -71,6 +75,17 @@ it("extends systemd's timeout, and sends READY=1 only after retry_join succeeds"
   writeFileSync(seeds, seed.bind);
 
   await expect.poll(told, soon).toEqual(["EXTEND_TIMEOUT_USEC=630000000", "READY=1"]);
+});
+
+it("reports a reload with a time that is not before the signal, as systemd requires", async () => {
+  const { agent, told } = startUnderSystemd({});
+  await expect.poll(told, soon).toEqual(["READY=1"]);
+
+  const signalUs = process.hrtime.bigint() / 1_000n;
+  agent.signal("SIGHUP");
+
+  await expect.poll(told, soon).toEqual(["READY=1", expect.stringMatching(/^RELOAD/), "READY=1"]);
+  expect(BigInt(told()[1]?.split("MONOTONIC_USEC=")[1] ?? 0)).toBeGreaterThanOrEqual(signalUs);
 });
 
 it("the first agent of a cluster sends READY=1 after ready_timeout", async () => {
