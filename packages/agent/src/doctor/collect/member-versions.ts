@@ -26,9 +26,10 @@ export interface MemberProgram {
    * - `file`: the member saves every key change in a keyring file.
    * - `configured`: the member has only `encrypt_key`, and its keys have not changed.
    * - `unsaved`: the member has only `encrypt_key`, and a restart would undo a key change.
-   * - `outdated`: the member's keyring file was overwritten or removed, and lacks the keys in use.
    */
   readonly keys?: KeyPersistence;
+  /** Whether the member's keyring file was overwritten or removed, and lacks the keys in use. */
+  readonly hasOutdatedKeyring?: boolean;
   /** Present if the member accepts unencrypted messages from any address. */
   readonly acceptsPlainText?: true;
 }
@@ -43,12 +44,7 @@ export interface AckedQuery {
 /** Matches the output of `serf version`, from this implementation or from HashiCorp Serf. */
 const VERSION_OUTPUT = /^(?:Serf )?v?(\d[\w.+-]{0,40})\r?\nAgent Protocol: /;
 const TEXT_LIMIT = 64;
-const KEY_PERSISTENCE_VALUES: readonly KeyPersistence[] = [
-  "file",
-  "configured",
-  "unsaved",
-  "outdated",
-];
+const KEY_PERSISTENCE_VALUES: readonly KeyPersistence[] = ["file", "configured", "unsaved"];
 
 /**
  * Scales the timeout with the cluster size: 2 s for up to 9 members, 4 s for up to 99, and so on.
@@ -100,8 +96,9 @@ function readProgram(text: string): MemberProgram {
   const { program, version, runtime, packet_size: packetSizeBytes, build } = response ?? {};
   if (!isShort(program) || !isShort(version) || !isShort(runtime)) return {};
   const size = typeof packetSizeBytes === "number" && { packetSizeBytes };
-  const keys = KEY_PERSISTENCE_VALUES.find((each) => each === response?.keys);
-  const more = { ...size, ...(isShort(build) && { build }), ...(keys && { keys }) };
+  const outdated = response?.keys === "outdated" && { hasOutdatedKeyring: true };
+  const keys = outdated ? "file" : KEY_PERSISTENCE_VALUES.find((each) => each === response?.keys);
+  const more = { ...size, ...outdated, ...(isShort(build) && { build }), ...(keys && { keys }) };
   const plainText = response?.accepts_plain_text === true && { acceptsPlainText: true as const };
   return { program, version, runtime, ...more, ...plainText };
 }
