@@ -36,8 +36,20 @@ interface Group {
   entry?: TimelineEntry | undefined;
 }
 
+type Status = "alive" | "failed" | "gone";
+
+const STATUS_AFTER: Partial<Record<TimelineEvent["kind"], Status>> = {
+  "listed-as-alive": "alive",
+  "member-join": "alive",
+  "listed-as-failed": "failed",
+  "member-failed": "failed",
+  "member-leave": "gone",
+  "member-reap": "gone",
+};
 /** The stages of a failure. */
 const FAILURES: readonly Kind[] = ["member-suspected", "member-failed", "member-partition"];
+/** What a join can mean. */
+const JOINS = ["member-discovered", "member-recovered", "member-join"] as const;
 /** The changes that an agent reports in bursts with failures. */
 const MEMBERSHIP_CHANGES: readonly Kind[] = ["member-join", "member-recovered", "member-leave"];
 /** The time within which events count as simultaneous. */
@@ -75,8 +87,12 @@ const REPLACES_MS = 120_000;
 export class EventGrouping {
   readonly #ownName: string | undefined;
   #groups: Group[] = [];
-  #failed = new Set<string>();
-  /** Until this time, a join may only mean that the agent has discovered the member. */
+  /** Each member's last status. A fork has only those that differ from the original's. */
+  readonly #statuses = new Map<string, Status>();
+  #original: EventGrouping | undefined;
+  /** When the agent last started, or may have started. */
+  #startMs = -Infinity;
+  /** Until this time, even the join of an unknown member may only be a discovery. */
   #discoveryEndsMs = -Infinity;
   /** When the log reported a start whose join event has not been seen. */
   #loggedStartMs = -Infinity;
@@ -95,7 +111,8 @@ export class EventGrouping {
   fork(): EventGrouping {
     const fork = new EventGrouping(this.#ownName);
     fork.#groups = [...this.#groups];
-    fork.#failed = new Set(this.#failed);
+    fork.#original = this;
+    fork.#startMs = this.#startMs;
     fork.#discoveryEndsMs = this.#discoveryEndsMs;
     fork.#loggedStartMs = this.#loggedStartMs;
     return fork;
@@ -118,15 +135,20 @@ export class EventGrouping {
     const { id, atMs, kind, names } = event;
     if (kind === "member-join") this.#addJoin(event, names);
     // The joins have already reported the members of a healed partition as recovered.
-    else if (kind !== "listed-as-failed" && kind !== "member-partition-healed") {
+    else if (
+      kind !== "listed-as-alive" &&
+      kind !== "listed-as-failed" &&
+      kind !== "member-partition-healed"
+    ) {
       const times = timesOf(names, atMs);
       const shownMs = this.#replaceEarlier(kind, atMs, times);
-      this.#place({ id, atMs: shownMs, kind, changes: event.changes }, times);
+      this.#place(
+        { id, atMs: shownMs, kind, changes: "changes" in event ? event.changes : undefined },
+        times,
+      );
     }
-    if (kind === "member-failed" || kind === "listed-as-failed")
-      for (const name of names) this.#failed.add(name);
-    else if (kind === "member-join" || kind === "member-leave" || kind === "member-reap")
-      for (const name of names) this.#failed.delete(name);
+    const status = STATUS_AFTER[kind];
+    if (status !== undefined) for (const name of names) this.#statuses.set(name, status);
   }
 
   #addJoin(event: StoredEvent, names: readonly string[]): void {
@@ -136,19 +158,29 @@ export class EventGrouping {
       if (atMs > this.#loggedStartMs + DISCOVERY_MS) this.#addStart(event);
       this.#loggedStartMs = -Infinity;
     }
-    const recovered = others.filter((name) => this.#failed.has(name));
-    if (recovered.length > 0)
-      this.#place({ id: id + 0.5, atMs, kind: "member-recovered" }, timesOf(recovered, atMs));
-    const joined = others.filter((name) => !this.#failed.has(name));
-    if (joined.length === 0) return;
-    const times = timesOf(joined, atMs);
-    if (atMs > this.#discoveryEndsMs) return this.#place({ id, atMs, kind: "member-join" }, times);
-    // The first push/pull brings all members at once, so later joins are real.
-    this.#discoveryEndsMs = Math.min(this.#discoveryEndsMs, atMs + EVENT_DELAY_MS);
+    const meaningOf = (name: string): (typeof JOINS)[number] => {
+      const status =
+        this.#statuses.get(name) ?? (this.#original && this.#original.#statuses.get(name));
+      if (status === "failed") return "member-recovered";
+      const endsMs = status === "alive" ? this.#startMs + DISCOVERY_MS : this.#discoveryEndsMs;
+      return atMs <= endsMs ? "member-discovered" : "member-join";
+    };
+    const parts = JOINS.map((kind) => others.filter((name) => meaningOf(name) === kind));
+    for (const [index, kind] of JOINS.entries()) {
+      const [head, times] = [{ id: id + index / 4, atMs, kind }, timesOf(parts[index] ?? [], atMs)];
+      if (times.size === 0) continue;
+      if (kind === "member-discovered") this.#addDiscovery(head, times);
+      else this.#place(head, times);
+    }
+  }
+
+  #addDiscovery(discovery: Head, times: Group["times"]): void {
+    // The first push/pull usually brings all members at once, so later joins are real.
+    this.#discoveryEndsMs = Math.min(this.#discoveryEndsMs, discovery.atMs + EVENT_DELAY_MS);
     const index = this.#groups.findLastIndex(({ head }) => head.kind === "gap" || isStart(head));
     const head = this.#groups[index]?.head;
     if (head !== undefined && isStart(head)) this.#merge(index, head, times);
-    else this.#place({ id, atMs, kind: "member-discovered" }, times);
+    else this.#place(discovery, times);
   }
 
   #addStart({ id, atMs }: StoredEvent): void {
@@ -157,7 +189,7 @@ export class EventGrouping {
     // The restart explains the gap before it.
     if (groups.at(-1)?.head.kind === "gap") groups.pop();
     groups.push({ head: { id, atMs, kind }, times: new Map(), owner: this });
-    this.#discoveryEndsMs = atMs + DISCOVERY_MS;
+    [this.#startMs, this.#discoveryEndsMs] = [atMs, atMs + DISCOVERY_MS];
   }
 
   #addGap(gap: Extract<Head, { kind: "gap" }>): void {
@@ -168,7 +200,7 @@ export class EventGrouping {
       this.#groups.at(-1)?.head.kind === "agent-restarted" &&
       gap.atMs <= this.#loggedStartMs + DISCOVERY_MS;
     if (!isRestart) this.#place(gap);
-    this.#discoveryEndsMs = gap.atMs + DISCOVERY_MS;
+    [this.#startMs, this.#discoveryEndsMs] = [gap.atMs, gap.atMs + DISCOVERY_MS];
   }
 
   /**

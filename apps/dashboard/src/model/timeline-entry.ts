@@ -12,18 +12,14 @@ export interface ExplainedActivity extends MemberActivity {
   readonly changes?: readonly MemberChange[] | undefined;
 }
 
-/** Members that a member list showed as failed since an unknown time. They get no entry. */
-interface ListedFailures {
-  readonly kind: "listed-as-failed";
+/** Members that a member list showed with a status of unknown age. They get no entry. */
+interface Listing {
+  readonly kind: "listed-as-alive" | "listed-as-failed";
   readonly atMs: number;
   readonly names: readonly string[];
 }
 
-export type TimelineEvent = (
-  | Exclude<Activity, MemberActivity>
-  | ExplainedActivity
-  | ListedFailures
-) &
+export type TimelineEvent = (Exclude<Activity, MemberActivity> | ExplainedActivity | Listing) &
   Pick<Activity, "sequence">;
 
 export type MemberEntryKind =

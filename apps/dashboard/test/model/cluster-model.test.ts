@@ -117,7 +117,7 @@ describe("ClusterModel", () => {
   });
 
   it("does not date the other members from the agent's own start", () => {
-    const model = loaded(3);
+    const model = loaded(2);
     model.statsRead({ agent: { name: "m0" } }, 1_000);
 
     model.happened({ kind: "member-join", atMs: 5_000, names: ["m0", "m1"] }, false);
