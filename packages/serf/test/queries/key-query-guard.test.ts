@@ -1,6 +1,7 @@
 import { Keyring } from "@x/swim";
 import { describe, expect, it } from "vitest";
-import { KeyManager, type KeyOutcome } from "../../src/keys/key-manager.ts";
+import { KeyManager } from "../../src/keys/key-manager.ts";
+import type { KeyOutcome } from "../../src/keys/key-tally.ts";
 import { KEY_QUERIES } from "../../src/keys/key-responder.ts";
 import { DIRECT_FLAGS } from "../../src/queries/direct-query.ts";
 import { relayMessage } from "../../src/queries/relays.ts";
