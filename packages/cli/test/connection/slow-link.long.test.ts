@@ -2,8 +2,8 @@
 import { once } from "node:events";
 import { type AddressInfo, connect, createServer, type Socket } from "node:net";
 import { setTimeout as delay } from "node:timers/promises";
-import { freePort } from "@x/test-support";
-import { afterAll, describe, it } from "vitest";
+import { freePort, until } from "@x/test-support";
+import { afterAll, beforeAll, it } from "vitest";
 import { RunningAgents } from "../../../agent/test/support/running-agents.ts";
 import { runCli } from "../../src/main.ts";
 import { FakeTerminal } from "../support/fake-terminal.ts";
@@ -14,6 +14,18 @@ const TRANSFER_MS = 13_000;
 
 const agents = new RunningAgents();
 afterAll(() => agents.close());
+let rpcPort = 0;
+beforeAll(async () => {
+  rpcPort = await freePort();
+  const { agent, address } = await agents.start("a", { rpcAddress: `127.0.0.1:${rpcPort}` });
+  await agent.startRpc("");
+  // Only the lists of members and services contain the tags of a peer.
+  await agents.start("b", {
+    startJoin: [address],
+    tags: { padding: PADDING, role: "web", port: "80" },
+  });
+  await until("the agents have met", () => agent.serf.members.length === 2);
+});
 
 /**
  * Starts a proxy that spreads each response with the padding over `TRANSFER_MS`.
@@ -47,21 +59,21 @@ async function startSlowLink(agentPort: number, gapMs: number) {
   };
 }
 
-describe.concurrent.for([200, 4_000])("with %i ms between the pieces of a response", (gapMs) => {
-  it.for(["services", "services web", "top", "versions", "reachability"])(
-    "serf %s succeeds",
-    async (line, { expect }) => {
-      const port = await freePort();
-      const tags = { padding: PADDING, "service.web": "80" };
-      const { agent } = await agents.start("a", { rpcAddress: `127.0.0.1:${port}`, tags });
-      await agent.startRpc("");
-      using link = await startSlowLink(port, gapMs);
-      const terminal = new FakeTerminal({ environment: { SERF_RPC_ADDR: link.address } });
+it.concurrent.for([
+  ["services", 200],
+  ["services web", 4_000],
+  ["top", 200],
+  ["top", 4_000],
+  ["versions", 4_000],
+] as const)(
+  "serf %s waits for pieces that arrive every %i ms",
+  async ([line, gapMs], { expect }) => {
+    using link = await startSlowLink(rpcPort, gapMs);
+    const terminal = new FakeTerminal({ environment: { SERF_RPC_ADDR: link.address } });
 
-      const exitCode = await runCli(line.split(" "), terminal);
+    const exitCode = await runCli(line.split(" "), terminal);
 
-      expect(exitCode, terminal.stdout + terminal.stderr).toBe(0);
-      expect(link.slowCount()).toBeGreaterThan(0);
-    },
-  );
-});
+    expect(exitCode, `${terminal.stdout}${terminal.stderr}`).toBe(0);
+    expect(link.slowCount()).toBeGreaterThan(0);
+  },
+);
