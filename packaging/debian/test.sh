@@ -80,6 +80,16 @@ apt-get install --yes --reinstall "$(realpath "$1")" 2>&1 | grep "is a public ad
 [ "$(main_process)" = "$before" ] || fail "such an upgrade leaves the agent running"
 echo "ok: an upgrade that rejects the configuration says why, and leaves the agent running"
 rm /etc/serf/public.json
+mkdir /run/systemd/system/serf.service.d
+printf '[Service]\nExecStart=\nExecStart=%s\n' '/usr/bin/serf agent -config-dir=/etc/serf -tag "site=New York"' \
+  >/run/systemd/system/serf.service.d/flags.conf
+systemctl daemon-reload
+systemctl restart serf
+before=$(main_process)
+rm -r /run/systemd/system/serf.service.d
+apt-get install --yes --reinstall "$(realpath "$1")" >/dev/null
+until_true "an upgrade restarts an agent whose flags contain a space" has_new_process
+until_true "it rejoins the cluster again" both_alive
 lines=$(journalctl --unit serf --no-pager | grep -c "Gracefully shutting down" || true)
 [ "$lines" = 0 ] || fail "a restart does not leave the cluster"
 echo "ok: a restart does not leave the cluster"

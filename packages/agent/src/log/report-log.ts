@@ -82,6 +82,7 @@ const PEER_TRIGGERED_KINDS: ReadonlySet<string> = new Set([
   "merge-vetoed",
   "clusters-merged",
   "address-misleads",
+  "reports-suppressed",
 ]);
 
 /**

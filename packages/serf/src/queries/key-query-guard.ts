@@ -14,7 +14,7 @@ const KEY_QUERY = /^_serf_(?:(?:install|use|remove)-key|list-keys)$/;
 
 /** The error for a key query that `isBarredKeyQuery` rejects. */
 export const BARRED_KEY_QUERY =
-  "Keys cannot be listed or changed while unencrypted messages are accepted: set encrypt_verify_incoming (in a library, verifyIncoming) to true";
+  "Keys cannot be listed or changed while unencrypted messages are accepted: complete the encryption rollout first";
 
 /** Whether this member must not obey, forward or send the query. */
 export function isBarredKeyQuery(context: SerfContext, name: string): boolean {

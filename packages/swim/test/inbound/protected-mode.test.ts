@@ -59,6 +59,10 @@ describe("a member without a key", () => {
     expect(core.swim.memberCount).toBe(1);
   });
 
+  it("stays protected if verifyIncoming is null", () => {
+    expect(join(member({ verifyIncoming: null as never }))).toMatchObject({ kind: "error" });
+  });
+
   it("makes no exception for the address of a member", () => {
     const core = member();
     core.receive(aliveOf("far", 0, { address: Uint8Array.of(203, 0, 113, 66) }));

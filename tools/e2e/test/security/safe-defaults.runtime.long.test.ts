@@ -190,6 +190,30 @@ describe.skipIf(!canRun)("an agent with a key", () => {
   });
 });
 
+it.skipIf(!canRun)("an agent logs few lines while a stranger keeps knocking", async () => {
+  const [host, stranger] = await Host.pair(["10.0.0.1/24", "203.0.113.1/24"], ["203.0.113.66/24"]);
+  const agent = await host.agent(["-rpc-addr=0.0.0.0:7373"]);
+  const knock = `const udp = require("node:dgram").createSocket("udp4");
+    const knock = (port) => new Promise((done) =>
+      require("node:net").connect(port, "203.0.113.1").on("error", done).on("close", done).resume().end("hello"));
+    (async () => {
+      for (let count = 0; count < 1000; count += 1) {
+        udp.send("hello", 7946, "203.0.113.1");
+        await Promise.all([7946, 7373].map(knock));
+      }
+      udp.close();
+    })();`;
+  const startMs = performance.now();
+
+  await stranger.network.run(process.execPath, "-e", knock);
+  await host.serf("event", "-coalesce=false", "done");
+  await agent.sees("user-event: done");
+
+  const windowCount = Math.ceil((performance.now() - startMs) / 10_000);
+  expect(agent.output).toMatch(CAUSE_AND_CURE);
+  expect(agent.output.match(/\[(?:WARN|ERR)\]|Accepted/g)?.length).toBeLessThan(100 * windowCount);
+});
+
 it.skipIf(!canRun)("serf ui ignores SIGUSR1", async () => {
   const [host] = await Host.pair(["10.0.0.1/24"], []);
   await host.agent([]);

@@ -60,6 +60,10 @@ describe("a flag that supplies a key, a token or a configuration", () => {
     ]);
   });
 
+  it("is an error if it starts with a typographic dash", () => {
+    expect(errorsOf("–encrypt=secret")).toEqual([expect.stringContaining("would be ignored")]);
+  });
+
   it("is an error even if the same flag is also read", () => {
     const flag = "-encrypt=BsR2BNqtUt1BRwYVNnc6fw==";
 
