@@ -30,7 +30,8 @@ async function start(script: (agent: string) => string) {
     await exited;
     rmSync(cwd, { recursive: true, maxRetries: 5 });
   });
-  const serf = (...words: string[]) => runCommand(ourProgram(), [...words, `-rpc-addr=${address}`]);
+  const serf = (name: string, ...rest: string[]) =>
+    runCommand(ourProgram(), [name, `-rpc-addr=${address}`, ...rest]);
   await until("the agent responds", async () => (await serf("members")).exitCode === 0);
   const read = (name: string): string =>
     existsSync(join(cwd, name)) ? readFileSync(join(cwd, name), "utf8") : "";
@@ -41,6 +42,12 @@ async function start(script: (agent: string) => string) {
     await until("every handler has run", () => read("runs").length === EVENT_COUNT);
   };
   return { exited, handleEvents, read, serf, shell };
+}
+
+/** Logs to a file, and delays each write to it. The file `trace` lists those writes. */
+function withSlowLog(agent: string, delay: string): string {
+  const calls = "write,writev,pwrite64,pwritev,pwritev2";
+  return `exec strace -f -o trace -P "$PWD/log" -e trace=${calls} -e inject=${calls}:delay_enter=${delay} ${agent} >log`;
 }
 
 const NAMES = Array.from({ length: EVENT_COUNT }, (_, count) => `deploy-${count}`);
@@ -100,10 +107,17 @@ describe.skipIf(process.platform !== "linux")("the agent's log", () => {
     expect(modes).toEqual([0, 0]);
   });
 
+  it.runIf(programOnPath("strace"))("keeps up with a slow disk by combining writes", async () => {
+    const { handleEvents, read } = await start((agent) => withSlowLog(agent, "2s"));
+
+    await handleEvents();
+
+    await until("every event is logged", () => loggedEvents(read("log")).length === EVENT_COUNT);
+    expect(read("trace").match(/write\w*\(/g)?.length).toBeLessThan(EVENT_COUNT);
+  });
+
   it.runIf(programOnPath("strace"))("does not stop the agent if its disk stalls", async () => {
-    const calls = "write,writev,pwrite64,pwritev,pwritev2";
-    const stall = `strace -f -o /dev/null -P "$PWD/log" -e trace=${calls} -e inject=${calls}:delay_enter=600s`;
-    const { read, serf } = await start((agent) => `exec ${stall} ${agent} >log`);
+    const { read, serf } = await start((agent) => withSlowLog(agent, "600s"));
 
     await serf("event", "-coalesce=false", "deploy");
 

@@ -40,6 +40,9 @@ it.runIf(programOnPath("strace"))(
     await serf("event", "-coalesce=false", "reset");
 
     await until("the handler has started", () => steps().includes("on-reset"));
-    expect(steps()).toEqual(["on-query", "fdatasync", "on-reset"]);
+    // A shell can execute its script in several steps.
+    expect(
+      steps().filter((step, index, all) => step !== all[index - 1] || step === "fdatasync"),
+    ).toEqual(["on-query", "fdatasync", "on-reset"]);
   },
 );
