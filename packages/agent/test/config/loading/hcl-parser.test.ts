@@ -235,9 +235,21 @@ describe("an .hcl file", () => {
       expect([faults, services.length]).toEqual([[], 5]);
     });
 
-    it("but no check keeps the other services", () => {
-      const job = '# No check yet.\njob "batch" {\n  service {\n    port = var.port\n  }\n}';
+    it.each([
+      'check  id = "c"\n  service_id = "web"\n}',
+      'check {\n  name = "disk"\n  ttl = "5s\n}',
+      'check { name = "c", service_id = "wbe", ttl = "5s" }',
+      'check { name = "c", servce_id = "web", ttl = "5s" }',
+    ])("or a misspelling in a check skips an unchecked service: %j", (text) => {
+      const files = { "a.hcl": text, "web.hcl": 'service { name = "web" }' };
 
+      expect(examine(files)).toMatchObject({ services: [], faults: [] });
+    });
+
+    it.each([
+      'job "batch" {\n  service {\n    check {\n      port = var.port\n    }\n  }\n}',
+      'service { name = "checkout", port = var.port }',
+    ])("but no standalone check keeps the other services: %j", (job) => {
       expect(examine({ "job.hcl": job, "web.hcl": 'service { name = "web" }' })).toMatchObject({
         services: [{ service: { name: "web" } }],
         faults: [],
