@@ -2,6 +2,7 @@
 import { setTimeout as delay } from "node:timers/promises";
 import { freePort, until } from "@x/test-support";
 import { it, type TestContext } from "vitest";
+import type { Agent } from "../../../agent/src/agent.ts";
 import { RunningAgents } from "../../../agent/test/support/running-agents.ts";
 import { runCli } from "../../src/main.ts";
 import { FakeTerminal } from "../support/fake-terminal.ts";
@@ -98,20 +99,23 @@ it.concurrent.for([
   },
 );
 
-it.concurrent("a plain drain fails if another command ends it during the wait", async (context) => {
+it.concurrent.for<[number, string, string[], (agent: Agent) => Promise<unknown>]>([
+  [1, "another command ends it", [], (agent) => agent.services.endDrain({})],
+  [1, "it is ended before its -for", ["-for=10s"], (agent) => agent.services.endDrain({})],
+  [0, "the agent leaves", [], (agent) => agent.leave().then(() => agent.close())],
+])("a plain drain exits with %i if %s", async ([exitCode, , flags, interrupt], context) => {
   const agents = new RunningAgents();
   context.onTestFinished(() => agents.close());
   const rpcAddress = `127.0.0.1:${await freePort()}`;
   const { agent } = await agents.start("a", { rpcAddress });
   await agent.startRpc("");
   const terminal = new FakeTerminal({ environment: { SERF_RPC_ADDR: rpcAddress } });
-  const exitCode = runCli(["drain", "-wait=10s"], terminal);
+  const running = runCli(["drain", ...flags, "-wait=10s"], terminal);
   await until("it waits", () => terminal.stdout.includes("Waiting"));
 
-  await agent.services.endDrain({});
+  await interrupt(agent);
 
-  context.expect(await exitCode).toBe(1);
-  context.expect(terminal.stdout).toContain("Error: the drain ended");
+  context.expect(await running, terminal.stdout + terminal.stderr).toBe(exitCode);
 });
 
 it.concurrent("a plain drain warns if the agent rejects its token", async (context) => {

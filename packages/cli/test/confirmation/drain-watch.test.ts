@@ -21,7 +21,7 @@ function hasEnded(
   show(first);
   const result = watchDrain(catalogue, target);
   for (const tags of later) show(tags);
-  return result();
+  return result() < Infinity;
 }
 
 describe.each<DrainTarget>([{}, { service: "web" }, { id: "web" }])(
