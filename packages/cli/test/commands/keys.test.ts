@@ -43,6 +43,14 @@ describe("serf keys (CLI specification §5.11)", () => {
     expect(stdout).toContain("Only one of -rotate, -install");
   });
 
+  it("rejects a key after -rotate, without printing it", async () => {
+    const { exitCode, stdout } = await agent.serf(["keys", "-rotate", key]);
+
+    expect([exitCode, agent.asked]).toEqual([1, []]);
+    expect(stdout).toContain("-rotate takes no argument");
+    expect(stdout).not.toContain(key);
+  });
+
   it("lists the keys, sorted and aligned, with how many members hold each", async () => {
     agent.keyOutcome = {
       keys: new Map([

@@ -85,6 +85,8 @@ describe("a key rotation", () => {
         const results = await cluster.rotate(["m0", { before, hidesNames }]);
 
         expect(messageOf(results)).toMatch(/would lock out m2 \(no response\).*force-leave/);
+        // The fourth operation is `use`.
+        expect(String(messageOf(results)).includes("may already be in use")).toBe(silentIndex >= 3);
         expect(cluster.isSplit).toBe(false);
       }
     },
@@ -96,7 +98,7 @@ describe("a key rotation", () => {
     cluster.simulation.runFor(60_000);
 
     expect(messageOf(await cluster.rotate(["m0"]))).toBe(
-      "a new key would lock out m1 (failed). Bring each back, or run 'serf force-leave NAME', and then rotate again",
+      "a new key would lock out m1 (failed). Bring each back, or run 'serf force-leave NAME' if it is gone for good, and then rotate again",
     );
     cluster.call("m0", (core, nowMs) => core.forceLeave("m1", { prune: false }, nowMs, () => {}));
 
@@ -105,7 +107,7 @@ describe("a key rotation", () => {
 
   it.each([
     [{ unsaved: ["m2"] }, "would lose the new key on m2 (no keyring file)"],
-    [{ full: ["m2"] }, "'install' failed on m2 (no space left on device)"],
+    [{ full: ["m2"] }, "cannot install and save the new key on m2 (no space left on device)"],
     [{ memberCount: 1 }, "this member knows no other"],
   ])("changes nothing with %j", async (setup, text) => {
     const cluster = new RotatingCluster({ seed: 1, memberCount: 3, ...setup });
