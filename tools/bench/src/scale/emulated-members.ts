@@ -12,6 +12,7 @@ import {
   decodeSerfMessage,
   encodeSerfMessage,
 } from "../../../../packages/serf/src/wire/message-codec.ts";
+import { QueryFlag, QueryResponseFlag } from "../../../../packages/serf/src/wire/message.ts";
 import { encodeTags } from "../../../../packages/serf/src/wire/tag-codec.ts";
 import {
   DOCUMENT_QUERY,
@@ -55,6 +56,9 @@ const portTags: TagsOf = (index, condition) =>
 export class EmulatedMembers {
   /** The service documents that the members serve, and the name of each one's member, by hash. */
   readonly documents: Map<string, HashedDocument & { readonly member: string }> = new Map();
+  /** What all members respond to unfiltered queries, by name. `undefined` only acks the query. */
+  readonly responses: Map<string, Uint8Array | undefined> = new Map();
+  readonly #answeredIds = new Set<number>();
   readonly #tagsOf: TagsOf;
   readonly #socket = createSocket({ type: "udp4", recvBufferSize: 4 << 20 });
   readonly #listener = createServer((socket) =>
@@ -63,6 +67,7 @@ export class EmulatedMembers {
   readonly #port: number;
   readonly #agentPort: number;
   readonly #members = new Map<string, { index: number; condition: Condition }>();
+  #isClosed = false;
   #incarnation = 0;
   #sequenceNumber = 0;
 
@@ -101,6 +106,7 @@ export class EmulatedMembers {
   }
 
   close(): void {
+    this.#isClosed = true;
     this.#socket.close();
     this.#listener.close();
   }
@@ -108,6 +114,7 @@ export class EmulatedMembers {
   #receive(message: Message): void {
     if (message.kind === "ack") this.#socket.emit(`ack-${message.sequenceNumber}`);
     if (message.kind === "user") this.#serveDocument(message.payload);
+    if (message.kind === "user") void this.#answerQuery(message.payload);
     if (message.kind !== "ping" && message.kind !== "suspect") return;
     const member = this.#members.get(message.node);
     if (member?.condition !== "passing" && member?.condition !== "critical") return;
@@ -130,6 +137,32 @@ export class EmulatedMembers {
     this.#send([
       { kind: "user", payload: encodeSerfMessage({ kind: "query-response", ...response }) },
     ]);
+  }
+
+  async #answerQuery(encoded: Uint8Array): Promise<void> {
+    if (this.responses.size === 0) return;
+    const query = decodeSerfMessage(encoded);
+    if (query.kind !== "query" || !this.responses.has(query.name)) return;
+    const { lamportTime, id, filters = [] } = query;
+    if (filters.length > 0 || this.#answeredIds.has(id)) return;
+    this.#answeredIds.add(id);
+    const payload = this.responses.get(query.name);
+    const kinds = [
+      ...(query.flags & QueryFlag.ack
+        ? [{ flags: QueryResponseFlag.ack, payload: undefined }]
+        : []),
+      ...(payload === undefined ? [] : [{ flags: 0, payload }]),
+    ];
+    const repliesOf = (from: string): Message[] =>
+      kinds.map((kind) => ({
+        kind: "user",
+        payload: encodeSerfMessage({ kind: "query-response", lamportTime, id, from, ...kind }),
+      }));
+    const names = [...this.#members.keys()];
+    while (names.length > 0 && !this.#isClosed) {
+      this.#send(names.splice(0, MESSAGES_PER_PACKET).flatMap(repliesOf));
+      await delay(PACKET_INTERVAL_MS);
+    }
   }
 
   #claim(index: number, condition: Condition): Message {
