@@ -125,11 +125,13 @@ function isKeyErrorOf(
     ({ text }) => text.endsWith(` from=${endpoint}`) || text.includes(` to join ${endpoint}: `),
   );
   if (keyMismatchAddresses(withEndpoint).has(member.address)) return true;
+  const ofInboundTcp = log.filter(({ text }) => text.includes("memberlist: failed to receive: "));
+  if (!keyMismatchAddresses(ofInboundTcp).has(member.address)) return false;
   const isShared = members.some(
     ({ name, address, status }) =>
       name !== member.name && address === member.address && status !== "left",
   );
-  return !isShared && tcp !== "refused" && tcp !== "unanswered";
+  return !isShared && (tcp === "answers" || (tcp !== "refused" && isLiving(member)));
 }
 
 /**

@@ -11,7 +11,9 @@ it.each<[string, TcpOutcome, "alone" | "with a neighbour", "key" | undefined]>([
   [`Failed to join 10.0.0.2:7946: ${KEY_ERROR}`, "untried", "with a neighbour", "key"],
   [TCP_INBOUND, "answers", "alone", "key"],
   [TCP_INBOUND, "refused", "alone", undefined],
-  [udpFrom(7947), "refused", "alone", undefined],
+  [TCP_INBOUND, "untried", "alone", undefined],
+  [TCP_INBOUND, "answers", "with a neighbour", undefined],
+  [udpFrom(7947), "answers", "alone", undefined],
   [udpFrom(7947), "untried", "with a neighbour", undefined],
 ])(
   "after %j, a failed member (TCP: %s, %s) has the refusal %s",
