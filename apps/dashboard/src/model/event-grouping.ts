@@ -107,6 +107,11 @@ export class EventGrouping {
     return this.#groups.map((group) => (group.entry ??= entryOf(group)));
   }
 
+  /** Returns the members whose last status is `failed`. A fork returns only its own. */
+  failedNames(): readonly string[] {
+    return [...this.#statuses].filter(([, status]) => status === "failed").map(([name]) => name);
+  }
+
   /** Returns a copy-on-write copy, which is valid until an event is added to the original. */
   fork(): EventGrouping {
     const fork = new EventGrouping(this.#ownName);
@@ -123,8 +128,11 @@ export class EventGrouping {
     if (event.kind === "agent-started") {
       this.#addStart(event);
       this.#loggedStartMs = atMs;
-    } else if (event.kind === "gap") this.#addGap({ id, atMs, kind: "gap", count: event.count });
-    else if (event.kind === "key") this.#place({ id, atMs, kind: "key", steps: [event.step] });
+    } else if (event.kind === "gap") {
+      const gap = { id, atMs, kind: "gap", count: event.count } as const;
+      if (event.count > 0 || event.isInLog === true) this.#place(gap);
+      else this.#addPossibleRestart(gap);
+    } else if (event.kind === "key") this.#place({ id, atMs, kind: "key", steps: [event.step] });
     else if ("payload" in event) {
       const { kind, name, payload } = event;
       this.#place({ id, atMs, kind, name, payload, count: 1 });
@@ -148,7 +156,15 @@ export class EventGrouping {
       );
     }
     const status = STATUS_AFTER[kind];
-    if (status !== undefined) for (const name of names) this.#statuses.set(name, status);
+    if (status === undefined) return;
+    // A member list can be ahead of the delayed event that reports a recovery.
+    for (const name of names)
+      if (kind !== "listed-as-alive" || this.#statusOf(name) === undefined)
+        this.#statuses.set(name, status);
+  }
+
+  #statusOf(name: string): Status | undefined {
+    return this.#statuses.get(name) ?? (this.#original && this.#original.#statusOf(name));
   }
 
   #addJoin(event: StoredEvent, names: readonly string[]): void {
@@ -159,8 +175,7 @@ export class EventGrouping {
       this.#loggedStartMs = -Infinity;
     }
     const meaningOf = (name: string): (typeof JOINS)[number] => {
-      const status =
-        this.#statuses.get(name) ?? (this.#original && this.#original.#statuses.get(name));
+      const status = this.#statusOf(name);
       if (status === "failed") return "member-recovered";
       const endsMs = status === "alive" ? this.#startMs + DISCOVERY_MS : this.#discoveryEndsMs;
       return atMs <= endsMs ? "member-discovered" : "member-join";
@@ -179,7 +194,8 @@ export class EventGrouping {
     this.#discoveryEndsMs = Math.min(this.#discoveryEndsMs, discovery.atMs + EVENT_DELAY_MS);
     const index = this.#groups.findLastIndex(({ head }) => head.kind === "gap" || isStart(head));
     const head = this.#groups[index]?.head;
-    if (head !== undefined && isStart(head)) this.#merge(index, head, times);
+    if (head !== undefined && isStart(head) && discovery.atMs <= head.atMs + RECOVERY_MS)
+      this.#merge(index, head, times);
     else this.#place(discovery, times);
   }
 
@@ -192,8 +208,7 @@ export class EventGrouping {
     [this.#startMs, this.#discoveryEndsMs] = [atMs, atMs + DISCOVERY_MS];
   }
 
-  #addGap(gap: Extract<Head, { kind: "gap" }>): void {
-    if (gap.count > 0) return this.#place(gap);
+  #addPossibleRestart(gap: Head): void {
     // A sidecar reports a gap of unknown size when it reconnects. That is too late to see the
     // agent's own join, so only the log can show whether the agent has restarted.
     const isRestart =

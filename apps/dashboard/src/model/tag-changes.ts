@@ -23,29 +23,30 @@ type ServiceChange = Extract<TagChange, { kind: "service" }>;
 type Update = Pick<ExplainedActivity, "atMs" | "changes">;
 
 export class TagChanges {
-  /** Each member's tags as of its most recent event. */
-  readonly #lastEventTags = new Map<string, Tags>();
+  /** Each member's record as of its most recent event. */
+  readonly #lastEvent = new Map<string, SourceMember>();
   /**
-   * Each member's tags, from the first member list that included the member. They serve as the
-   * previous tags when the member's first live event arrives. A later member list cannot serve this
+   * Each member's record in the first member list that included the member. It serves as the
+   * previous record when the member's first live event arrives. A later member list cannot serve this
    * purpose, because it may already contain the change that the event reports.
    */
-  readonly #listed = new Map<string, Tags>();
+  readonly #listed = new Map<string, SourceMember>();
   /**
    * When a member list first showed a change of ordinary tags whose event is still being coalesced.
    * The event's own time could place the change after a health check failure that it preceded.
    */
   readonly #firstSeenMs = new Map<string, number>();
 
-  listed({ name, tags }: SourceMember, atMs: number): void {
-    const before = this.#previousTags(name);
-    if (before === undefined) this.#listed.set(name, tags);
+  listed(member: SourceMember, atMs: number): void {
+    const { name, tags } = member;
+    const before = this.#previous(name)?.tags;
+    if (before === undefined) this.#listed.set(name, member);
     else if (ordinaryChanges(before, tags).length === 0) this.#firstSeenMs.delete(name);
     else if (!this.#firstSeenMs.has(name)) this.#firstSeenMs.set(name, atMs);
   }
 
   forget(name: string): void {
-    this.#lastEventTags.delete(name);
+    this.#lastEvent.delete(name);
     this.#listed.delete(name);
     this.#firstSeenMs.delete(name);
   }
@@ -62,10 +63,10 @@ export class TagChanges {
   explain(activity: MemberActivity, isReplayed: boolean): readonly ExplainedActivity[] {
     const { kind, members = [] } = activity;
     const updates = members.flatMap((member) => {
-      const { name, tags } = member;
+      const { name } = member;
       const found =
         kind === "member-update" ? this.#updatesOf(member, activity.atMs, isReplayed) : [];
-      this.#lastEventTags.set(name, tags);
+      this.#lastEvent.set(name, member);
       this.#firstSeenMs.delete(name);
       return found.map((update) => ({ name, update }));
     });
@@ -77,14 +78,22 @@ export class TagChanges {
     }));
   }
 
-  #previousTags(name: string): Tags | undefined {
-    return this.#lastEventTags.get(name) ?? this.#listed.get(name);
+  #previous(name: string): SourceMember | undefined {
+    return this.#lastEvent.get(name) ?? this.#listed.get(name);
   }
 
   /** Splits a member's update into a change of ordinary tags and a change of services. */
-  #updatesOf({ name, tags }: SourceMember, atMs: number, isReplayed: boolean): readonly Update[] {
-    const before = this.#previousTags(name);
-    if (before === undefined || changedTags(before, tags).length === 0) return [{ atMs }];
+  #updatesOf(
+    { name, address, tags }: SourceMember,
+    atMs: number,
+    isReplayed: boolean,
+  ): readonly Update[] {
+    const previous = this.#previous(name);
+    if (previous === undefined) return [{ atMs }];
+    const before = previous.tags;
+    // HashiCorp Serf repeats every earlier update whenever it delivers coalesced member events.
+    if (changedTags(before, tags).length === 0)
+      return previous.address === address ? [] : [{ atMs }];
     const seenMs = this.#firstSeenMs.get(name) ?? atMs;
     const ofServices = serviceChanges(before, tags);
     // Report a service change here only if `instance-changes.ts` cannot find it by diffing service

@@ -116,6 +116,33 @@ describe("ClusterModel", () => {
     expect(model.timeline.entries).toMatchObject([{ kind: "member-recovered" }]);
   });
 
+  it("reports a recovery that the first member list already shows", () => {
+    const model = new ClusterModel();
+    model.happened({ kind: "member-failed", atMs: 0, names: ["a"] }, true);
+    model.membersListed([record("a")], 101_000);
+
+    model.happened({ kind: "member-join", atMs: 102_000, names: ["a"] }, false);
+
+    expect(model.timeline.entries.at(-1)?.kind).toBe("member-recovered");
+  });
+
+  it("reports a recovery whose failure event was lost", () => {
+    const model = loaded(1);
+    model.happened({ kind: "gap", atMs: 2_000, count: 0 }, false);
+    model.membersListed([record("m0", { status: "failed" })], 3_000);
+
+    model.happened({ kind: "member-join", atMs: 9_000, names: ["m0"] }, false);
+
+    expect(model.timeline.entries.at(-1)?.kind).toBe("member-recovered");
+  });
+
+  it("does not call a leaving member alive", () => {
+    const model = new ClusterModel();
+    model.membersListed([...records(4), record("a", { status: "leaving" })], 0);
+
+    expect(summaryOf(model).sentence).toBe("4 members are alive, and 1 is leaving.");
+  });
+
   it("does not date the other members from the agent's own start", () => {
     const model = loaded(2);
     model.statsRead({ agent: { name: "m0" } }, 1_000);

@@ -147,7 +147,9 @@ describe("a search among members with several instances", () => {
     record("a", {
       tags: { "service.web": "80:passing", "service.exporter": "91:passing", dc: "oslo" },
     }),
-    record("b", { tags: { "service.web": "80:passing", "service.exporter": "91:critical" } }),
+    record("b", {
+      tags: { "service.web": "80:passing", "service.exporter": "91:critical", service: "web" },
+    }),
     record("critical", { tags: { "service.web": "80:warning" } }),
   ];
   const documents: Readonly<Record<string, object>> = {

@@ -18,3 +18,21 @@ it("accounts for every member that a query names", () => {
   expect([tally.silent, tally.missing]).toEqual([["m1"], ["dead", "m2"]]);
   expect(tally.acknowledgedCount).toBe(2);
 });
+
+it("counts the members that match a filter which only RE2 can evaluate", () => {
+  const model = new ClusterModel();
+  model.membersListed(records(3), 0);
+  const query = {
+    name: "load",
+    payload: "",
+    nodes: [],
+    tags: { role: "(?i)web" },
+    timeoutMs: undefined,
+  };
+  const tally = new QueryTally(query, model.members);
+
+  tally.add({ kind: "ack", from: "m0" });
+  expect(tally.expectedCount).toBe(1);
+  tally.add({ kind: "done", missing: ["m1"] });
+  expect(tally.expectedCount).toBe(2);
+});
