@@ -68,6 +68,52 @@ describe("an owner query", () => {
     expect(new Set(await network.until(Promise.all(calls)))).toEqual(new Set(["done"]));
   });
 
+  it("loses no call of a burst that reaches the next owner before the drain does", async () => {
+    await using network = createTestNetwork({ latencyMs: 1 });
+    const first = await startWorker(network, "web-2");
+    const next = await network.start({ name: "web-3", join: "web-2" });
+    const lagging = followShards(next, { service: "count", settleMs: 600 });
+    void lagging.query("who").answer(() => "web-3");
+    await network.until(announceService(next, { name: "count", port: 8080 }));
+    const router = followShards(await network.start({ name: "router", join: "web-2" }), {
+      service: "count",
+    });
+    await network.advance(3_000);
+    const key = ["a", "b", "c", "d", "e", "f"].find((each) => first.shards.isMine(each)) ?? "";
+
+    void first.stop();
+    await network.until(() => router.owner(key) === "web-3");
+    expect(lagging.owner(key)).toBe("web-2");
+    const query = router.query("who");
+    const calls = Array.from({ length: 600 }, () => query.ask(key).catch(String));
+
+    expect(new Set(await network.until(Promise.all(calls)))).toEqual(new Set(["web-3"]));
+  });
+
+  it("sheds load before it is handled, so that an overloaded owner's work is not wasted", async () => {
+    await using network = createTestNetwork({ latencyMs: 1 });
+    const [owner, router] = await network.startCluster(["a", "b"], { outstandingQueryLimit: 8 });
+    const where = ({ name }: { name: string }): boolean => name === "a";
+    let handledCount = 0;
+    const slowly = (): Promise<unknown> => {
+      handledCount += 1;
+      return new Promise((resolve) => network.clock.startTimer(() => resolve("done"), 1_000));
+    };
+    void followShards(owner, { where }).query("work").answer(slowly);
+    const query = followShards(router, { where }).query("work");
+
+    const calls: Promise<unknown>[] = [];
+    while (calls.length < 200) {
+      calls.push(query.ask("a", undefined, { timeoutMs: 4_000 }).catch(({ code }) => code));
+      await network.advance(100);
+    }
+    const results = await network.until(Promise.all(calls));
+
+    expect(new Set(results)).toEqual(new Set(["done", "query-limit"]));
+    expect(results.filter((each) => each === "done")).toHaveLength(handledCount);
+    expect(results.slice(-20)).toContain("done");
+  });
+
   it.for([
     { fault: "partition", silent: ["c"] },
     { fault: "partition", silent: ["c", "d"] },
