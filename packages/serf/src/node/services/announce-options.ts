@@ -69,8 +69,9 @@ export interface AnnounceServiceOptions {
   readonly finishMs?: number;
   /**
    * Called after `drainMs` of a graceful shutdown, so that you can close idle WebSockets or hand
-   * over state. By then, `server` accepts no new connections. The shutdown waits up to `finishMs`
-   * for a returned promise. An error causes a process warning, and the shutdown continues.
+   * over state. It is called once, normally just after `server` has stopped listening. A server that
+   * another instance uses stays open. The shutdown waits up to `finishMs` for a returned promise. An
+   * error causes a process warning, and the shutdown continues.
    */
   readonly onDrained?: () => unknown;
 }
