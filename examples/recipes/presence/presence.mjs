@@ -35,8 +35,10 @@ function reconcile() {
 }
 const timer = setInterval(reconcile, 500);
 
-const server = createServer((request, response) => {
-  const user = request.url.slice(1);
+// TCP keep-alive closes the connection of a user whose network has vanished.
+const keepAlive = { keepAlive: true, keepAliveInitialDelay: 10_000 };
+const server = createServer(keepAlive, (request, response) => {
+  const user = request.url.slice(1, 37);
   if (user === "") {
     const lists = [...copies].map(([each, { users }]) => [each, users]);
     return response.end(`${JSON.stringify(Object.fromEntries(lists))}\n`);
