@@ -7,7 +7,7 @@
  * Source: RFC 1035 §4.1; RFC 6762 §17.
  */
 import type { RemoteInfo, Socket } from "node:dgram";
-import { createUdpSocket } from "@x/swim/node/support/internal";
+import { createUdpSocket } from "@x/support/node";
 
 /**
  * The maximum accepted size of an mDNS message, in bytes, not counting the IP and UDP headers.

@@ -5,7 +5,7 @@
  */
 import type { Answer } from "dns-packet";
 import type { QueryPacket, ResponsePacket } from "multicast-dns";
-import { joinHostPort } from "@x/swim/support/internal";
+import { joinHostPort } from "@x/support";
 
 const TIME_TO_LIVE_SECONDS = 120;
 const SERVICE_PRIORITY = 10;

@@ -10,8 +10,8 @@
  * Source: agent specification §10.
  */
 import type { MulticastDNS, QueryPacket, RemoteInfoOutgoing, ResponsePacket } from "multicast-dns";
-import { isLinkLocal, joinHostPort, messageOf } from "@x/swim/support/internal";
-import { AttachedNetworks } from "@x/swim/node/support/internal";
+import { isLinkLocal, joinHostPort, messageOf } from "@x/support";
+import { AttachedNetworks } from "@x/support/node";
 import { limitLines } from "../log/line-limit.ts";
 import type { LogLevel } from "../log/log-level.ts";
 import { type IpFamily, multicastGroups, openMulticast } from "./mdns-sockets.ts";

@@ -3,7 +3,7 @@
  *
  * Source: proc_net_tcp in the kernel's networking documentation.
  */
-import { addressBytes } from "@x/swim/support/internal";
+import { addressBytes } from "@x/support";
 
 /** Formats an address as the tables do: hexadecimal 32-bit words in host byte order. */
 export function procAddress(address: string): string {

@@ -9,7 +9,7 @@
  * left, so it would give stale state to a member that joins through it.
  */
 import type { InProcessSerf } from "@x/serf/node/internal";
-import { settlesWithin } from "../tasks/task-scope.ts";
+import { settlesWithin } from "@x/support/node";
 
 /** The time for the leave to reach a peer, and for that peer to spawn its handler. */
 const MARGIN_MS = 100;

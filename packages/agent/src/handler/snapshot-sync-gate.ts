@@ -10,7 +10,7 @@
  */
 import { open } from "node:fs/promises";
 import { WriteAheadGate } from "@x/serf/node/internal";
-import { errorCode, messageOf } from "@x/swim/support/internal";
+import { errorCode, messageOf } from "@x/support";
 import type { EventOrLoss } from "../events/agent-event.ts";
 import type { HandlerOrder } from "./handler-order.ts";
 

@@ -1,6 +1,6 @@
 /** Supplies defaults for the options omitted from `Agent.start`. */
 import { hostname } from "node:os";
-import { argumentKinds, checkOptions, shownValue } from "@x/swim/support/internal";
+import { argumentKinds, checkOptions, shownValue } from "@x/support";
 import { resolveNetwork } from "../config/agent-network.ts";
 import type { AgentParts, CompleteAgentParts } from "./agent-parts.ts";
 import type { AgentConfig } from "../config/agent-config.ts";

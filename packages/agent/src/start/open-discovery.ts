@@ -1,7 +1,7 @@
 /** Starts an agent's mDNS discovery. The mDNS code is loaded only if `discover` is set. */
 import { hostname } from "node:os";
 import type { Endpoint } from "@x/swim";
-import { messageOf } from "@x/swim/support/internal";
+import { messageOf } from "@x/support";
 import { AgentError } from "../agent-error.ts";
 import type { MdnsDiscovery } from "../discovery/mdns.ts";
 import type { CompleteAgentParts } from "./agent-parts.ts";

@@ -1,5 +1,5 @@
 /** Closes whatever a failed start has opened so far. */
-import { errnoText } from "@x/swim/node/support/internal";
+import { errnoText } from "@x/support/node";
 import type { AgentLog } from "../log/agent-log.ts";
 
 interface Resource {

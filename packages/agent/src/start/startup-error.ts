@@ -3,9 +3,9 @@
  *
  * Source: agent specification §2 (after `Starting Serf agent...`).
  */
-import { errnoText } from "@x/swim/node/support/internal";
+import { errnoText } from "@x/support/node";
 import { SwimError } from "@x/swim";
-import { joinHostPort } from "@x/swim/support/internal";
+import { joinHostPort } from "@x/support";
 import type { ResolvedAddress } from "../config/agent-network.ts";
 import type { AgentConfig } from "../config/agent-config.ts";
 

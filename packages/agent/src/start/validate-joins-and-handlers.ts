@@ -5,7 +5,7 @@
 import { existsSync } from "node:fs";
 import { parseJoinAddress } from "@x/swim/internal";
 import { checkRetryJoin, malformedIpv4Advice } from "@x/swim/node/internal";
-import { isMalformedIpv4 } from "@x/swim/support/internal";
+import { isMalformedIpv4 } from "@x/support";
 import type { AgentConfig } from "../config/agent-config.ts";
 import type { Diagnostic } from "./diagnostics.ts";
 

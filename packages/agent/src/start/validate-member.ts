@@ -2,7 +2,7 @@
 import { resolveSerfOptions } from "@x/serf";
 import { checkStartOptions, decodeBase64, protocolOptions } from "@x/serf/node/internal";
 import { Keyring, KeyringError } from "@x/swim";
-import { messageOf } from "@x/swim/support/internal";
+import { messageOf } from "@x/support";
 import type { AgentConfig } from "../config/agent-config.ts";
 import { defaultAgentConfig, fieldKeys } from "../config/config-keys.ts";
 import type { Diagnostic } from "./diagnostics.ts";

@@ -1,6 +1,6 @@
 /** A stale-if-error cache, which serves the last response while the agent is unreachable. */
 import { RpcError } from "@x/agent/rpc-client";
-import { setBounded } from "@x/swim/support/internal";
+import { setBounded } from "@x/support";
 
 export class StaleIfErrorCache<Value> {
   readonly #limit: () => number;

@@ -8,7 +8,7 @@
  * Source: `fib_trie_seq_show` and `if6_seq_show` in the Linux kernel.
  */
 import { createReadStream } from "node:fs";
-import { addressText } from "@x/swim/support/internal";
+import { addressText } from "@x/support";
 
 /** How much of a table is read. A router's table of routes can have a hundred megabytes. */
 const TABLE_BYTES_LIMIT = 1 << 20;

@@ -16,7 +16,7 @@ import {
   openSyslog,
   resolveNetwork,
 } from "@x/agent";
-import { messageOf } from "@x/swim/support/internal";
+import { messageOf } from "@x/support";
 
 /** An unusable setting. The message is shown to the operator verbatim. */
 export class SettingError extends AgentError {

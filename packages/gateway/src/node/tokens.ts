@@ -1,7 +1,7 @@
 /** Reads and validates the RPC and services tokens, which are fixed at startup. */
 import type { AgentConfig } from "@x/agent";
 import type { Diagnostics } from "@x/agent/internal";
-import { type DecodedText, errnoText, readTextFile } from "@x/swim/node/support/internal";
+import { type DecodedText, errnoText, readTextFile } from "@x/support/node";
 import { SettingError } from "./start-parts.ts";
 
 /** The tokens of a node. An empty string means that the token is not set. */

@@ -10,7 +10,7 @@ import {
   resolveNetwork,
 } from "@x/agent";
 import type { Diagnostics, Diagnostic } from "@x/agent/internal";
-import { errorCode, joinHostPort } from "@x/swim/support/internal";
+import { errorCode, joinHostPort } from "@x/support";
 import type { GatewaySettings } from "./gateway.ts";
 
 const KEYS = {

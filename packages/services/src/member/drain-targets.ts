@@ -1,5 +1,5 @@
 /** Resolves and describes the target of a drain: the member, a service or a single instance. */
-import { didYouMean } from "@x/swim/support/internal";
+import { didYouMean } from "@x/support";
 import { findById, type NamedInstance, quoteIfNeeded } from "../instance/instance-names.ts";
 import { drainTagName, isDrainTag, isSameService, type Tags } from "../instance/service-tags.ts";
 import { type Drain, type DrainTarget, ServiceError } from "./service-calls-api.ts";

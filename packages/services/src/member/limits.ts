@@ -1,5 +1,5 @@
 /** The limits on a member's state. Any change that would exceed a limit is rejected. */
-import { nameByteLength } from "@x/swim/support/internal";
+import { nameByteLength } from "@x/support";
 import {
   type Announcement,
   announcement,

@@ -2,7 +2,7 @@
  * Retains the local member's recent service documents, because a consumer may request a document
  * that has just been superseded.
  */
-import { setBounded } from "@x/swim/support/internal";
+import { setBounded } from "@x/support";
 import {
   requestedHash,
   documentAnswer,

@@ -7,7 +7,7 @@
  * no tests, because a failed test might only mean that the consumer itself is partitioned. Such a
  * consumer uses every instance that has not already failed a test.
  */
-import { addressBytes } from "@x/swim/support/internal";
+import { addressBytes } from "@x/support";
 import { isIpAddress } from "../instance/instance-fields.ts";
 import { type Instance, memberHost, type TaggedMember } from "../instance/instance.ts";
 import type { ServiceTraffic } from "./instance-selection.ts";

@@ -7,7 +7,7 @@
  * the matching document. The previous announcement therefore stays visible until the new document
  * arrives. Only changes that take a whole member or service out of rotation apply immediately.
  */
-import { dictionaryOf } from "@x/swim/support/internal";
+import { dictionaryOf } from "@x/support";
 import type { ServiceDocument } from "../announcement/service-document.ts";
 import { byName, listedInstances, portTagInstances } from "../announcement/instances-from-tags.ts";
 import { readDocumentTag } from "../announcement/state-tags.ts";

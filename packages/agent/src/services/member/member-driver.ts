@@ -26,10 +26,9 @@ import {
   waitMsOf,
 } from "@x/services";
 import { documentHash } from "@x/services/node";
-import { startLongTimer } from "@x/swim/node/support/internal";
+import { settlesWithin, startLongTimer } from "@x/support/node";
 import { limitLines, type WriteLine } from "../../log/line-limit.ts";
-import { Mutex } from "@x/swim/support/internal";
-import { settlesWithin } from "../../tasks/task-scope.ts";
+import { Mutex } from "@x/support";
 import type { definitionWarnings } from "../checks/definition-warnings.ts";
 import type { CheckPorts, RunningCheck } from "../checks/running-check.ts";
 import { RejectedChangeError } from "./rejected-change-error.ts";

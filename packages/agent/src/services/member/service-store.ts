@@ -5,7 +5,7 @@
 import { existsSync } from "node:fs";
 import { copyFile, rename } from "node:fs/promises";
 import type { Tags } from "@x/serf";
-import { errnoText, JsonError } from "@x/swim/node/support/internal";
+import { errnoText, JsonError } from "@x/support/node";
 import {
   isDrainTag,
   keptTags,

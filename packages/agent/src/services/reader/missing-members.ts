@@ -5,7 +5,7 @@
 import type { MissingMember } from "@x/serf";
 import { afterRestart, isIpAddress, type Memories } from "@x/services/internal";
 import type { CatalogueView } from "@x/services";
-import { addressBytes, endpointText, splitAddress } from "@x/swim/support/internal";
+import { addressBytes, endpointText, splitAddress } from "@x/support";
 import type { RpcMember } from "../../rpc/client/client-records.ts";
 
 const NO_VERSIONS: RpcMember["versions"] = {

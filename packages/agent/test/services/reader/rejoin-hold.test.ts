@@ -1,7 +1,7 @@
 /** Tests the hold on lookups while an agent rejoins, in its own catalogue and in replicas. */
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { createTestNetwork } from "@x/serf/testing";
-import { systemClock } from "@x/swim/node/support/internal";
+import { systemClock } from "@x/support/node";
 import { until } from "@x/test-support";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import type { RpcClient } from "../../../src/rpc/client/rpc-client.ts";
