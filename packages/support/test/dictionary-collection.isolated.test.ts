@@ -4,7 +4,7 @@ it("forces one garbage collection on Bun after many new shapes, and then counts 
   const gc = vi.fn<() => void>();
   vi.stubGlobal("Bun", { gc });
   vi.resetModules();
-  const { dictionaryOf, dictionaryOfParsed } = await import("../../src/support/dictionary.ts");
+  const { dictionaryOf, dictionaryOfParsed } = await import("../src/dictionary.ts");
   vi.unstubAllGlobals();
   const unshared = ["too long to share".repeat(10), 0] as const;
   const others = Array.from({ length: 999 }, (_, index) => [`name-${index}`, 0] as const);

@@ -1,7 +1,7 @@
 import { Keyring } from "@x/swim";
 import { startSwim, SocketTransport } from "@x/swim/node";
 import { describe, expect, it } from "vitest";
-import { privateAddressTest } from "../../src/support/private-networks.ts";
+import { privateAddressTest } from "@x/support";
 import {
   aliveOf,
   CoreHarness,
