@@ -2,7 +2,7 @@
 import dns from "node:dns";
 import { Socket } from "node:net";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
-import { tryTcp } from "@x/services/node/internal";
+import { testTcpConnection } from "@x/services/node/internal";
 import { dial } from "../src/rpc/client/dial.ts";
 import { connectHost } from "../src/services/checks/resolve-and-connect.ts";
 
@@ -46,14 +46,14 @@ describe("a connection to a name with two addresses", () => {
   it("passes a connection test through the slow first address", async () => {
     const sockets = slowFirstAddress(addresses);
 
-    expect(await tryTcp("web.example.", 80, signal)).toBe(true);
+    expect(await testTcpConnection("web.example.", 80, signal)).toBe(true);
     expect(sockets.map((socket) => socket.destroyed)).toEqual([true, true]);
   });
 
   it("is not attempted by a connection test if one address is loopback", async () => {
     const sockets = slowFirstAddress(["192.0.2.1", "127.0.0.1"]);
 
-    expect(await tryTcp("web.example.", 80, signal)).toBe(false);
+    expect(await testTcpConnection("web.example.", 80, signal)).toBe(false);
     expect(sockets).toEqual([]);
   });
 

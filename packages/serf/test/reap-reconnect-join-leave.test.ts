@@ -525,7 +525,7 @@ describe("LeaveCoordinator (Serf specification §5.4, §6.3)", () => {
 
   it("does not wait after its intent if all members are eager peers", () => {
     const parts = new SerfParts().joined("bar");
-    parts.swim.isEveryonePrompt = true;
+    parts.swim.areAllPeersEager = true;
     const { isDone } = leaving(parts);
     parts.advance(0);
     expect(parts.swim.leaves).toHaveLength(1);
@@ -536,7 +536,7 @@ describe("LeaveCoordinator (Serf specification §5.4, §6.3)", () => {
 
   it.each([true, false])("sends direct copies only if all members are eager peers (%s)", (are) => {
     const parts = new SerfParts().joined("bar");
-    parts.swim.isEveryonePrompt = are;
+    parts.swim.areAllPeersEager = are;
     leaving(parts);
 
     parts.advance(1_000);

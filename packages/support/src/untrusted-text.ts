@@ -1,7 +1,7 @@
 /** Makes untrusted text safe to print. */
 
 /**
- * Escapes terminal control characters and invalid UTF-8 bytes (see `decodeName`). Newlines are
+ * Escapes terminal control characters and invalid UTF-8 bytes (see `decodeUtf8`). Newlines are
  * kept, because error messages can span several lines.
  *
  * @example
@@ -14,7 +14,7 @@ export function escapeControls(text: string): string {
 }
 
 /**
- * Matches control characters other than tab and newline, and the lone surrogates that `decodeName`
+ * Matches control characters other than tab and newline, and the lone surrogates that `decodeUtf8`
  * uses for invalid UTF-8 bytes. The `u` flag prevents matches inside valid surrogate pairs.
  */
 // oxlint-disable-next-line no-control-regex -- matching control characters is intended

@@ -9,8 +9,8 @@
  * `TextEncoder` does not support this scheme, and is also slower for short strings.
  */
 
-/** The size of `encodeName(text)`. */
-export function nameByteLength(text: string): number {
+/** The size of `encodeUtf8(text)`. */
+export function utf8ByteLength(text: string): number {
   let length = text.length;
   for (let i = 0; i < text.length; i += 1) {
     const unit = text.charCodeAt(i);
@@ -28,21 +28,21 @@ export function nameByteLength(text: string): number {
 }
 
 /**
- * Encodes a name as UTF-8, reversing `decodeName`. That function represents invalid UTF-8 bytes as
+ * Encodes a name as UTF-8, reversing `decodeUtf8`. That function represents invalid UTF-8 bytes as
  * the lone surrogates U+DC80…U+DCFF, so these are turned back into the bytes 0x80…0xff. Any other
  * lone surrogate becomes U+FFFD.
  *
  * @example
- * [...encodeName("a\udcff")]; // => [97, 255]
+ * [...encodeUtf8("a\udcff")]; // => [97, 255]
  */
-export function encodeName(text: string): Uint8Array {
-  const bytes = new Uint8Array(nameByteLength(text));
-  writeName(text, bytes, 0);
+export function encodeUtf8(text: string): Uint8Array {
+  const bytes = new Uint8Array(utf8ByteLength(text));
+  writeUtf8(text, bytes, 0);
   return bytes;
 }
 
 /** Encodes a name into `target` at `offset`, and returns the offset after the last byte written. */
-export function writeName(text: string, target: Uint8Array, offset: number): number {
+export function writeUtf8(text: string, target: Uint8Array, offset: number): number {
   let at = offset;
   for (let i = 0; i < text.length; i += 1) {
     let unit = text.charCodeAt(i);
@@ -77,9 +77,9 @@ export function writeName(text: string, target: Uint8Array, offset: number): num
  * @param end - the exclusive end offset. Default: the length of `bytes`.
  *
  * @example
- * decodeName(Uint8Array.of(0x61, 0xff)); // => "a\udcff"
+ * decodeUtf8(Uint8Array.of(0x61, 0xff)); // => "a\udcff"
  */
-export function decodeName(
+export function decodeUtf8(
   bytes: Uint8Array,
   start: number = 0,
   end: number = bytes.length,

@@ -8,7 +8,7 @@
  * - With the default options, input from a peer cannot cause an exception, a NaN, unbounded memory
  *   use or a large jump in position.
  *
- * Suggested reading order: `coordinate.ts`, `coordinate-client.ts`, `reference-update-rule.ts` (the
+ * Suggested reading order: `coordinate.ts`, `coordinate-client.ts`, `hashicorp-update-rule.ts` (the
  * published algorithm), `refined-update-rule.ts` (the default algorithm) and `input-validation.ts`.
  *
  * @packageDocumentation

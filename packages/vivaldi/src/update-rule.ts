@@ -1,7 +1,7 @@
 import type { Coordinate } from "./coordinate.ts";
 
 /**
- * A strategy for updating the position from observations. `reference-update-rule.ts` matches
+ * A strategy for updating the position from observations. `hashicorp-update-rule.ts` matches
  * HashiCorp Serf bit for bit, and `refined-update-rule.ts` is the default.
  */
 export interface UpdateRule {

@@ -2,7 +2,7 @@
  * Cluster diagnostics, returned as plain data for `serf doctor`, the dashboard and other
  * applications.
  *
- * `collect/` does all I/O and gathers the observations defined in `facts/examination.ts`. `rules/`
+ * `collect/` does all I/O and gathers the observations defined in `facts/doctor-facts.ts`. `rules/`
  * turns those observations into findings, starting in `diagnosis.ts`.
  *
  * @packageDocumentation

@@ -27,7 +27,7 @@ export function certificateDates(pem: string): CertificateDates {
  * @returns a phrase such as "expired on …", or `undefined` if the certificate is currently valid.
  * @throws the same errors as `certificateDates`.
  */
-export function certificateFault(pem: string, nowMs: number): string | undefined {
+export function certificateError(pem: string, nowMs: number): string | undefined {
   const { startMs, endMs } = certificateDates(pem);
   if (nowMs > endMs) return `expired on ${timeText(endMs)}`;
   return nowMs < startMs ? `is not valid before ${timeText(startMs)}` : undefined;

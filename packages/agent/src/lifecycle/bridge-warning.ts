@@ -1,12 +1,9 @@
 /** The startup warning about an advertise address that only this machine's guests can reach. */
 import { fallbackBridge } from "@x/swim/node/internal";
-import type { CompleteAgentParts } from "./agent-parts.ts";
+import type { AgentContext } from "./agent-parts.ts";
 
 /** Warns if the agent advertises a bridge such as `docker0` because it found nothing better. */
-export function warnOfBridgeAddress(
-  advertised: string,
-  { network, log }: CompleteAgentParts,
-): void {
+export function warnOfBridgeAddress(advertised: string, { network, log }: AgentContext): void {
   const bridge = fallbackBridge(advertised, {
     bindAddress: network.bind.address,
     advertiseAddress: network.advertise?.address ?? "",

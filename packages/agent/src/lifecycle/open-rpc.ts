@@ -8,7 +8,7 @@ import {
   startRpcServer,
 } from "../rpc/server/session/rpc-server.ts";
 import { parseUnixAddress } from "../rpc/unix-address.ts";
-import type { CompleteAgentParts } from "./agent-parts.ts";
+import type { AgentContext } from "./agent-parts.ts";
 import { rpcWarnings } from "./security-warnings.ts";
 
 /**
@@ -18,7 +18,7 @@ import { rpcWarnings } from "./security-warnings.ts";
  * @throws {AgentError} `listener-failed`, with a message for the operator.
  */
 export async function openRpc(
-  { config: { rpcAddress }, log }: CompleteAgentParts,
+  { config: { rpcAddress }, log }: AgentContext,
   options: Omit<RpcServerOptions, "host" | "port" | "unix">,
   { isEncrypted }: { readonly isEncrypted: boolean },
 ): Promise<RpcServer> {

@@ -30,7 +30,7 @@ export interface ConfirmResponse {
 }
 
 /** The catalogue of the responding agent or gateway. */
-export interface ConfirmingReader {
+export interface ConfirmingConsumer {
   readonly catalogue: CatalogueView;
   readonly state: ListState;
 }
@@ -49,7 +49,7 @@ export function encodeConfirmRequest({ member, service, id }: ConfirmRequest): U
  */
 export function confirmResponse(
   query: { readonly name: string; readonly payload: Uint8Array },
-  read: () => ConfirmingReader,
+  read: () => ConfirmingConsumer,
 ): Uint8Array | undefined {
   if (query.name !== CONFIRM_QUERY) return undefined;
   const { member, service, id } = parsedObject(Buffer.from(query.payload).toString());

@@ -1,10 +1,10 @@
 import { describe, expect, it } from "vitest";
 import { parseChains } from "../../src/doctor/collect/firewall-chains.ts";
 import type {
-  Examination,
+  DoctorFacts,
   JoinAttempt,
   ObservedMember,
-} from "../../src/doctor/facts/examination.ts";
+} from "../../src/doctor/facts/doctor-facts.ts";
 import { failedPings, loggedJoinAttempts } from "../../src/doctor/facts/log-parser.ts";
 import {
   all,
@@ -175,7 +175,7 @@ describe("connectivity diagnosis", () => {
   });
 
   it("never suggests an MTU below the IPv6 minimum in an IPv6 cluster", () => {
-    const onIpv6 = (passingBytes: number, change: Partial<Examination>): string[] =>
+    const onIpv6 = (passingBytes: number, change: Partial<DoctorFacts>): string[] =>
       brief({
         self: { ...self, address: "fd00::1" },
         network: { ...network, interfaces: new Map([["fd00::1", "ens5"]]) },
@@ -326,7 +326,7 @@ describe("address diagnosis", () => {
 
 describe("IP family diagnosis", () => {
   const onIpv6 = (to: ObservedMember): ObservedMember => ({ ...to, address: `fd00::${to.name}` });
-  const having = (...addresses: string[]): Examination["network"] => ({
+  const having = (...addresses: string[]): DoctorFacts["network"] => ({
     ...network,
     interfaces: new Map(["127.0.0.1", "fe80::1", ...addresses].map((each) => [each, "ens5"])),
     sourceAddress: addresses[0],

@@ -1,5 +1,5 @@
 /** Fixtures for testing the doctor's diagnostic rules without a network. */
-import type { Examination, Path, ObservedMember } from "../../src/doctor/facts/examination.ts";
+import type { DoctorFacts, Path, ObservedMember } from "../../src/doctor/facts/doctor-facts.ts";
 import { readLog } from "../../src/doctor/facts/log-parser.ts";
 import { diagnosisOf } from "../../src/doctor/rules/diagnosis.ts";
 import type { Diagnosis, Finding } from "../../src/doctor/rules/finding.ts";
@@ -30,7 +30,7 @@ export const all = (change: Partial<Path>): Path[] => [b, c, d].map((to) => path
 export const onlyB = (change: Partial<Path>): Path[] => [path(b, change), path(c), path(d)];
 
 /** Builds a log of recent lines. A line may start with its own time. */
-export function logOf(...lines: readonly string[]): Pick<Examination, "log"> {
+export function logOf(...lines: readonly string[]): Pick<DoctorFacts, "log"> {
   const timed = lines.map((line) => (/^\d/.test(line) ? line : `10:00:00 ${line}`));
   return {
     log: readLog([...timed, "10:00:05 [DEBUG] agent: now"].map((line) => `2026/12/18 ${line}`)),
@@ -41,9 +41,9 @@ export function logOf(...lines: readonly string[]): Pick<Examination, "log"> {
  * Returns the doctor's diagnosis for member `a` in a healthy four-member cluster. `change`
  * overrides parts of what the doctor has observed.
  */
-export function diagnosis(change: Partial<Examination> = {}, rpcAddress?: string): Diagnosis {
+export function diagnosis(change: Partial<DoctorFacts> = {}, rpcAddress?: string): Diagnosis {
   const { paths = all({}) } = change;
-  const examination: Examination = {
+  const facts: DoctorFacts = {
     nowMs: NOW_MS,
     self,
     members: [
@@ -68,15 +68,15 @@ export function diagnosis(change: Partial<Examination> = {}, rpcAddress?: string
     unchecked: [],
     ...change,
   };
-  return diagnosisOf(examination, rpcAddress);
+  return diagnosisOf(facts, rpcAddress);
 }
 
-export function find(change?: Partial<Examination>, rpcAddress?: string): readonly Finding[] {
+export function find(change?: Partial<DoctorFacts>, rpcAddress?: string): readonly Finding[] {
   return diagnosis(change, rpcAddress).findings;
 }
 
 /** Runs the diagnosis, and summarises each finding as its kind, member and suggested command. */
-export function brief(change: Partial<Examination>, rpcAddress?: string): string[] {
+export function brief(change: Partial<DoctorFacts>, rpcAddress?: string): string[] {
   return find(change, rpcAddress).map(
     ({ kind, member: who, fix }) => `${kind} ${who}: ${fix.split("    # ")[0]}`,
   );

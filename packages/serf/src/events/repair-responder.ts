@@ -28,12 +28,12 @@ export class RepairResponder {
 
   /** Returns the encoded response, or `undefined` if the requester has exhausted its budget. */
   respondTo(request: RepairRequest, nowMs: number): Uint8Array | undefined {
-    const { lineage, name: from } = this.#context;
+    const { mergeHistory, name: from } = this.#context;
     if (nowMs < this.#budget.paidMs(request.from)) return undefined;
     const response = encodeRepairMessage({
       kind: "response",
       from,
-      lineage: lineage.report("response", nowMs),
+      mergeHistory: mergeHistory.report("response", nowMs),
       stamp: request.stamp,
       sessions: this.#reports.forRepairRequest(request, nowMs),
       events: this.#eventsIn(request.wanted, nowMs),

@@ -38,7 +38,7 @@ export class SessionReports {
    * member knows of later events than the requester does.
    */
   forRepairRequest(request: RepairRequest, nowMs: number): readonly SessionReport[] {
-    const mergerMs = this.#context.lineage.sinceMsOf(request.lineage, nowMs);
+    const mergerMs = this.#context.mergeHistory.sinceMsOf(request.mergeHistory, nowMs);
     const ends = new Map(request.known.map(({ end, sessionId }) => [sessionId, end]));
     const wanted = new Set(request.wanted.map(({ sessionId }) => this.#sessions.find(sessionId)));
     const unknown = request.unknown.map((id) => this.#sessions.find(id));

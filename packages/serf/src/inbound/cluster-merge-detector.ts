@@ -74,7 +74,9 @@ export class ClusterMergeDetector {
     const isSaved = (name: string): boolean => alive.has(name) || failed.has(name);
     const listed = listedNames(state).filter((name) => name !== this.#context.name);
     const live = this.#liveAmong(listed);
-    const hasOwnId = state.eventSync?.lineage.clusters.some((each) => each.cluster === cluster);
+    const hasOwnId = state.eventSync?.mergeHistory.clusters.some(
+      (each) => each.cluster === cluster,
+    );
     if (live.some(isSaved)) seen.own = true;
     else if (hasOwnId !== true && live.length >= MIN_CLUSTER_SIZE) seen.foreign ??= live;
     if (seen.own === undefined || seen.foreign === undefined) return;

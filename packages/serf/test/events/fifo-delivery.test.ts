@@ -167,7 +167,7 @@ it.each([
     const parts = sender.endsWith("alone") ? new SerfParts() : new Listener();
     const { joinTimes } = parts.userEvents;
     const meet = (cluster: number) =>
-      joinTimes.mergePeerLineage(
+      joinTimes.mergePeerHistory(
         { cluster, isNew: false, clusters: [{ cluster, ageMs: Infinity }] },
         { name: "bar", sinceMs: parts.nowMs, listsSessions: true },
         parts.nowMs,

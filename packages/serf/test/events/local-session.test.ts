@@ -141,7 +141,7 @@ it.each([
 describe("an event ID", () => {
   it("includes the sender hash once per 100 ms, and the cluster ID only in the first event", () => {
     const sender = new Sender();
-    sender.context.lineage.isNew = false;
+    sender.context.mergeHistory.isNew = false;
 
     const eventIds = [0, 99, 1].map((ms) => sender.advance(ms).send());
 

@@ -16,7 +16,7 @@ import {
 } from "../../src/wire/repair-codec.ts";
 import {
   SESSION_LIMIT,
-  type LineageReport,
+  type MergeHistoryReport,
   type SessionReport,
 } from "../../src/wire/session-codec.ts";
 import { A, B, event, Listener } from "../support/sequenced-events.ts";
@@ -29,13 +29,13 @@ const PEER = { name: "bar", sinceMs: Infinity, listsSessions: true };
 /** A member that joined a minute ago and has the peer `bar` as its anti-entropy partner. */
 class Member extends Listener {
   readonly repair = this.userEvents.repair;
-  readonly lineage: LineageReport;
+  readonly mergeHistory: MergeHistoryReport;
 
   constructor(setup?: SerfPartsSetup) {
     super(setup);
     this.context.firstSync.markSynced(this.nowMs);
-    this.context.lineage.isNew = false;
-    this.lineage = this.context.lineage.report("response", this.nowMs);
+    this.context.mergeHistory.isNew = false;
+    this.mergeHistory = this.context.mergeHistory.report("response", this.nowMs);
     this.advance(60_000).answered([]);
   }
 
@@ -48,7 +48,7 @@ class Member extends Listener {
     return this.handle({
       kind: "response",
       from,
-      lineage: this.lineage,
+      mergeHistory: this.mergeHistory,
       stamp,
       sessions,
       events: [],
@@ -61,7 +61,13 @@ class Member extends Listener {
   }
 
   ask(request: Partial<RepairRequest>): RepairResponse | undefined {
-    this.handle({ kind: "request", from: "bar", lineage: this.lineage, ...NOTHING, ...request });
+    this.handle({
+      kind: "request",
+      from: "bar",
+      mergeHistory: this.mergeHistory,
+      ...NOTHING,
+      ...request,
+    });
     return this.said().find((message) => message?.kind === "response");
   }
 
@@ -219,7 +225,7 @@ describe("a digest", () => {
     const member = new Member();
 
     expect(member.handle({ ...digestOf(member), cluster: 0 }).said()).toEqual([]);
-    expect(member.ask({ lineage: { ...member.lineage, cluster: 0 } })).toBeUndefined();
+    expect(member.ask({ mergeHistory: { ...member.mergeHistory, cluster: 0 } })).toBeUndefined();
   });
 
   it("uses a new salt every second", () => {
@@ -245,7 +251,7 @@ describe("a digest", () => {
     const hasDigest = () => member.repair.digestForAck(member.nowMs) !== undefined;
     expect(hasDigest()).toBe(false);
 
-    member.repair.mergePeerLineage({ cluster: 1, isNew: false, clusters: [] }, PEER, member.nowMs);
+    member.repair.mergePeerHistory({ cluster: 1, isNew: false, clusters: [] }, PEER, member.nowMs);
 
     expect([EVENT_RETENTION_MS, 1].map((ms) => member.advance(ms) && hasDigest())).toEqual([
       true,
@@ -259,7 +265,7 @@ it("a new member relabels its sessions with the cluster ID that it adopts, and s
   const recordCluster = (id: number) => void clusters.push(id);
   const member = new Listener({ environment: { snapshot: { recordCluster } } });
   const meet = (cluster: number) =>
-    member.userEvents.repair.mergePeerLineage(
+    member.userEvents.repair.mergePeerHistory(
       { cluster, isNew: false, clusters: [] },
       PEER,
       member.nowMs,
@@ -277,9 +283,9 @@ it("a new member sets isNew in its requests, so that peers record no cluster mer
   userEvents.repair.offer(swimMember("bar"), 0);
 
   const [, request] = swim.sent.map(({ payload }) => decodeRepairMessage(payload));
-  expect(request).toMatchObject({ lineage: { isNew: true } });
+  expect(request).toMatchObject({ mergeHistory: { isNew: true } });
   expect(
-    userEvents.repair.mergePeerLineage({ cluster: 9, isNew: false, clusters: [] }, PEER, 0),
+    userEvents.repair.mergePeerHistory({ cluster: 9, isNew: false, clusters: [] }, PEER, 0),
   ).toBe("adopted");
 });
 
@@ -346,9 +352,9 @@ describe("a response", () => {
 
   it("is not sent before the first sync", () => {
     const early = new Listener();
-    const lineage = { cluster: 9, isNew: false, clusters: [] };
+    const mergeHistory = { cluster: 9, isNew: false, clusters: [] };
 
-    early.userEvents.handleRepair({ kind: "request", from: "bar", lineage, ...NOTHING }, 0);
+    early.userEvents.handleRepair({ kind: "request", from: "bar", mergeHistory, ...NOTHING }, 0);
     expect(early.swim.sent).toEqual([]);
 
     early.userEvents.handleRepair(
@@ -393,10 +399,14 @@ describe("a response", () => {
     const member = new Member().hear(event(A, 1)).advance(10_000).hear(event(A, 2)).advance(10_000);
     member.hear(event(A, 3)).advance(10_000);
     const ours =
-      unionAgeMs === undefined ? [] : [{ cluster: member.lineage.cluster, ageMs: unionAgeMs }];
-    const lineage = { cluster: 9, isNew, clusters: [{ cluster: 9, ageMs: Infinity }, ...ours] };
+      unionAgeMs === undefined ? [] : [{ cluster: member.mergeHistory.cluster, ageMs: unionAgeMs }];
+    const mergeHistory = {
+      cluster: 9,
+      isNew,
+      clusters: [{ cluster: 9, ageMs: Infinity }, ...ours],
+    };
 
-    const reports = member.ask({ buckets: ALL, arrivalAgeMs, lineage })?.sessions;
+    const reports = member.ask({ buckets: ALL, arrivalAgeMs, mergeHistory })?.sessions;
 
     expect(reports?.map((session) => session.proposedOffset)).toEqual([proposedOffset]);
   });
@@ -454,7 +464,7 @@ describe("a response", () => {
     for (let id = 100; id < 100 + SESSION_LIMIT; id += 1) {
       const session = SenderSession.fromSnapshot(
         { id, next: 2, lastTime: 1n },
-        member.lineage.cluster,
+        member.mergeHistory.cluster,
         member.nowMs,
       );
       member.userEvents.sessions.activate(session, member.nowMs);
@@ -473,7 +483,12 @@ describe("a response", () => {
     const whole = range(1, numbers.length + 1);
     const responseTo = (wanted: RepairRequest["wanted"]) => {
       const request = { ...NOTHING, wanted };
-      member.handle({ kind: "request", from: "bar", lineage: member.lineage, ...request });
+      member.handle({
+        kind: "request",
+        from: "bar",
+        mergeHistory: member.mergeHistory,
+        ...request,
+      });
       return [member.swim.sent[0]?.isReliable, (member.said()[0] as RepairResponse).events.length];
     };
 
@@ -518,9 +533,9 @@ describe("a start offset that skips an event because of its age", () => {
   }
 
   function meetAt(member: Member, ageMs: number): Member {
-    const own = { cluster: member.lineage.cluster, ageMs };
+    const own = { cluster: member.mergeHistory.cluster, ageMs };
     const clusters = [{ cluster: 5, ageMs: Infinity }, own];
-    member.repair.mergePeerLineage({ cluster: 5, isNew: false, clusters }, PEER, member.nowMs);
+    member.repair.mergePeerHistory({ cluster: 5, isNew: false, clusters }, PEER, member.nowMs);
     return member.handle({ ...member.repair.digest(member.nowMs), from: "bar" }).advance(0);
   }
 
@@ -605,10 +620,10 @@ it("a failed partner is distinguished from a partner that has left", () => {
 
 it("adopting a cluster ID from a repair response does not settle a member, as the session list is partial", () => {
   const { nowMs, userEvents } = new Listener();
-  const lineage = { cluster: 9, isNew: false, clusters: [{ cluster: 9, ageMs: Infinity }] };
+  const mergeHistory = { cluster: 9, isNew: false, clusters: [{ cluster: 9, ageMs: Infinity }] };
 
   userEvents.handleRepair(
-    { kind: "response", from: "bar", lineage, stamp: 0, sessions: [], events: [] },
+    { kind: "response", from: "bar", mergeHistory, stamp: 0, sessions: [], events: [] },
     nowMs,
   );
 
@@ -621,9 +636,9 @@ it("pre-join events are restamped when their sender meets another cluster", () =
   localSession.isJoining = true;
   member.userEvents.send("early", undefined, false, member.nowMs);
 
-  const agesMs = [member.lineage.cluster, 9].map((cluster) => {
-    const lineage = { cluster, isNew: false, clusters: [{ cluster, ageMs: Infinity }] };
-    member.repair.mergePeerLineage(lineage, PEER, member.advance(10).nowMs);
+  const agesMs = [member.mergeHistory.cluster, 9].map((cluster) => {
+    const mergeHistory = { cluster, isNew: false, clusters: [{ cluster, ageMs: Infinity }] };
+    member.repair.mergePeerHistory(mergeHistory, PEER, member.advance(10).nowMs);
     return localSession.session?.report(0, member.nowMs).lastAgeMs;
   });
 

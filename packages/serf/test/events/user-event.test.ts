@@ -243,12 +243,12 @@ describe("UserEvents, receiving (Serf specification §9)", () => {
     const swim = { advertiseEndpoint, eagerGossip: row.eagerGossip };
     const parts = new Listener({ options: { swim } });
     const { nowMs, userEvents } = parts;
-    const lineage = { cluster: 1, isNew: false, clusters: [] };
+    const mergeHistory = { cluster: 1, isNew: false, clusters: [] };
     const events = [{ message: numbered(A, 1), ageMs: 700 }];
 
     userEvents.handleRepair(userEvents.repair.digest(nowMs), nowMs);
     userEvents.handleRepair(
-      { kind: "response", from: "bar", lineage, stamp: 0, sessions: [], events },
+      { kind: "response", from: "bar", mergeHistory, stamp: 0, sessions: [], events },
       nowMs,
     );
 

@@ -122,7 +122,7 @@ describe("a retired session from before the join, whose clock was ahead", () => 
     const asJoin = { takeOldEventPolicy: () => "skip-all" as const };
     member.pushPull.merge(seed.pushPull.encode(true), asJoin, member.nowMs);
     const peer = from === "seed" ? seed : other;
-    const originCluster = peer.context.lineage.cluster;
+    const originCluster = peer.context.mergeHistory.cluster;
     peer
       .learn({ originCluster })
       .hear(numbered(A, 1, 9n))

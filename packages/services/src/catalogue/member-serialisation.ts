@@ -13,7 +13,7 @@ import {
 import type { MemberFacts } from "./member-table.ts";
 
 /** The serialised state of one member. */
-export interface MemberMemory<Member extends TaggedMember> {
+export interface SerialisedMember<Member extends TaggedMember> {
   /** The latest member record. */
   readonly member: Member;
   /** The member's previous announcement, which consumers see until the newest document arrives. */
@@ -45,8 +45,8 @@ export interface MemberMemory<Member extends TaggedMember> {
 }
 
 /** A set of serialised members and the service documents that they reference. */
-export interface Memories<Member extends TaggedMember> {
-  readonly members: readonly MemberMemory<Member>[];
+export interface SerialisedCatalogue<Member extends TaggedMember> {
+  readonly members: readonly SerialisedMember<Member>[];
   /** Pairs of a document's hash and its JSON. */
   readonly documents: readonly (readonly [string, string])[];
 }
@@ -55,7 +55,7 @@ export interface Memories<Member extends TaggedMember> {
 export function serialiseAnnouncements<Member extends TaggedMember>(
   { member, shown, waiting, askedMs, isOverdue }: MemberAnnouncements<Member>,
   nowMs: number,
-): MemberMemory<Member> {
+): SerialisedMember<Member> {
   if (waiting.length === 0) return { member };
   return {
     member,
@@ -73,7 +73,7 @@ export function serialiseAnnouncements<Member extends TaggedMember>(
  *   until the newest document is available.
  */
 export function restoreAnnouncements<Member extends TaggedMember>(
-  { member, previous, askedAgoMs, isOverdue }: MemberMemory<Member>,
+  { member, previous, askedAgoMs, isOverdue }: SerialisedMember<Member>,
   existing: MemberAnnouncements<Member> | undefined,
   { documents, nowMs }: { readonly documents: DocumentLookup; readonly nowMs: number },
 ): MemberAnnouncements<Member> {
@@ -89,7 +89,7 @@ export function restoreAnnouncements<Member extends TaggedMember>(
 export function serialiseFailure(
   { failedMs = 0, missedMs, refused, isInherited }: MemberFacts<TaggedMember>,
   nowMs: number,
-): Omit<MemberMemory<never>, "member"> {
+): Omit<SerialisedMember<never>, "member"> {
   const failed = { failedAgoMs: nowMs - failedMs, refused, isAbsent: missedMs !== undefined };
   return missedMs === undefined
     ? failed
@@ -98,7 +98,7 @@ export function serialiseFailure(
 
 /** The inverse of `serialiseFailure`. */
 export function restoreFailure(
-  memory: MemberMemory<TaggedMember>,
+  memory: SerialisedMember<TaggedMember>,
   nowMs: number,
 ): Omit<MemberFacts<never>, "announcements"> {
   const { failedAgoMs, forgotten, refused, isAbsent, missedAgoMs = 0, isInherited } = memory;
@@ -115,9 +115,9 @@ export function restoreFailure(
  * @param areInherited - whether the state was saved under another node name.
  */
 export function afterRestart<Member extends TaggedMember>(
-  memories: Memories<Member>,
+  memories: SerialisedCatalogue<Member>,
   { ageMs, areInherited }: { readonly ageMs: number; readonly areInherited: boolean },
-): Memories<Member> {
+): SerialisedCatalogue<Member> {
   const members = memories.members
     .filter(({ member }) => mayBeRemembered(member))
     .map(({ member, previous, failedAgoMs, forgotten, refused, isInherited }) => {

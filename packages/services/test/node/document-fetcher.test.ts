@@ -1,6 +1,6 @@
 import { documentAnswer } from "../../src/announcement/document-query.ts";
 import { documentHash } from "@x/services/node";
-import { CatalogueReader } from "../../src/node/catalogue-reader.ts";
+import { CatalogueDriver } from "../../src/node/catalogue-driver.ts";
 import type { DocumentSource } from "../../src/node/document-fetcher.ts";
 import { expect, it, onTestFinished, vi } from "vitest";
 import { type Offering, offering } from "../support/service-fixtures.ts";
@@ -16,9 +16,9 @@ it.each([
   async (_, bytes, id, warning) => {
     const queried: string[] = [];
     const warnings: string[] = [];
-    const reader = new CatalogueReader({
+    const driver = new CatalogueDriver({
       clock: { nowMs: () => 0, startTimer: () => ({ cancel() {} }) },
-      tryConnection: undefined,
+      testConnection: undefined,
       warn: (message) => void warnings.push(message),
       isDirect: () => true,
       async ask(query) {
@@ -32,17 +32,17 @@ it.each([
         };
       },
     });
-    onTestFinished(() => reader.close());
+    onTestFinished(() => driver.close());
     const members = [
       { name: "peer", status: "alive", tags: {} },
       { name: "dead", status: "failed", tags },
     ];
 
-    reader.update({ self: "local", members });
-    await reader.whenFetched(Infinity);
+    driver.update({ self: "local", members });
+    await driver.whenFetched(Infinity);
 
     expect(queried).toEqual(["local"]);
-    expect(reader.catalogue.instancesOn("dead")).toMatchObject([{ id }]);
+    expect(driver.catalogue.instancesOn("dead")).toMatchObject([{ id }]);
     expect(warnings.join()).toMatch(warning);
   },
 );
@@ -52,9 +52,9 @@ it("does not stay busy during the backoff of a rejected document whose member fa
   const hash = documentHash(bytes);
   const warnings: string[] = [];
   let nowMs = 0;
-  const reader = new CatalogueReader({
+  const driver = new CatalogueDriver({
     clock: { nowMs: () => nowMs, startTimer: () => ({ cancel() {} }) },
-    tryConnection: undefined,
+    testConnection: undefined,
     warn: (message) => void warnings.push(message),
     isDirect: () => true,
     ask: async (query) => ({
@@ -66,18 +66,18 @@ it("does not stay busy during the backoff of a rejected document whose member fa
       close() {},
     }),
   });
-  onTestFinished(() => reader.close());
+  onTestFinished(() => driver.close());
   const peer = { name: "peer", status: "alive", tags: { "serf.services": `${hash}:p` } };
-  reader.update({ self: "local", members: [peer] });
-  await reader.until(() => warnings.join().includes("rejected"), Infinity);
+  driver.update({ self: "local", members: [peer] });
+  await driver.until(() => warnings.join().includes("rejected"), Infinity);
 
   nowMs += 1_000;
-  reader.update({ members: [{ ...peer, status: "failed" }] });
+  driver.update({ members: [{ ...peer, status: "failed" }] });
 
-  await expect.poll(() => reader.isBusy).toBe(false);
+  await expect.poll(() => driver.isBusy).toBe(false);
 });
 
-/** Creates a reader whose members respond to every query at once. */
+/** Creates a driver whose members respond to every query at once. */
 function startReader(isDirect: boolean, offerings: readonly Offering[]) {
   const ask = vi.fn<DocumentSource["ask"]>(async ({ filterNodes: [from = ""], payload }) => ({
     async *[Symbol.asyncIterator]() {
@@ -87,7 +87,7 @@ function startReader(isDirect: boolean, offerings: readonly Offering[]) {
     },
     close() {},
   }));
-  const reader = new CatalogueReader({
+  const driver = new CatalogueDriver({
     clock: {
       nowMs: () => performance.now(),
       startTimer(run, delayMs) {
@@ -95,19 +95,19 @@ function startReader(isDirect: boolean, offerings: readonly Offering[]) {
         return { cancel: () => clearTimeout(timer) };
       },
     },
-    tryConnection: undefined,
+    testConnection: undefined,
     warn() {},
     isDirect: () => isDirect,
     ask,
   });
-  onTestFinished(() => reader.close());
+  onTestFinished(() => driver.close());
   const members = offerings.map((each, at) => ({
     name: `${at}`,
     status: "alive",
     tags: each.tags,
   }));
-  reader.update({ self: "local", members });
-  return { reader, ask };
+  driver.update({ self: "local", members });
+  return { driver, ask };
 }
 
 it("has a lower rate limit for gossiped queries than for direct queries", async () => {
@@ -124,14 +124,14 @@ it("has a lower rate limit for gossiped queries than for direct queries", async 
   expect(gossiped.ask.mock.calls.length).toBeLessThan(direct.ask.mock.calls.length);
 });
 
-it("ends a wait when the reader closes", async () => {
+it("ends a wait when the driver closes", async () => {
   vi.useFakeTimers();
   onTestFinished(() => void vi.useRealTimers());
-  const { reader } = startReader(true, []);
+  const { driver } = startReader(true, []);
   const onEnd = vi.fn<() => void>();
-  void reader.until(() => false, Infinity).then(onEnd);
+  void driver.until(() => false, Infinity).then(onEnd);
 
-  reader.close();
+  driver.close();
   await vi.advanceTimersByTimeAsync(0);
 
   expect(onEnd).toHaveBeenCalledWith(true);

@@ -15,7 +15,7 @@
  *
  * Source: wire specification §9.
  */
-import { nameByteLength, writeName } from "../utf8.ts";
+import { utf8ByteLength, writeUtf8 } from "../utf8.ts";
 
 /**
  * The msgpack type bytes. The `fix…` types embed a length or value in their low bits.
@@ -76,13 +76,13 @@ export const MAX_RECORD_KEYS = 64;
  * @throws {RangeError} if the name exceeds 31 bytes.
  */
 export function encodeKey(name: string): Uint8Array {
-  const length = nameByteLength(name);
+  const length = utf8ByteLength(name);
   if (length > 31) throw new RangeError(`a field name must be at most 31 bytes, got ${length}`);
   // Write the name straight into the result, without a temporary array. This function runs about
   // 100 times during startup, when V8 has not optimised it yet.
   const bytes = new Uint8Array(1 + length);
   bytes[0] = prefix.fixraw | length;
-  writeName(name, bytes, 1);
+  writeUtf8(name, bytes, 1);
   return bytes;
 }
 

@@ -8,7 +8,7 @@
 import { WireError } from "./errors.ts";
 import { MAX_RECORD_KEYS, NIL, prefix, type MsgpackFields } from "./msgpack-dialect.ts";
 import { MsgpackScanner } from "./msgpack-scanner.ts";
-import { decodeName } from "../utf8.ts";
+import { decodeUtf8 } from "../utf8.ts";
 
 const float = new DataView(new ArrayBuffer(8));
 
@@ -180,20 +180,20 @@ export class MsgpackReader {
   }
 
   /**
-   * Reads a string, preserving any bytes that are not valid UTF-8 (see `decodeName`). Nil is read
+   * Reads a string, preserving any bytes that are not valid UTF-8 (see `decodeUtf8`). Nil is read
    * as an empty string.
    */
   readString(maxBytes: number = Infinity): string {
     const length = this.#readRawHeader(this.#peek(), maxBytes);
     this.#at += length;
-    return decodeName(this.#bytes, this.#at - length, this.#at);
+    return decodeUtf8(this.#bytes, this.#at - length, this.#at);
   }
 
   /** Like `readString`, but skips a string of more than `maxBytes` and returns `undefined`. */
   readStringWithin(maxBytes: number): string | undefined {
     const length = this.#readRawHeader(this.#peek(), Infinity);
     this.#at += length;
-    return length > maxBytes ? undefined : decodeName(this.#bytes, this.#at - length, this.#at);
+    return length > maxBytes ? undefined : decodeUtf8(this.#bytes, this.#at - length, this.#at);
   }
 
   /** Skips a string without decoding it. */

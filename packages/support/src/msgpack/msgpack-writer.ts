@@ -5,7 +5,7 @@
  * serves about a hundred pings without any copying.
  */
 import { NIL, prefix } from "./msgpack-dialect.ts";
-import { nameByteLength, writeName } from "../utf8.ts";
+import { utf8ByteLength, writeUtf8 } from "../utf8.ts";
 
 /**
  * The size of a slab, the buffer that consecutive messages share. It is small, because one
@@ -113,7 +113,7 @@ export class MsgpackWriter {
 
   /**
    * Writes a string as msgpack's legacy raw type, never as str8. The string is encoded as by
-   * `encodeName`, which restores any bytes that were not valid UTF-8.
+   * `encodeUtf8`, which restores any bytes that were not valid UTF-8.
    */
   writeString(text: string): void {
     const length = text.length;
@@ -133,10 +133,10 @@ export class MsgpackWriter {
         return;
       }
     }
-    const byteLength = nameByteLength(text);
+    const byteLength = utf8ByteLength(text);
     this.#writeHeader(byteLength, prefix.fixraw, 32, prefix.raw16);
     this.#reserve(byteLength);
-    this.#at = writeName(text, this.#bytes, this.#at);
+    this.#at = writeUtf8(text, this.#bytes, this.#at);
   }
 
   /**

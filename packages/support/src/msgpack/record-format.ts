@@ -30,7 +30,7 @@ export function zeroValue<Value>(format: Format<Value>): Value {
   return format.read(new MsgpackReader(ONLY_NIL));
 }
 
-/** A string, decoded losslessly with `decodeName`. @internal */
+/** A string, decoded losslessly with `decodeUtf8`. @internal */
 export const text: Format<string> = {
   write: (writer, value) => writer.writeString(value),
   read: (reader) => reader.readString(),

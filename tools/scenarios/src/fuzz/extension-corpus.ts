@@ -16,7 +16,7 @@ const peer = {
   versions: Uint8Array.of(1, 5, 2, 2, 5, 4),
 };
 const sessionId = 2 ** 40;
-const lineage = { cluster: 7, isNew: false, clusters: [{ cluster: 7, ageMs: Infinity }] };
+const mergeHistory = { cluster: 7, isNew: false, clusters: [{ cluster: 7, ageMs: Infinity }] };
 const digest = { kind: "digest", from, cluster: 7, salt: 1, sums: new Uint8Array(64) } as const;
 const sessions = [
   {
@@ -49,7 +49,7 @@ const userMessages = [
   encodeRepairMessage({
     kind: "request",
     from,
-    lineage,
+    mergeHistory,
     arrivalAgeMs: 5,
     buckets: 1,
     known: [{ sessionId, end: 2 }],
@@ -61,7 +61,7 @@ const userMessages = [
   encodeRepairMessage({
     kind: "response",
     from,
-    lineage,
+    mergeHistory,
     stamp: 0,
     sessions,
     events: [{ message: event, ageMs: 20 }],
@@ -84,7 +84,7 @@ export function extensionStreams(): readonly Uint8Array[] {
     eventLamportTime: 3n,
     events: [undefined, { lamportTime: 2n, events: [event] }],
     queryLamportTime: 1n,
-    eventSync: { digest, lineage, sessions, retired: sessions },
+    eventSync: { digest, mergeHistory, sessions, retired: sessions },
   });
   const nodes = [{ name: from, state: 0, ...peer }];
   const states = [true, false].map((isJoin): StreamMessage => ({

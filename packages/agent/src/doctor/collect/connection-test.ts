@@ -1,6 +1,6 @@
 /** Tests whether a program accepts TCP connections at an address. */
 import { connect } from "node:net";
-import type { TcpOutcome } from "../facts/examination.ts";
+import type { TcpOutcome } from "../facts/doctor-facts.ts";
 
 /**
  * The timeout for connecting. Once connected, the test waits up to this long again for the peer to

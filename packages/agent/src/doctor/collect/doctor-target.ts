@@ -1,7 +1,7 @@
 /** The doctor's interface to an agent, implemented both in-process and over RPC. */
 import type { FollowedServices } from "@x/services/node";
 import type { Readiness } from "../../readiness.ts";
-import type { TcpOutcome, PathTests, ObservedMember } from "../facts/examination.ts";
+import type { TcpOutcome, PathTests, ObservedMember } from "../facts/doctor-facts.ts";
 import type { Acks, Ask } from "./reachability-query.ts";
 import type { Prober } from "./prober.ts";
 import type { AgentProcess } from "./host-resources.ts";

@@ -7,7 +7,7 @@
  */
 import { execFile } from "node:child_process";
 import { promisify } from "node:util";
-import type { FirewallChain } from "../facts/examination.ts";
+import type { FirewallChain } from "../facts/doctor-facts.ts";
 
 const TIMEOUT_MS = 2_000;
 

@@ -1,5 +1,5 @@
 /** Finds the members whose acks take longer than the failure detector's probe timeout. */
-import type { LateAcks } from "../facts/examination.ts";
+import type { LateAcks } from "../facts/doctor-facts.ts";
 import type { Prober, ProbeResult } from "./prober.ts";
 
 const RETEST_TIMEOUT_MS = 2_000;

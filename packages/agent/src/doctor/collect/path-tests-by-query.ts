@@ -3,7 +3,7 @@
  * `path-tests-by-probe.ts` is more precise, but must run inside the agent.
  */
 import { RpcError } from "../../rpc/client/rpc-error.ts";
-import { isLiving, type PathTests, type TcpOutcome, type UdpPath } from "../facts/examination.ts";
+import { isLiving, type PathTests, type TcpOutcome, type UdpPath } from "../facts/doctor-facts.ts";
 import {
   failedPings,
   isSendingForbidden,

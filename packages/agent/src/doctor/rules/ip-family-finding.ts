@@ -5,7 +5,7 @@
  * Gossip, however, is sent to the advertised address and never arrives. The symptoms resemble those
  * of a firewall or a partition.
  */
-import { type Examination, isLiving, type Path } from "../facts/examination.ts";
+import { type DoctorFacts, isLiving, type Path } from "../facts/doctor-facts.ts";
 import { isOnEveryMachine } from "../facts/host-local-networks.ts";
 import { formatEndpoint } from "../facts/quoting.ts";
 import type { Finding } from "./finding.ts";
@@ -26,10 +26,10 @@ interface IpFamilyMismatch {
  * `undefined` if all members advertise the same family, or both families work.
  */
 export function findIpFamilyMismatch(
-  examination: Examination,
+  facts: DoctorFacts,
   serf: AgentCommand,
 ): IpFamilyMismatch | undefined {
-  const { network, paths, self } = examination;
+  const { network, paths, self } = facts;
   if (network === undefined) return undefined;
   const own = familyOf(self.address);
   const other = own === "IPv4" ? "IPv6" : "IPv4";
@@ -75,7 +75,7 @@ export function findIpFamilyMismatch(
           problem: `This agent advertises an ${own} address, ${formatEndpoint(self)}, but some members probably have only ${other}: ${names}.`,
           evidence: `They advertise ${other} addresses and accept TCP connections at ${places}, but no UDP packet came back from them.`,
           fix: remedy(
-            [serf("leave", []), restartWith(...addressFlags(examination, address))],
+            [serf("leave", []), restartWith(...addressFlags(facts, address))],
             `here; switch every other member that advertises ${own} to its own ${other} address too. If all machines have ${own}, look for a firewall that drops UDP instead`,
           ),
         };

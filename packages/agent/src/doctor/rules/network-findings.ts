@@ -4,7 +4,7 @@
  * If there are several peers and all show the same symptom, a single finding blames this machine.
  */
 import { PACKET_BYTES } from "../../config/settings/network.ts";
-import { type Examination, isLiving, type Path } from "../facts/examination.ts";
+import { type DoctorFacts, isLiving, type Path } from "../facts/doctor-facts.ts";
 import { isSendingForbidden } from "../facts/log-parser.ts";
 import { formatNameList, printableShellWord } from "../facts/quoting.ts";
 import type { Finding } from "./finding.ts";
@@ -90,21 +90,21 @@ const ELSEWHERE = "or open the port in whichever host or network firewall blocks
  * empty for other symptoms, which `memberFindings` handles.
  */
 export function networkFindings(
-  examination: Examination,
+  facts: DoctorFacts,
   symptom: Symptom,
   paths: readonly Path[],
 ): readonly Finding[] {
-  const running = examination.paths.filter(
+  const running = facts.paths.filter(
     ({ member, tcp, udp, refusal }) =>
       isLiving(member) &&
       refusal === undefined &&
       (udp !== "lost" || tcp === "answers" || tcp === "untried"),
   );
-  const isForbidden = symptom === "outward-lost" && isSendingForbidden(examination.log);
+  const isForbidden = symptom === "outward-lost" && isSendingForbidden(facts.log);
   const isLocalCause =
     running.every((path) => paths.includes(path)) && (paths.length > 1 || isForbidden);
   const place = isLocalCause ? "here" : "there";
-  if (symptom === "large-lost") return [mtuFinding(examination, groupOf(paths), place)];
+  if (symptom === "large-lost") return [mtuFinding(facts, groupOf(paths), place)];
   if (symptom === "slow") return groupsOf(paths).map(slowFinding);
   const losses = LOSSES[symptom];
   if (losses === undefined) return [];
@@ -112,12 +112,12 @@ export function networkFindings(
   if (isLocalCause) {
     const which =
       paths.length === 1 ? groupOf(paths).names : `any of the ${paths.length} other members`;
-    return [localLoss(examination, here, `${seen} ${which}.`)];
+    return [localLoss(facts, here, `${seen} ${which}.`)];
   }
   return groupsOf(paths).map((group) => {
     const evidence = `${seen} ${group.names}.`;
     if (symptom !== "tcp-lost" && group.paths.every((path) => path.worksWithOthers)) {
-      return pathFinding(examination, group, symptom, evidence);
+      return pathFinding(facts, group, symptom, evidence);
     }
     // With only one peer, the cause could be at either end.
     const localCauseHint =
@@ -141,13 +141,13 @@ export function networkFindings(
  * Reports that other members cannot open TCP connections to this agent. Unlike the other network
  * tests, this test has a single result instead of one per member.
  */
-export function localNetworkFindings(examination: Examination): readonly Finding[] {
+export function localNetworkFindings(facts: DoctorFacts): readonly Finding[] {
   const evidence = "Members were asked to connect to this agent, and none could.";
-  return examination.acceptsTcp === false ? [localLoss(examination, NO_TCP_IN, evidence)] : [];
+  return facts.acceptsTcp === false ? [localLoss(facts, NO_TCP_IN, evidence)] : [];
 }
 
 /** Returns a note about the members whose TCP test was inconclusive although UDP works. */
-export function connectionNotes({ paths }: Examination): readonly string[] {
+export function connectionNotes({ paths }: DoctorFacts): readonly string[] {
   const names = paths
     .filter(({ member, tcp, udp }) => isLiving(member) && udp === "works" && tcp === "silent")
     .map(({ member }) => member.name);
@@ -161,7 +161,7 @@ export function connectionNotes({ paths }: Examination): readonly string[] {
  * Reports a poor health score. Many problems raise the score, so this rule is used only if no other
  * cluster rule has a finding.
  */
-export function healthFindings({ healthScore, self }: Examination): readonly Finding[] {
+export function healthFindings({ healthScore, self }: DoctorFacts): readonly Finding[] {
   if (!(healthScore >= POOR_HEALTH_SCORE)) return [];
   const problem = "This agent is slow or is losing many packets, which delays failure detection.";
   const evidence = `Its health score is ${healthScore}; 0 is healthy.`;
@@ -170,9 +170,9 @@ export function healthFindings({ healthScore, self }: Examination): readonly Fin
   ];
 }
 
-function localLoss(examination: Examination, [problem, ...rules]: Loss, evidence: string): Finding {
-  const fix = remedy(openLocalFirewall(examination, rules), `here; ${ELSEWHERE}`);
-  const member = examination.self.name;
+function localLoss(facts: DoctorFacts, [problem, ...rules]: Loss, evidence: string): Finding {
+  const fix = remedy(openLocalFirewall(facts, rules), `here; ${ELSEWHERE}`);
+  const member = facts.self.name;
   return { kind: kindOf(rules), member, problem: problem("this machine"), evidence, fix };
 }
 
@@ -181,7 +181,7 @@ function kindOf([rule]: readonly Rule[]): Finding["kind"] {
 }
 
 function openLocalFirewall(
-  { network, paths, self }: Examination,
+  { network, paths, self }: DoctorFacts,
   rules: Rule[],
 ): readonly string[] {
   const peerPorts = new Set(paths.flatMap(({ member }) => (isLiving(member) ? member.port : [])));
@@ -202,12 +202,7 @@ function openRemoteFirewall({ paths: [first] }: Group, rules: Rule[]): readonly 
  * Reports loss that affects only the path between this agent and a member. The remedy targets the
  * receiver, because most firewalls filter inbound traffic.
  */
-function pathFinding(
-  examination: Examination,
-  group: Group,
-  symptom: Symptom,
-  seen: string,
-): Finding {
+function pathFinding(facts: DoctorFacts, group: Group, symptom: Symptom, seen: string): Finding {
   const { member, names, paths } = group;
   // If TCP fails as well as UDP, assume that a firewall blocks the sender's IP address, not just
   // the UDP port.
@@ -218,15 +213,15 @@ function pathFinding(
   if (symptom === "outward-lost") {
     const problem = `${packets} from this agent do not reach ${names}, though packets from other members do.`;
     const commands = isAll
-      ? openFirewall([allTrafficFrom(examination.self)])
+      ? openFirewall([allTrafficFrom(facts.self)])
       : openRemoteFirewall(group, [UDP_IN]);
     const fix = remedy(commands, `on ${names}; ${ELSEWHERE}`);
     return { kind: "cannot-reach", member, problem, evidence, fix };
   }
   const openings = paths.slice(0, 3).map((path) => allTrafficFrom(path.member));
   const commands = isAll
-    ? openFirewall(openings, examination.network?.chains)
-    : openLocalFirewall(examination, [UDP_IN]);
+    ? openFirewall(openings, facts.network?.chains)
+    : openLocalFirewall(facts, [UDP_IN]);
   if (symptom === "lost") {
     const problem = `Packets between this agent and ${names} are lost in both directions, though other members reach both.`;
     const fix = remedy(
@@ -249,16 +244,16 @@ function allTrafficFrom({ address: value }: { readonly address: string }): Firew
   return { hook: "input", protocol: value.includes(":") ? "ip6" : "ip", field: "saddr", value };
 }
 
-function mtuFinding(examination: Examination, group: Group, place: "here" | "there"): Finding {
+function mtuFinding(facts: DoctorFacts, group: Group, place: "here" | "there"): Finding {
   const isLocalCause = place === "here";
   const bytes = Math.min(...group.paths.map(({ passingBytes }) => passingBytes ?? Infinity));
-  const streams = examination.areStreamsLost === true ? " Large TCP messages were lost too." : "";
+  const streams = facts.areStreamsLost === true ? " Large TCP messages were lost too." : "";
   return {
     kind: "large-packets-lost",
-    member: isLocalCause ? examination.self.name : group.member,
+    member: isLocalCause ? facts.self.name : group.member,
     problem: `Large UDP packets between this machine and ${isLocalCause ? "all other members" : group.names} are lost, which delays events and membership updates.`,
     evidence: `Packets of ${bytes} bytes get through. The agents also send larger packets, and those were lost in every test.${streams}`,
-    fix: mtuRemedy(examination, group, bytes),
+    fix: mtuRemedy(facts, group, bytes),
   };
 }
 
@@ -268,7 +263,7 @@ function mtuFinding(examination: Examination, group: Group, place: "here" | "the
  * to rejoin, because joining uses TCP.
  */
 function mtuRemedy(
-  { areStreamsLost, canShrinkPackets, network, self }: Examination,
+  { areStreamsLost, canShrinkPackets, network, self }: DoctorFacts,
   { paths: [first] }: Group,
   bytes: number,
 ): string {

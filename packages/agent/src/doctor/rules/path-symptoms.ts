@@ -1,5 +1,5 @@
 /** Classifies the test results for each member into at most one symptom. */
-import { type Examination, isLiving, type Path } from "../facts/examination.ts";
+import { type DoctorFacts, isLiving, type Path } from "../facts/doctor-facts.ts";
 import { formatEndpoint } from "../facts/quoting.ts";
 
 /** The symptoms in reporting order, with likely root causes first. */
@@ -34,8 +34,8 @@ export type Symptom = (typeof SYMPTOMS)[number];
 const SLOW_ACK_MS = 1_000;
 
 /** Groups the paths by symptom, omitting healthy paths. */
-export function symptomsOf(examination: Examination): readonly (readonly [Symptom, Path[]])[] {
-  const { joinAttempts, paths } = examination;
+export function symptomsOf(facts: DoctorFacts): readonly (readonly [Symptom, Path[]])[] {
+  const { joinAttempts, paths } = facts;
   const joinAddresses = new Set(joinAttempts.map(({ address }) => address));
   const delays = paths.flatMap(({ delayMs }) => delayMs ?? []);
   const fastestMs = delays.length > 1 ? Math.min(...delays) : 0;
@@ -52,7 +52,7 @@ export function symptomsOf(examination: Examination): readonly (readonly [Sympto
     }
     if (member.status === "leaving") return undefined;
     // This agent has taken over the member's address, and the cluster has not noticed yet.
-    if (formatEndpoint(member) === formatEndpoint(examination.self)) return "gone";
+    if (formatEndpoint(member) === formatEndpoint(facts.self)) return "gone";
     if (refusal !== undefined) return `other-${refusal}`;
     // The member is unreachable directly but responds through other members. Report packet loss,
     // not a member that is down.

@@ -1,11 +1,11 @@
 /** Reports an encryption rollout that has not been completed. */
-import type { Examination } from "../facts/examination.ts";
+import type { DoctorFacts } from "../facts/doctor-facts.ts";
 import { formatNameList } from "../facts/quoting.ts";
 import type { Finding } from "./finding.ts";
 import { remedy, restartWith } from "./remedies.ts";
 
 /** Reports the members that have an encryption key, but still accept unencrypted messages. */
-export function plainTextFindings({ plainTextAcceptors = [] }: Examination): readonly Finding[] {
+export function plainTextFindings({ plainTextAcceptors = [] }: DoctorFacts): readonly Finding[] {
   if (plainTextAcceptors.length === 0) return [];
   const names = formatNameList(plainTextAcceptors);
   return [

@@ -2,7 +2,7 @@
  * Detects members that protected mode separates from this agent, in either direction. Its
  * rejections would otherwise look like a firewall that drops UDP.
  */
-import type { Examination, JoinAttempt, Path } from "../facts/examination.ts";
+import type { DoctorFacts, JoinAttempt, Path } from "../facts/doctor-facts.ts";
 import { isProtectedResponse, rejectedPublicSources } from "../facts/log-parser.ts";
 import { formatEndpoint, formatNameList } from "../facts/quoting.ts";
 import type { Finding } from "./finding.ts";
@@ -18,12 +18,12 @@ const MEMBER_REJECTION_COUNT = 3;
 /** Findings, and the examination without the paths and join attempts that they explain. */
 interface Explained {
   readonly findings: readonly Finding[];
-  readonly rest: Examination;
+  readonly rest: DoctorFacts;
 }
 
 /** Reports the members that this agent rejects, and the members and seeds that reject it. */
-export function findProtectedMode(examination: Examination): Explained {
-  const { joinAttempts, paths, self } = examination;
+export function findProtectedMode(facts: DoctorFacts): Explained {
+  const { joinAttempts, paths, self } = facts;
   const present = paths.filter(({ member }) => member.status !== "left");
   const rejecting = present.filter(({ isProtected }) => isProtected === true);
   const known = new Set(rejecting.map(({ member }) => formatEndpoint(member)));
@@ -33,7 +33,7 @@ export function findProtectedMode(examination: Examination): Explained {
     .filter(isRejected)
     .map(({ address, text }) => address || text)
     .filter((address) => !known.has(address));
-  const { rejected, sources } = rejectedMembers(examination, present);
+  const { rejected, sources } = rejectedMembers(facts, present);
   const findings: Finding[] = [];
   if (rejected.length > 0) {
     findings.push({
@@ -57,7 +57,7 @@ export function findProtectedMode(examination: Examination): Explained {
     });
   }
   const rest = {
-    ...examination,
+    ...facts,
     paths: paths.filter((path) => !rejected.includes(path) && !rejecting.includes(path)),
     joinAttempts: joinAttempts.filter((attempt) => !isRejected(attempt)),
   };
@@ -66,7 +66,7 @@ export function findProtectedMode(examination: Examination): Explained {
 
 /** Finds the running members whose packets this agent rejects, and their source addresses. */
 function rejectedMembers(
-  { log, members }: Examination,
+  { log, members }: DoctorFacts,
   present: readonly Path[],
 ): { readonly rejected: readonly Path[]; readonly sources: readonly string[] } {
   const counts = rejectedPublicSources(log);
@@ -91,7 +91,7 @@ function rejectedMembers(
  * Returns a note about rejected peers that are not members. This is not a finding, because a host
  * on the internet is scanned all the time.
  */
-export function rejectedStrangerNotes({ log }: Examination): readonly string[] {
+export function rejectedStrangerNotes({ log }: DoctorFacts): readonly string[] {
   if (rejectedPublicSources(log).size === 0) return [];
   return [
     "Peers at public addresses, which this agent has just rejected because it has no encryption key. Its log lists them. " +

@@ -3,11 +3,11 @@
  * they advertise. This evidence holds whatever the cause, such as a container with two networks.
  */
 import {
-  type Examination,
+  type DoctorFacts,
   isUnreachable,
   type Path,
   unadvertisedSeeds,
-} from "../facts/examination.ts";
+} from "../facts/doctor-facts.ts";
 import { hostLocalNetworkOf } from "../facts/host-local-networks.ts";
 import { formatEndpoint } from "../facts/quoting.ts";
 import type { Finding } from "./finding.ts";
@@ -15,9 +15,9 @@ import { groupOf } from "./member-findings.ts";
 import { remedy, restartWith } from "./remedies.ts";
 
 /** Returns a finding if the member of this path is a seed that advertises the wrong address. */
-export function seedAddressFinding(examination: Examination, path: Path): Finding | undefined {
+export function seedAddressFinding(facts: DoctorFacts, path: Path): Finding | undefined {
   if (!isUnreachable(path)) return undefined;
-  const seed = path.seedAddress ?? seedOfOnlyPeer(examination);
+  const seed = path.seedAddress ?? seedOfOnlyPeer(facts);
   if (seed === undefined) return undefined;
   const { member, names } = groupOf([path]);
   return {
@@ -43,7 +43,7 @@ function seedOfOnlyPeer({
   answeringAddresses,
   joinAttempts,
   members,
-}: Examination): string | undefined {
+}: DoctorFacts): string | undefined {
   if (members.filter(({ status }) => status !== "left").length !== 2) return undefined;
   return unadvertisedSeeds(joinAttempts, members).find((seed) => answeringAddresses.has(seed));
 }

@@ -4,8 +4,8 @@
  */
 import { type AgentFacts, describeListReason } from "@x/services/internal";
 import type { TaggedMember } from "@x/services";
-import type { CatalogueReader, UpstreamStatus } from "@x/services/node/internal";
-import type { AgentKnowledge, AgentLink } from "../../readiness.ts";
+import type { CatalogueDriver, UpstreamStatus } from "@x/services/node/internal";
+import type { ReadinessSummary, AgentLink } from "../../readiness.ts";
 
 /** The RPC representation of the agent's list state (`UpstreamStatus`). */
 export interface ListVerdict {
@@ -20,14 +20,14 @@ export interface ListVerdict {
 }
 
 /**
- * Converts the readiness that an agent reports to `AgentFacts`, from which a `CatalogueReader`
+ * Converts the readiness that an agent reports to `AgentFacts`, from which a `CatalogueDriver`
  * derives its list state.
  *
  * @param knowledge - the agent's readiness, or `undefined` if the agent does not report it. Such an
  *   agent is assumed to be ready. It is also assumed to have completed a push/pull if `memberCount`
  *   is above 1.
  */
-export function agentFacts(knowledge: AgentKnowledge | undefined, memberCount = 0): AgentFacts {
+export function agentFacts(knowledge: ReadinessSummary | undefined, memberCount = 0): AgentFacts {
   if (knowledge === undefined) {
     const exchange = memberCount > 1 ? "done" : "only-itself";
     return { exchange, isReady: true, hasReachedNoPeer: false, reason: "" };
@@ -58,7 +58,7 @@ export function toUpstreamStatus({
 }
 
 /**
- * Builds the link status of a catalogue reader: whether its catalogue is ready, and if not, why.
+ * Builds the link status of a catalogue driver: whether its catalogue is ready, and if not, why.
  * The result always says that the agent is responding, so the caller must override it if the agent
  * is not.
  */
@@ -66,7 +66,7 @@ export function linkOf<Member extends TaggedMember>({
   status,
   agent,
   explanation,
-}: CatalogueReader<Member>): AgentLink {
+}: CatalogueDriver<Member>): AgentLink {
   const { isReady, reason } = status;
   const fault =
     agent?.isReady === false

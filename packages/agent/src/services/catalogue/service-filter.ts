@@ -1,6 +1,6 @@
 /** Selects the part of the catalogue that is needed to list one service. */
 import type { TaggedMember } from "@x/services";
-import type { CatalogueReader } from "@x/services/node/internal";
+import type { CatalogueDriver } from "@x/services/node/internal";
 
 /**
  * Returns the members that host the service, and those that might: missing members, and members
@@ -12,7 +12,7 @@ import type { CatalogueReader } from "@x/services/node/internal";
  */
 export function membersAffecting<Member extends TaggedMember>(
   name: string,
-  { core, state }: CatalogueReader<Member>,
+  { core, state }: CatalogueDriver<Member>,
 ): ReadonlySet<string> | undefined {
   const service = core.service(name);
   if (service === undefined || state !== "complete" || core.isBehind || core.leftOut.size > 0)

@@ -1,7 +1,7 @@
 /**
  * The error for a rejected state change, with conversions to the error type that each API promises.
  */
-import { type MemberFault, ServiceEntryError, withRejection } from "@x/services/internal";
+import { type ValidationError, ServiceEntryError, withRejection } from "@x/services/internal";
 import { ServiceError } from "@x/services";
 
 /**
@@ -9,9 +9,9 @@ import { ServiceError } from "@x/services";
  * and its message lists all the problems.
  */
 export class RejectedChangeError extends AggregateError {
-  readonly #changeErrors: readonly MemberFault[];
+  readonly #changeErrors: readonly ValidationError[];
 
-  constructor(errors: readonly MemberFault[]) {
+  constructor(errors: readonly ValidationError[]) {
     super(
       errors.map((error) =>
         "entry" in error

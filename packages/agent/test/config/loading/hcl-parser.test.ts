@@ -10,7 +10,7 @@ import {
   HclError,
   parseHcl,
 } from "../../../src/config/loading/hcl-parser.ts";
-import { examineConfig } from "../../../src/config/loading/load-config.ts";
+import { readConfigSources } from "../../../src/config/loading/load-config.ts";
 
 describe("HCL", () => {
   it.each<[string, unknown]>([
@@ -124,7 +124,10 @@ function examine(
     if (text === "/") mkdirSync(join(directory, name));
     else writeFileSync(join(directory, name), text);
   }
-  const { config, faults, notices, brokenFiles } = examineConfig(flags(directory), () => "host");
+  const { config, faults, notices, brokenFiles } = readConfigSources(
+    flags(directory),
+    () => "host",
+  );
   return { services: config.services, faults, notices: notices.join("\n"), brokenFiles };
 }
 

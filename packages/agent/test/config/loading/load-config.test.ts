@@ -4,7 +4,11 @@ import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import type { AgentConfig } from "../../../src/config/agent-config.ts";
 import { fieldKeys } from "../../../src/config/config-keys.ts";
-import { ConfigError, examineConfig, loadConfig } from "../../../src/config/loading/load-config.ts";
+import {
+  ConfigError,
+  readConfigSources,
+  loadConfig,
+} from "../../../src/config/loading/load-config.ts";
 
 let tempRoot = "";
 beforeEach(() => {
@@ -491,7 +495,7 @@ describe("loadConfig (agent specification §1, §2)", () => {
 it("counts a broken HCL file, so that serf validate does not ask for a file", () => {
   file("web.hcl", 'service {\n  name = "web"\n');
 
-  const { brokenFiles, fileCount } = examineConfig([`-config-dir=${tempRoot}`], () => "host");
+  const { brokenFiles, fileCount } = readConfigSources([`-config-dir=${tempRoot}`], () => "host");
 
   expect([brokenFiles.length, fileCount]).toEqual([1, 1]);
 });

@@ -4,7 +4,7 @@ import { followServices } from "@x/serf/services/node";
 import { freePort } from "@x/test-support";
 import { afterEach, describe, expect, it, onTestFinished, vi } from "vitest";
 import { examine } from "../../../src/doctor/collect/collect-facts.ts";
-import type { UdpState } from "../../../src/doctor/facts/examination.ts";
+import type { UdpState } from "../../../src/doctor/facts/doctor-facts.ts";
 import { diagnosisOf } from "../../../src/doctor/rules/diagnosis.ts";
 import { RunningAgents } from "../../support/running-agents.ts";
 
@@ -31,7 +31,7 @@ async function findingsIfOther(
   const place = { address: "127.0.0.1", status: "alive", tags: {} };
   const udp: UdpState = change === "stops" ? "lost" : "works";
   let hasJoined = change !== "joins";
-  const examination = await examine({
+  const facts = await examine({
     isOnAgentHost: true,
     process: undefined,
     ask: ({ name, payload, timeoutMs }) => serf.query(name, payload, { timeoutMs, ack: true }),
@@ -51,7 +51,7 @@ async function findingsIfOther(
       return { paths: new Map([["other", { udp }]]), unchecked: [] };
     },
   });
-  return diagnosisOf(examination).findings.map(({ kind }) => kind);
+  return diagnosisOf(facts).findings.map(({ kind }) => kind);
 }
 
 describe("an examination during which another agent restarts", () => {

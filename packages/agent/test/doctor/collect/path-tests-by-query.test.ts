@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { queryPaths } from "../../../src/doctor/collect/path-tests-by-query.ts";
-import type { TcpOutcome } from "../../../src/doctor/facts/examination.ts";
+import type { TcpOutcome } from "../../../src/doctor/facts/doctor-facts.ts";
 
 const KEY_ERROR = "No installed keys could decrypt the message";
 const udpFrom = (port: number) => `Decrypt packet failed: ${KEY_ERROR} from=10.0.0.2:${port}`;

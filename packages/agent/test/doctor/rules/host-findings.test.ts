@@ -9,7 +9,7 @@ import { certificateDates } from "../../../src/formats/certificate-dates.ts";
 import { defaultAgentConfig } from "../../../src/config/config-keys.ts";
 import { findAgentProcess } from "../../../src/doctor/collect/agent-process.ts";
 import { type AgentProcess, watchHost } from "../../../src/doctor/collect/host-resources.ts";
-import type { ObservedMember } from "../../../src/doctor/facts/examination.ts";
+import type { ObservedMember } from "../../../src/doctor/facts/doctor-facts.ts";
 import { hostFindings } from "../../../src/doctor/rules/host-findings.ts";
 
 let directory = "";

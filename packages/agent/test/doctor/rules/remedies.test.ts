@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import type { Host } from "../../../src/doctor/facts/examination.ts";
+import type { Host } from "../../../src/doctor/facts/doctor-facts.ts";
 import { brief, find, onlyB } from "../../support/doctor-fixtures.ts";
 
 const host: Host = { isLinux: true, pid: 7, userId: 99, unwritable: [], unchecked: [] };

@@ -1,8 +1,8 @@
 import type { TaggedMember } from "@x/serf/services";
 import { createTestNetwork, type SerfTestNetwork } from "@x/serf/testing";
-import { CatalogueReader } from "@x/services/node/internal";
+import { CatalogueDriver } from "@x/services/node/internal";
 import { beforeEach, describe, expect, it } from "vitest";
-import type { AgentKnowledge } from "../../../src/readiness.ts";
+import type { ReadinessSummary } from "../../../src/readiness.ts";
 import { agentFacts, linkOf } from "../../../src/services/catalogue/list-state-conversion.ts";
 
 const REJOIN_MS = 60_000;
@@ -20,11 +20,11 @@ const lonely = {
 
 let warnings: string[];
 let network: SerfTestNetwork;
-let kept: CatalogueReader<TaggedMember>;
+let kept: CatalogueDriver<TaggedMember>;
 beforeEach(() => {
   [warnings, network] = [[], createTestNetwork()];
   const { clock } = network;
-  kept = new CatalogueReader({
+  kept = new CatalogueDriver({
     clock,
     // Every query times out without a response.
     ask: async ({ timeoutMs }) => ({
@@ -34,7 +34,7 @@ beforeEach(() => {
       },
     }),
     isDirect: () => true,
-    tryConnection: undefined,
+    testConnection: undefined,
     warn: (text) => void warnings.push(text),
   });
   return () => kept.close();
@@ -46,7 +46,10 @@ beforeEach(() => {
  * @returns the names and statuses of the catalogue's members, or undefined if the catalogue is not
  *   trusted yet.
  */
-function observe(members: readonly TaggedMember[], knowledge?: AgentKnowledge): string | undefined {
+function observe(
+  members: readonly TaggedMember[],
+  knowledge?: ReadinessSummary,
+): string | undefined {
   kept.observe(
     { self: "own", members, isComplete: true, suspects: [] },
     agentFacts(knowledge, members.length),

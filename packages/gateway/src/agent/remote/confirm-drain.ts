@@ -1,5 +1,9 @@
 /** Responds to drain confirmation queries on behalf of an agent that does not support them. */
-import { type ConfirmingReader, confirmResponse, type ConnectionWatchdog } from "@x/agent/internal";
+import {
+  type ConfirmingConsumer,
+  confirmResponse,
+  type ConnectionWatchdog,
+} from "@x/agent/internal";
 import { RpcError, type RpcEvent } from "@x/agent/rpc-client";
 
 /**
@@ -10,7 +14,7 @@ import { RpcError, type RpcEvent } from "@x/agent/rpc-client";
 export async function confirmDrain(
   event: RpcEvent,
   connection: ConnectionWatchdog,
-  reader: ConfirmingReader,
+  reader: ConfirmingConsumer,
 ): Promise<void> {
   if (event.kind !== "query") return;
   const response = confirmResponse(event, () => reader);

@@ -3,8 +3,8 @@
  * and of every cluster that has merged with it. Until then, the snapshot keeps the old cluster ID,
  * so that a restart does not replay the other cluster's events. See `README.md` for details.
  */
-import type { LineageReport } from "../../wire/session-codec.ts";
-import type { LineageMergeResult } from "./cluster-lineage.ts";
+import type { MergeHistoryReport } from "../../wire/session-codec.ts";
+import type { MergeResult } from "./merge-history.ts";
 
 /** The time that a connected member needs to learn the sessions of a newly discovered cluster. */
 export const SETTLE_MS = 30_000;
@@ -15,8 +15,8 @@ export const SETTLE_MS = 30_000;
  * peer may not know all the sessions itself yet.
  */
 export function receivedAllSessions(
-  result: LineageMergeResult,
-  peer: Pick<LineageReport, "clusters"> & { readonly listsSessions: boolean },
+  result: MergeResult,
+  peer: Pick<MergeHistoryReport, "clusters"> & { readonly listsSessions: boolean },
 ): boolean {
   if (result !== "adopted" || !peer.listsSessions) return false;
   return peer.clusters.every(({ ageMs }) => ageMs > SETTLE_MS);
@@ -24,9 +24,10 @@ export function receivedAllSessions(
 
 /**
  * Decides what happens to the settling period, in which this member is still learning the sessions
- * of a newly discovered cluster. Called when a peer's lineage (its history of cluster IDs) arrives.
+ * of a newly discovered cluster. Called when a peer's merge history arrives.
  *
- * - `restart`: the lineage contains an unknown cluster, and the peer did not list all sessions.
+ * - `restart`: the merge history contains an unknown cluster, and the peer did not list all
+ *   sessions.
  * - `finish`: there is no reason to restart, and the period has lasted longer than `SETTLE_MS`.
  * - `unchanged`: any other case.
  */

@@ -50,7 +50,7 @@ class Member extends Listener {
     const others = agesMs.map((ageMs, index) => ({ cluster: 100 + index, ageMs }));
     const clusters = [{ cluster, ageMs: Infinity }, ...others];
     const acquaintance = { name, listsSessions, sinceMs: this.nowMs };
-    this.arrival.mergePeerLineage({ cluster, isNew: false, clusters }, acquaintance, this.nowMs);
+    this.arrival.mergePeerHistory({ cluster, isNew: false, clusters }, acquaintance, this.nowMs);
     return this;
   }
 
@@ -68,7 +68,7 @@ function state(names?: readonly string[], ids?: readonly number[]): PushPullStat
   const clusters = ids?.map((cluster) => ({ cluster, ageMs: 0 }));
   return {
     statusTimes: names && new Map(names.map((name) => [name, 1n])),
-    eventSync: clusters && { lineage: { clusters } },
+    eventSync: clusters && { mergeHistory: { clusters } },
   } as unknown as PushPullStateMessage;
 }
 
@@ -119,7 +119,7 @@ describe("the join time", () => {
 
     arrival.recordJoin(20n);
 
-    expect([...before, arrival.lamportTimeIn(context.lineage.cluster)]).toEqual(times);
+    expect([...before, arrival.lamportTimeIn(context.mergeHistory.cluster)]).toEqual(times);
   });
 
   it("is backdated for a peer that a standard-gossip seed listed, unless that peer had left", () => {
@@ -195,7 +195,7 @@ describe("a member is settled", () => {
     const { nowMs, userEvents } = new Listener({ environment: { snapshot: undefined as never } });
     const acquaintance = { name: "bar", listsSessions: true, sinceMs: nowMs };
 
-    userEvents.joinTimes.mergePeerLineage(
+    userEvents.joinTimes.mergePeerHistory(
       { cluster: 5, isNew: false, clusters: [] },
       acquaintance,
       nowMs,

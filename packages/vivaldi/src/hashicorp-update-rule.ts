@@ -18,7 +18,7 @@ import type { VivaldiOptions } from "./vivaldi-options.ts";
  */
 const ERROR_SUM_MIN = 1e-6;
 
-export class ReferenceUpdateRule implements UpdateRule {
+export class HashicorpUpdateRule implements UpdateRule {
   readonly #options: VivaldiOptions;
   readonly #position: Position;
   readonly #random: () => number;

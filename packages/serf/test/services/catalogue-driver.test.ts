@@ -2,7 +2,7 @@ import { once } from "node:events";
 import { type AddressInfo, createServer } from "node:net";
 import type { TaggedMember } from "@x/services";
 import { documentAnswer, type HashedDocument } from "@x/services/internal";
-import { CatalogueReader, tryTcp } from "@x/services/node/internal";
+import { CatalogueDriver, testTcpConnection } from "@x/services/node/internal";
 import { createTestNetwork } from "@x/serf/testing";
 import { isFullSuite } from "@x/test-support";
 import { describe, expect, it } from "vitest";
@@ -11,18 +11,18 @@ import { type Offering, offering } from "../support/service-fixtures.ts";
 type Responder = (request: Uint8Array, member: string) => Uint8Array | undefined;
 
 /**
- * Starts a `CatalogueReader` in virtual time. `respond` supplies the response to each document
+ * Starts a `CatalogueDriver` in virtual time. `respond` supplies the response to each document
  * request, which arrives after 10 ms. `isUp` supplies the result of each connection test.
  */
 function start(respond: Responder, { isDirect = true, isUp = (): boolean => true } = {}) {
   const network = createTestNetwork();
   const { clock } = network;
   const [askedMs, triedMs, warnings] = [[] as number[], [] as number[], [] as string[]];
-  const driver = new CatalogueReader<TaggedMember>({
+  const driver = new CatalogueDriver<TaggedMember>({
     clock,
     isDirect: () => isDirect,
     warn: (text) => void warnings.push(text),
-    async tryConnection() {
+    async testConnection() {
       triedMs.push(clock.nowMs());
       return isUp();
     },
@@ -63,11 +63,11 @@ describe.runIf(isFullSuite())(
     it("spread their document requests over 0.2 s", async () => {
       const firstMs: number[] = [];
       for (const _ of readers) {
-        const reader = start(responder([blue.document]));
-        reader.enter([blue, ...others]);
-        await reader.network.advance(220);
-        expect(reader.ids("m0")).toEqual(["blue"]);
-        firstMs.push(...reader.askedMs);
+        const driver = start(responder([blue.document]));
+        driver.enter([blue, ...others]);
+        await driver.network.advance(220);
+        expect(driver.ids("m0")).toEqual(["blue"]);
+        firstMs.push(...driver.askedMs);
       }
 
       expect(busiest10Ms(firstMs)).toBeLessThan(25);
@@ -78,12 +78,12 @@ describe.runIf(isFullSuite())(
       const failed = { name: "m0", status: "failed", address: "10.0.1.185", ...web };
       const firstMs: number[] = [];
       for (const _ of readers) {
-        const reader = start(responder([]));
-        reader.enter([web, ...others]);
-        reader.driver.update({ members: [{ ...failed, status: "alive" }] });
-        reader.driver.update({ members: [failed] });
-        await reader.network.advance(210);
-        firstMs.push(...reader.triedMs);
+        const driver = start(responder([]));
+        driver.enter([web, ...others]);
+        driver.driver.update({ members: [{ ...failed, status: "alive" }] });
+        driver.driver.update({ members: [failed] });
+        await driver.network.advance(210);
+        firstMs.push(...driver.triedMs);
       }
 
       expect(firstMs).toHaveLength(readers.length);
@@ -99,12 +99,12 @@ describe("service documents", () => {
       const kinds = Array.from({ length: 50 }, (_, id) =>
         offering([{ service: "web", id: `${id}` }]),
       );
-      const reader = start(responder(kinds.map(({ document }) => document)), { isDirect: false });
+      const driver = start(responder(kinds.map(({ document }) => document)), { isDirect: false });
 
-      reader.enter(Array.from({ length: 100 }, () => kinds).flat());
-      await reader.network.until(() => reader.isLoaded(), { withinMs: 5_000 });
+      driver.enter(Array.from({ length: 100 }, () => kinds).flat());
+      await driver.network.until(() => driver.isLoaded(), { withinMs: 5_000 });
 
-      expect([reader.askedMs.length, reader.ids("m4999")]).toEqual([50, ["49"]]);
+      expect([driver.askedMs.length, driver.ids("m4999")]).toEqual([50, ["49"]]);
     },
   );
 
@@ -112,41 +112,41 @@ describe("service documents", () => {
     const large = offering([{ service: "web", id: "large", serviceTags: ["é".repeat(32_000)] }]);
     const respond = responder([large.document], 900);
     let count = 0;
-    const reader = start((...request) =>
+    const driver = start((...request) =>
       (count += 1) % 40 === 0 ? undefined : respond(...request),
     );
 
-    reader.enter([large]);
-    await reader.network.until(() => reader.isLoaded(), { withinMs: 10_000 });
+    driver.enter([large]);
+    await driver.network.until(() => driver.isLoaded(), { withinMs: 10_000 });
 
-    expect(reader.driver.catalogue.instancesOn("m0")[0]?.serviceTags[0]).toHaveLength(32_000);
-    expect(reader.askedMs.filter((atMs) => atMs < 1_000).length).toBeLessThanOrEqual(41);
+    expect(driver.driver.catalogue.instancesOn("m0")[0]?.serviceTags[0]).toHaveLength(32_000);
+    expect(driver.askedMs.filter((atMs) => atMs < 1_000).length).toBeLessThanOrEqual(41);
   });
 
   it("are not fetched a few bytes at a time", async () => {
     const large = offering([{ service: "web", id: "large", serviceTags: ["x".repeat(60_000)] }]);
-    const reader = start(responder([large.document], 40));
+    const driver = start(responder([large.document], 40));
 
-    reader.enter([large]);
-    await reader.network.advance(60_000);
+    driver.enter([large]);
+    await driver.network.advance(60_000);
 
-    expect(reader.ids("m0")).toEqual([]);
-    expect(reader.askedMs.length).toBeLessThan(20);
+    expect(driver.ids("m0")).toEqual([]);
+    expect(driver.askedMs.length).toBeLessThan(20);
   });
 
   it("are retried until a member responds, with a single warning", async () => {
     const documents: HashedDocument[] = [];
-    const reader = start(responder(documents));
-    reader.enter([blue]);
+    const driver = start(responder(documents));
+    driver.enter([blue]);
 
-    await reader.network.advance(600_000);
-    expect(reader.ids("m0")).toEqual(["web"]);
-    expect(reader.warnings).toEqual([expect.stringContaining('"m0" may be incomplete')]);
-    expect(reader.askedMs.length).toBeLessThan(70);
+    await driver.network.advance(600_000);
+    expect(driver.ids("m0")).toEqual(["web"]);
+    expect(driver.warnings).toEqual([expect.stringContaining('"m0" may be incomplete')]);
+    expect(driver.askedMs.length).toBeLessThan(70);
 
     documents.push(blue.document);
-    await reader.network.advance(10_100);
-    expect(reader.ids("m0")).toEqual(["blue"]);
+    await driver.network.advance(10_100);
+    expect(driver.ids("m0")).toEqual(["blue"]);
   });
 
   it.each([
@@ -159,29 +159,29 @@ describe("service documents", () => {
         responder([{ ...blue.document, bytes }]),
         responder([blue.document]),
       ];
-      const reader = start((request, member) =>
+      const driver = start((request, member) =>
         (member === "m0" ? corrupt : intact)(request, member),
       );
 
-      reader.enter([blue]);
-      await reader.network.advance(1_000);
-      expect([reader.ids("m0"), reader.isLoaded()]).toEqual([["web"], true]);
-      expect(reader.warnings).toEqual([expect.stringContaining(why)]);
+      driver.enter([blue]);
+      await driver.network.advance(1_000);
+      expect([driver.ids("m0"), driver.isLoaded()]).toEqual([["web"], true]);
+      expect(driver.warnings).toEqual([expect.stringContaining(why)]);
 
-      reader.enter([blue, blue]);
-      await reader.network.advance(20_000);
-      expect(reader.ids("m0")).toEqual(["blue"]);
+      driver.enter([blue, blue]);
+      await driver.network.advance(20_000);
+      expect(driver.ids("m0")).toEqual(["blue"]);
     },
   );
 
   it("fall back to port tags when the initial wait times out", async () => {
-    const reader = start(responder([]));
-    reader.enter([blue]);
-    expect(reader.ids("m0")).toEqual([]);
+    const driver = start(responder([]));
+    driver.enter([blue]);
+    expect(driver.ids("m0")).toEqual([]);
 
-    await reader.network.until(reader.driver.whenAllFetched(100), { withinMs: 101 });
+    await driver.network.until(driver.driver.whenAllFetched(100), { withinMs: 101 });
 
-    expect(reader.ids("m0")).toEqual(["web"]);
+    expect(driver.ids("m0")).toEqual(["web"]);
   });
 
   it.each([
@@ -192,17 +192,17 @@ describe("service documents", () => {
     async (has, ids) => {
       const job = offering([{ service: "job" }]);
       const respond = responder(has ? [job.document] : []);
-      const reader = start((request, member) =>
+      const driver = start((request, member) =>
         member === "own" ? respond(request, member) : undefined,
       );
 
-      reader.driver.update({ self: "own" });
-      reader.enter([job], "failed");
-      await reader.network.until(reader.driver.whenAllFetched(9_000), { withinMs: 500 });
-      await reader.network.advance(60_000);
+      driver.driver.update({ self: "own" });
+      driver.enter([job], "failed");
+      await driver.network.until(driver.driver.whenAllFetched(9_000), { withinMs: 500 });
+      await driver.network.advance(60_000);
 
-      expect([reader.ids("m0"), reader.askedMs.length]).toEqual([ids, 1]);
-      expect(reader.warnings.some((text) => text.includes('"m0" may be incomplete'))).toBe(!has);
+      expect([driver.ids("m0"), driver.askedMs.length]).toEqual([ids, 1]);
+      expect(driver.warnings.some((text) => text.includes('"m0" may be incomplete'))).toBe(!has);
     },
   );
 });
@@ -211,28 +211,28 @@ describe("an instance of a failed member", () => {
   const plain = offering([{ service: "web", port: 80 }]);
 
   it("gets a connection test immediately, every 10 s for a minute, and then every minute", async () => {
-    const reader = start(responder([]));
+    const driver = start(responder([]));
 
-    reader.enter([plain], "failed");
-    await reader.network.advance(7_200_000);
+    driver.enter([plain], "failed");
+    await driver.network.advance(7_200_000);
 
-    const seconds = reader.triedMs.map((atMs) => atMs / 1_000);
+    const seconds = driver.triedMs.map((atMs) => atMs / 1_000);
     expect(seconds.slice(0, 9)).toEqual([0, 10, 20, 30, 40, 50, 60, 120, 180]);
     expect(seconds.at(-1)).toBeGreaterThan(7_100);
-    expect(reader.driver.catalogue.service("web")?.serving).toHaveLength(1);
-    expect(reader.warnings).toEqual([
+    expect(driver.driver.catalogue.service("web")?.serving).toHaveLength(1);
+    expect(driver.warnings).toEqual([
       expect.stringContaining("As a last resort, instances on failed members"),
     ]);
   });
 
   it("is no longer tested or served after a failed connection test", async () => {
     let count = 0;
-    const reader = start(responder([]), { isUp: () => (count += 1) !== 2 });
+    const driver = start(responder([]), { isUp: () => (count += 1) !== 2 });
 
-    reader.enter([plain], "failed");
-    await reader.network.advance(600_000);
+    driver.enter([plain], "failed");
+    await driver.network.advance(600_000);
 
-    expect([count, reader.driver.catalogue.service("web")?.serving]).toEqual([2, []]);
+    expect([count, driver.driver.catalogue.service("web")?.serving]).toEqual([2, []]);
   });
 
   it("passes a connection test only while its port accepts connections", async () => {
@@ -241,8 +241,8 @@ describe("an instance of a failed member", () => {
     const { port } = server.address() as AddressInfo;
     const { signal } = new AbortController();
 
-    expect(await tryTcp("127.0.0.1", port, signal)).toBe(true);
+    expect(await testTcpConnection("127.0.0.1", port, signal)).toBe(true);
     await once(server.close(), "close");
-    expect(await tryTcp("127.0.0.1", port, signal)).toBe(false);
+    expect(await testTcpConnection("127.0.0.1", port, signal)).toBe(false);
   });
 });

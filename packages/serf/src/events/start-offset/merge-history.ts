@@ -1,5 +1,5 @@
 /**
- * Tracks the cluster ID and its merge history, called the *lineage*.
+ * Tracks the cluster ID and its merge history.
  *
  * A member must deliver the events that it missed during a partition, but not the events that
  * another cluster sent before merging with this one. Each cluster therefore has a random ID, and
@@ -8,22 +8,22 @@
  * not change the ID.
  */
 import { setBounded } from "@x/support";
-import { CLUSTER_LIMIT, type LineageReport } from "../../wire/session-codec.ts";
+import { CLUSTER_LIMIT, type MergeHistoryReport } from "../../wire/session-codec.ts";
 
 /**
- * The effect of merging a peer's lineage.
+ * The effect of merging a peer's merge history.
  *
- * - `adopted`: this member was new, and has copied the peer's lineage.
- * - `merged`: the two lineages had no cluster in common.
- * - `renamed`: the lineages overlapped, and this member has switched to the peer's lower ID.
+ * - `adopted`: this member was new, and has copied the peer's merge history.
+ * - `merged`: the two merge histories had no cluster in common.
+ * - `renamed`: the merge histories overlapped, and this member has switched to the peer's lower ID.
  */
-export type LineageMergeResult = "adopted" | "merged" | "renamed" | "nothing";
+export type MergeResult = "adopted" | "merged" | "renamed" | "nothing";
 
-export class ClusterLineage {
+export class MergeHistory {
   cluster: number;
   /**
-   * Whether this member has never exchanged lineages with a peer. If so, no peer knows its cluster
-   * ID.
+   * Whether this member has never exchanged merge histories with a peer. If so, no peer knows its
+   * cluster ID.
    */
   isNew: boolean;
   /**
@@ -46,7 +46,7 @@ export class ClusterLineage {
     return this.#sinceMs.get(cluster);
   }
 
-  /** The ID of the cluster that has been part of this lineage for the longest time. */
+  /** The ID of the cluster that has been part of this merge history for the longest time. */
   get oldestCluster(): number {
     const firstMs = Math.min(...this.#sinceMs.values());
     return [...this.#sinceMs].find(([, ms]) => ms === firstMs)?.[0] ?? this.cluster;
@@ -57,37 +57,37 @@ export class ClusterLineage {
   }
 
   /**
-   * Whether this lineage contains every cluster in the peer's lineage. Always true for a new peer,
-   * which will adopt this lineage.
+   * Whether this merge history contains every cluster in the peer's merge history. Always true for
+   * a new peer, which will adopt this merge history.
    */
-  covers({ isNew, clusters }: LineageReport): boolean {
+  covers({ isNew, clusters }: MergeHistoryReport): boolean {
     return isNew || clusters.every(({ cluster }) => this.has(cluster));
   }
 
   /**
-   * Builds the lineage to send to a peer. If two new members meet, only one of them may adopt the
-   * other's cluster ID, and a member never adopts the ID of a peer that sets `isNew`. The flag is
-   * therefore set only in a request, so that the requester adopts the responder's ID.
+   * Builds the merge history to send to a peer. If two new members meet, only one of them may adopt
+   * the other's cluster ID, and a member never adopts the ID of a peer that sets `isNew`. The flag
+   * is therefore set only in a request, so that the requester adopts the responder's ID.
    */
-  report(role: "request" | "response", nowMs: number): LineageReport {
+  report(role: "request" | "response", nowMs: number): MergeHistoryReport {
     const clusters = [...this.#sinceMs].map(([cluster, ms]) => ({ cluster, ageMs: nowMs - ms }));
     return { cluster: this.cluster, isNew: this.isNew && role === "request", clusters };
   }
 
   /**
-   * Merges a peer's lineage, keeping the earliest known merge time for each cluster.
+   * Merges a peer's merge history, keeping the earliest known merge time for each cluster.
    *
-   * @param newMergerMs - when the two clusters merged. Used only if the lineages have no cluster in
-   *   common, which means that this merge is new.
+   * @param newMergerMs - when the two clusters merged. Used only if the merge histories have no
+   *   cluster in common, which means that this merge is new.
    * @param knownTogetherMs - a time at which both members are known to have been in the same
    *   cluster. The merge is dated no later than this. `-Infinity` applies only to a new merge.
    */
   merge(
-    other: LineageReport,
+    other: MergeHistoryReport,
     newMergerMs: number,
     nowMs: number,
     knownTogetherMs: number = Infinity,
-  ): LineageMergeResult {
+  ): MergeResult {
     const { isNew } = this;
     this.isNew = false;
     if (other.isNew) return "nothing";
@@ -116,11 +116,11 @@ export class ClusterLineage {
   }
 
   /**
-   * Predicts the merge times that a peer will record after it receives this lineage. The returned
-   * function takes a cluster ID, and returns when that cluster merged with the peer's cluster. An
-   * ID that is in neither lineage stands for the peer's current cluster.
+   * Predicts the merge times that a peer will record after it receives this merge history. The
+   * returned function takes a cluster ID, and returns when that cluster merged with the peer's
+   * cluster. An ID that is in neither merge history stands for the peer's current cluster.
    */
-  sinceMsOf(other: LineageReport, nowMs: number): (cluster: number) => number {
+  sinceMsOf(other: MergeHistoryReport, nowMs: number): (cluster: number) => number {
     if (other.isNew) return () => -Infinity;
     const theirs = mergeTimesOf(other, nowMs);
     const mergedMs = Math.min(nowMs, this.#mergedMs(theirs));
@@ -131,7 +131,7 @@ export class ClusterLineage {
     };
   }
 
-  /** When the two lineages first had a cluster in common; Infinity if they have none. */
+  /** When the two merge histories first had a cluster in common; Infinity if they have none. */
   #mergedMs(theirs: ReadonlyMap<number, number>): number {
     let mergedMs = Infinity;
     for (const [cluster, ms] of theirs) {
@@ -149,6 +149,6 @@ export class ClusterLineage {
   }
 }
 
-function mergeTimesOf({ clusters }: LineageReport, nowMs: number): Map<number, number> {
+function mergeTimesOf({ clusters }: MergeHistoryReport, nowMs: number): Map<number, number> {
   return new Map(clusters.map(({ ageMs, cluster }) => [cluster, nowMs - ageMs]));
 }

@@ -1,15 +1,15 @@
 import { expect, it } from "vitest";
-import { ClusterLineage } from "../../../src/events/start-offset/cluster-lineage.ts";
+import { MergeHistory } from "../../../src/events/start-offset/merge-history.ts";
 import { CLUSTER_LIMIT } from "../../../src/wire/session-codec.ts";
 
-function pushPull(requester: ClusterLineage, other: ClusterLineage, nowMs: number): void {
+function pushPull(requester: MergeHistory, other: MergeHistory, nowMs: number): void {
   const response = other.report("response", nowMs);
   other.merge(requester.report("request", nowMs), nowMs, nowMs);
   requester.merge(response, nowMs, nowMs);
 }
 
 it("a new member adopts its seed's cluster ID, even if the seed is also new", () => {
-  const [joiner, seed] = [new ClusterLineage(1, "new"), new ClusterLineage(2, "new")];
+  const [joiner, seed] = [new MergeHistory(1, "new"), new MergeHistory(2, "new")];
 
   pushPull(joiner, seed, 50);
 
@@ -20,8 +20,8 @@ it("a new member adopts its seed's cluster ID, even if the seed is also new", ()
 it.each([1, 2])(
   "a member of cluster %i that was offline during a merge learns the merge time",
   (cluster) => {
-    const [east, west] = [new ClusterLineage(1, "restored"), new ClusterLineage(2, "restored")];
-    const offline = new ClusterLineage(cluster, "restored");
+    const [east, west] = [new MergeHistory(1, "restored"), new MergeHistory(2, "restored")];
+    const offline = new MergeHistory(cluster, "restored");
     pushPull(east, west, 1_000);
 
     pushPull(offline, west, 90_000);
@@ -31,19 +31,19 @@ it.each([1, 2])(
   },
 );
 
-it("a lineage is bounded and never evicts the local cluster", () => {
-  const lineage = new ClusterLineage(1, "restored");
+it("a merge history is bounded and never evicts the local cluster", () => {
+  const mergeHistory = new MergeHistory(1, "restored");
 
   for (let id = 2; id < 3 * CLUSTER_LIMIT; id += 1)
-    pushPull(lineage, new ClusterLineage(id, "restored"), id);
+    pushPull(mergeHistory, new MergeHistory(id, "restored"), id);
 
-  expect(lineage.report("response", 0).clusters).toHaveLength(CLUSTER_LIMIT);
-  expect(lineage.sinceMs(1)).toBe(-Infinity);
+  expect(mergeHistory.report("response", 0).clusters).toHaveLength(CLUSTER_LIMIT);
+  expect(mergeHistory.sinceMs(1)).toBe(-Infinity);
 });
 
-it("merge() returns how the lineage changed", () => {
-  const [east, west] = [new ClusterLineage(1, "restored"), new ClusterLineage(2, "restored")];
-  const [offline, joiner] = [new ClusterLineage(2, "restored"), new ClusterLineage(3, "new")];
+it("merge() returns how the merge history changed", () => {
+  const [east, west] = [new MergeHistory(1, "restored"), new MergeHistory(2, "restored")];
+  const [offline, joiner] = [new MergeHistory(2, "restored"), new MergeHistory(3, "new")];
 
   expect([
     east.merge(joiner.report("request", 0), 0, 0),
@@ -55,7 +55,7 @@ it("merge() returns how the lineage changed", () => {
 });
 
 it("a new merge is recorded at the given merge time, not at the time of the push/pull", () => {
-  const [east, west] = [new ClusterLineage(1, "restored"), new ClusterLineage(2, "restored")];
+  const [east, west] = [new MergeHistory(1, "restored"), new MergeHistory(2, "restored")];
 
   east.merge(west.report("response", 9_000), 500, 9_000);
 
@@ -66,7 +66,7 @@ it.each([
   { togetherMs: 400, mergedMs: 400 },
   { togetherMs: -Infinity, mergedMs: 1_000 },
 ])("only a dated join backdates a known merge: $togetherMs", ({ mergedMs, togetherMs }) => {
-  const [east, west] = [new ClusterLineage(1, "restored"), new ClusterLineage(2, "restored")];
+  const [east, west] = [new MergeHistory(1, "restored"), new MergeHistory(2, "restored")];
   pushPull(east, west, 1_000);
 
   east.merge(west.report("response", 9_000), 9_000, 9_000, togetherMs);
@@ -75,20 +75,20 @@ it.each([
 });
 
 it("an undated join shows that an unknown cluster ID belongs to the member's own cluster", () => {
-  const [east, west] = [new ClusterLineage(1, "restored"), new ClusterLineage(2, "restored")];
+  const [east, west] = [new MergeHistory(1, "restored"), new MergeHistory(2, "restored")];
 
   east.merge(west.report("response", 9_000), 9_000, 9_000, -Infinity);
 
   expect(east.sinceMs(2)).toBe(-Infinity);
 });
 
-it("sinceMsOf() treats a cluster as the peer's original cluster if neither lineage lists it", () => {
+it("sinceMsOf() treats a cluster as the peer's original cluster if neither merge history lists it", () => {
   const clusters = [
     { cluster: 2, ageMs: Infinity },
     { cluster: 3, ageMs: 40 },
   ];
 
-  const sinceMs = new ClusterLineage(1, "restored").sinceMsOf(
+  const sinceMs = new MergeHistory(1, "restored").sinceMsOf(
     { cluster: 2, isNew: false, clusters },
     100,
   );

@@ -26,7 +26,7 @@ import type { CatalogueView, MemberUpdate } from "../catalogue/catalogue-view.ts
 import { readDocumentTag } from "../announcement/state-tags.ts";
 import type { TaggedMember } from "../instance/instance.ts";
 import { catalogueWarnings } from "./catalogue-warnings.ts";
-import { ConnectionTester, type TryConnection } from "./connection-tester.ts";
+import { ConnectionTester, type ConnectionTest } from "./connection-tester.ts";
 import { DocumentFetcher, type DocumentSource } from "./document-fetcher.ts";
 import { LookupHold } from "./lookup-hold.ts";
 
@@ -46,31 +46,31 @@ const WARNINGS_PER_SECOND = 20;
  */
 const INITIAL_LIST_INPUTS = { agent: undefined, hasDocuments: false, startMs: Infinity };
 
-/** Options for `CatalogueReader`. @internal */
-export interface ReaderOptions extends DocumentSource {
+/** Options for `CatalogueDriver`. @internal */
+export interface CatalogueDriverOptions extends DocumentSource {
   readonly clock: Clock;
   /**
    * Tests connections to instances on failed members. Without this function, those instances
    * receive traffic only while the local member is isolated.
    */
-  readonly tryConnection: TryConnection | undefined;
+  readonly testConnection: ConnectionTest | undefined;
   /** Receives warnings for the operator. The messages are not escaped. */
   readonly warn: (text: string) => void;
   /** How many milliseconds to wait for a complete list before reporting ready. Default 60,000. */
   readonly waitMs?: number | undefined;
 }
 
-/** Selects the background work that a `CatalogueReader` performs. @internal */
-export interface ReaderDuties {
+/** Selects the background work that a `CatalogueDriver` performs. @internal */
+export interface BackgroundWork {
   /** Whether to fetch documents. If not, documents arrive only as part of the source's updates. */
   readonly fetches: boolean;
   /** Whether the catalogue has consumers. If not, connection tests and warnings are disabled. */
-  readonly isRead: boolean;
+  readonly hasConsumers: boolean;
 }
 
 /**
- * The status of the upstream catalogue. A reader has an upstream catalogue if it replicates another
- * reader's catalogue, such as the agent's. @internal
+ * The status of the upstream catalogue. A driver has an upstream catalogue if it replicates another
+ * driver's catalogue, such as the agent's. @internal
  */
 export interface UpstreamStatus {
   readonly state: ListState;
@@ -82,15 +82,15 @@ export interface UpstreamStatus {
  * Keeps a catalogue in sync with the local member or with an agent's RPC port, and tracks the list
  * state. @internal
  */
-export class CatalogueReader<Member extends TaggedMember> {
+export class CatalogueDriver<Member extends TaggedMember> {
   /**
-   * The underlying catalogue. Apply membership changes through `CatalogueReader.update` rather than
-   * directly, so that the reader reschedules its timers.
+   * The underlying catalogue. Apply membership changes through `CatalogueDriver.update` rather than
+   * directly, so that the driver reschedules its timers.
    */
   readonly core: Catalogue<Member>;
   /** The source starts this hold when its agent is rejoining. A complete list releases it. */
   readonly hold: LookupHold;
-  readonly #options: ReaderOptions;
+  readonly #options: CatalogueDriverOptions;
   readonly #fetcher: DocumentFetcher<Member>;
   readonly #connectionTester: ConnectionTester<Member> | undefined;
   readonly #expiryTimer: DeadlineTimer;
@@ -98,7 +98,7 @@ export class CatalogueReader<Member extends TaggedMember> {
   readonly #warnAboutChanges: (services: Iterable<string>) => void;
   readonly #watchers = new Set<() => void>();
   readonly #unsubscribe: () => void;
-  #duties: ReaderDuties;
+  #backgroundWork: BackgroundWork;
   #listInputs: ListFacts;
   #upstream: UpstreamStatus | undefined;
   /**
@@ -111,16 +111,19 @@ export class CatalogueReader<Member extends TaggedMember> {
   #unreported: Set<string> | undefined;
   #isClosed = false;
 
-  constructor(options: ReaderOptions, duties: ReaderDuties = { fetches: true, isRead: true }) {
-    const { clock, tryConnection, warn, waitMs = DEFAULT_READY_TIMEOUT_MS } = options;
-    const makesTries = tryConnection !== undefined;
+  constructor(
+    options: CatalogueDriverOptions,
+    backgroundWork: BackgroundWork = { fetches: true, hasConsumers: true },
+  ) {
+    const { clock, testConnection, warn, waitMs = DEFAULT_READY_TIMEOUT_MS } = options;
+    const makesTries = testConnection !== undefined;
     const core = new Catalogue<Member>({
       fetchesDocuments: true,
       makesTries,
       sliceSize: SLICE_SIZE,
     });
-    const onProgress = (): void => this.lookAgain();
-    const readers = { memberCount: () => core.memberCount, random: Math.random };
+    const onProgress = (): void => this.reevaluate();
+    const consumers = { memberCount: () => core.memberCount, random: Math.random };
     const warnings = new TokenBucket(WARNINGS_PER_SECOND);
     const warnRateLimited = (text: string): void => {
       if (warnings.take(clock.nowMs())) warn(text);
@@ -129,21 +132,26 @@ export class CatalogueReader<Member extends TaggedMember> {
     this.core = core;
     this.hold = new LookupHold(clock, () => this.#notifyWatchers());
     this.#options = options;
-    this.#duties = duties;
+    this.#backgroundWork = backgroundWork;
     this.#listInputs = { ...INITIAL_LIST_INPUTS, hasMemory: false, waitMs };
     this.#warnAboutChanges = catalogueWarnings(core, { warn, warnRateLimited });
     this.#fetcher = new DocumentFetcher(core, {
       ...options,
-      ...readers,
+      ...consumers,
       warn: warnRateLimited,
       onProgress,
     });
     this.#connectionTester =
-      tryConnection &&
-      new ConnectionTester(core, { ...readers, clock, tryConnection, onFirstSuccess: onProgress });
+      testConnection &&
+      new ConnectionTester(core, {
+        ...consumers,
+        clock,
+        testConnection,
+        onFirstSuccess: onProgress,
+      });
     this.#expiryTimer = new DeadlineTimer(clock, () => {
       core.handleTimeout(clock.nowMs());
-      this.lookAgain();
+      this.reevaluate();
     });
     this.#startWaitTimer = new DeadlineTimer(clock, () => this.#endWait());
     this.#unsubscribe = core.subscribe(({ services }) => this.#handleChangedServices(services));
@@ -193,14 +201,14 @@ export class CatalogueReader<Member extends TaggedMember> {
   }
 
   /**
-   * Whether the reader is still building instances, running first connection tests, or asking the
+   * Whether the driver is still building instances, running first connection tests, or asking the
    * local agent for a cached document. This work finishes within seconds even if no peer responds.
    */
   get isBusy(): boolean {
     return (
       this.core.isBehind ||
       this.#connectionTester?.isWaiting === true ||
-      (this.#duties.fetches && this.#fetcher.isQueryingLocalAgent)
+      (this.#backgroundWork.fetches && this.#fetcher.isQueryingLocalAgent)
     );
   }
 
@@ -209,15 +217,15 @@ export class CatalogueReader<Member extends TaggedMember> {
    * its first consumer arrives, the list state may therefore revert to `unknown` until the
    * documents have been fetched.
    */
-  setDuties(duties: ReaderDuties): void {
-    const { fetches, isRead } = this.#duties;
-    if (duties.isRead && !isRead && this.core.awaited.size > 0) {
+  setBackgroundWork(backgroundWork: BackgroundWork): void {
+    const { fetches, hasConsumers } = this.#backgroundWork;
+    if (backgroundWork.hasConsumers && !hasConsumers && this.core.awaited.size > 0) {
       const hasMemory = this.#listInputs.hasMemory && !this.lacksPeerDocument;
       this.#updateListInputs({ hasDocuments: false, hasMemory });
       this.#membersAwaitingDocuments = undefined;
     }
-    this.#duties = duties;
-    if (duties.fetches !== fetches || duties.isRead !== isRead)
+    this.#backgroundWork = backgroundWork;
+    if (backgroundWork.fetches !== fetches || backgroundWork.hasConsumers !== hasConsumers)
       this.#handleChangedServices(this.core.serviceNames());
   }
 
@@ -227,7 +235,7 @@ export class CatalogueReader<Member extends TaggedMember> {
    */
   update(membership: MemberUpdate<Member>): void {
     this.core.update(membership, this.#options.clock.nowMs());
-    this.lookAgain();
+    this.reevaluate();
   }
 
   /** Applies a membership update together with the agent's status at the same moment. */
@@ -237,11 +245,11 @@ export class CatalogueReader<Member extends TaggedMember> {
       agent: this.agent?.exchange === "done" ? { ...agent, exchange: "done" } : agent,
     });
     this.#upstream = upstream;
-    this.lookAgain();
+    this.reevaluate();
   }
 
   /** Records that the catalogue holds a complete list from before the agent started. */
-  noteMemory(): void {
+  restoreMember(): void {
     this.#updateListInputs({ hasMemory: true });
   }
 
@@ -307,7 +315,7 @@ export class CatalogueReader<Member extends TaggedMember> {
   /**
    * Waits for a condition.
    *
-   * @returns `true` once the condition holds or the reader closes, or `false` after `limitMs`.
+   * @returns `true` once the condition holds or the driver closes, or `false` after `limitMs`.
    */
   until(holds: () => boolean, limitMs: number): Promise<boolean> {
     if (this.#isClosed || holds()) return Promise.resolve(true);
@@ -326,7 +334,7 @@ export class CatalogueReader<Member extends TaggedMember> {
   }
 
   /** Re-evaluates the list state, reschedules the timers and notifies the watchers. */
-  lookAgain(): void {
+  reevaluate(): void {
     if (this.#isClosed) return;
     if (this.agent !== undefined) this.#refreshListInputs();
     const warningsDueMs = this.#flushWarnings();
@@ -355,21 +363,21 @@ export class CatalogueReader<Member extends TaggedMember> {
   }
 
   #refreshListInputs(): void {
-    const { isRead } = this.#duties;
+    const { hasConsumers } = this.#backgroundWork;
     if (this.status.reason === "no-documents" && this.#hasDocuments() && !this.isBusy)
       this.#updateListInputs({ hasDocuments: true });
     const { state, reason } = this.status;
     if (state === "unknown" && (this.#upstream?.state ?? state) !== "unknown" && !this.isBusy)
-      this.noteMemory();
+      this.restoreMember();
     if (state === "complete") this.#startWaitTimer.cancel();
-    else if (isRead && this.#listInputs.startMs === Infinity) {
+    else if (hasConsumers && this.#listInputs.startMs === Infinity) {
       this.#updateListInputs({ startMs: this.#options.clock.nowMs() });
       this.#startWaitTimer.set(this.#listInputs.startMs + this.#listInputs.waitMs);
     }
     // Retain missing members until the list is complete, because their instances may be needed as a
     // fallback until newer documents arrive. A catalogue without consumers never fetches documents,
     // so it stops retaining the members once documents are all that the list lacks.
-    this.core.keepsMissing = state !== "complete" && (isRead || reason !== "no-documents");
+    this.core.keepsMissing = state !== "complete" && (hasConsumers || reason !== "no-documents");
   }
 
   /**
@@ -396,7 +404,7 @@ export class CatalogueReader<Member extends TaggedMember> {
     const { awaited, self } = this.core;
     this.#membersAwaitingDocuments ??= new Set(awaited);
     // Only a consumer needs the local member's instances, because they are never saved.
-    if (!this.#duties.isRead) this.#membersAwaitingDocuments.delete(self);
+    if (!this.#backgroundWork.hasConsumers) this.#membersAwaitingDocuments.delete(self);
     for (const name of this.#membersAwaitingDocuments) {
       if (awaited.has(name)) return false;
       this.#membersAwaitingDocuments.delete(name);
@@ -409,7 +417,7 @@ export class CatalogueReader<Member extends TaggedMember> {
     const endMs = this.#listInputs.startMs + this.#listInputs.waitMs;
     // Timers can fire slightly early.
     if (clock.nowMs() < endMs) return this.#startWaitTimer.set(endMs);
-    this.lookAgain();
+    this.reevaluate();
     const { state, explanation } = this;
     if (state === "complete") return;
     const result =
@@ -421,12 +429,12 @@ export class CatalogueReader<Member extends TaggedMember> {
 
   #handleChangedServices(services: Iterable<string>): void {
     if (this.#isClosed) return;
-    if (this.#duties.fetches) this.#fetcher.startDueFetches();
-    if (this.#duties.isRead) {
+    if (this.#backgroundWork.fetches) this.#fetcher.startDueFetches();
+    if (this.#backgroundWork.hasConsumers) {
       this.#connectionTester?.reconcile();
       this.#unreported ??= new Set();
       for (const name of services) this.#unreported.add(name);
     }
-    this.lookAgain();
+    this.reevaluate();
   }
 }
