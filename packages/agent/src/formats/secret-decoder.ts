@@ -1,2 +1,2 @@
 /** The part of `readSecret` that loads lazily. Importing an entry point lazily would bundle all of it. */
-export { decodeText } from "@x/support/node";
+export { decodeText } from "@x/serf/node/internal";

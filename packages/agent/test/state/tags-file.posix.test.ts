@@ -37,7 +37,7 @@ describe("tags file (agent specification §8)", () => {
 
     await writeTagsFile(path, tags);
 
-    expect(await readTagsFile(path)).toEqual({ tags });
+    expect(await readTagsFile(path)).toEqual(tags);
     expect(statSync(path).mode & 0o777).toBe(0o600);
   });
 
@@ -71,14 +71,14 @@ describe("tags file (agent specification §8)", () => {
   it("treats null as an empty value, as HashiCorp Serf does", async () => {
     writeFileSync(path, '{"a": null, "b": "2"}');
 
-    expect(await readTagsFile(path)).toEqual({ tags: { a: "", b: "2" } });
+    expect(await readTagsFile(path)).toEqual({ a: "", b: "2" });
   });
 
   it("reads PowerShell's UTF-16, and reports the line number of invalid UTF-8", async () => {
     writeFileSync(path, Buffer.from('\ufeff{"a": "ü"}\r\n', "utf16le"));
-    expect(await readTagsFile(path)).toEqual({ tags: { a: "ü" } });
+    expect(await readTagsFile(path)).toEqual({ a: "ü" });
 
     writeFileSync(path, Buffer.from('{\n  "a": "caf\xe9"}', "latin1"));
-    expect(await readTagsFile(path)).toEqual({ tags: { a: "caf\ufffd" }, invalidLine: 2 });
+    await expect(readTagsFile(path)).rejects.toThrow(`${path}: line 2 is not UTF-8 text`);
   });
 });

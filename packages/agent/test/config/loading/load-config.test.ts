@@ -360,9 +360,7 @@ describe("loadConfig (agent specification §1, §2)", () => {
     expect(load(`-config-file=${path}`).nodeName).toBe("café");
 
     writeFileSync(path, Buffer.from('{\n"node_name": "caf\xe9"}', "latin1"));
-    expect(loadConfig([`-config-file=${path}`], () => "h").notices).toEqual([
-      `Warning: ${path}, line 2: some characters are not valid UTF-8 and cannot be read. Save the file as UTF-8`,
-    ]);
+    expect(() => load(`-config-file=${path}`)).toThrow(`${path}: line 2 is not UTF-8 text`);
   });
 
   it.each([
