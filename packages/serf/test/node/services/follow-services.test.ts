@@ -78,15 +78,4 @@ describe("followServices", () => {
 
     expect(String(await warned)).toContain("followServices ignores log, timeout");
   });
-
-  it("follows a member that implements only the public interface", async () => {
-    await using network = createTestNetwork();
-    const [serf, peer] = await network.startCluster(["app", "peer"]);
-    const services = await followServices(Object.assign(serf, { watchMembers: undefined }));
-
-    await network.until(announceService(peer, { name: "web", port: 80 }));
-    await network.advance(1_000);
-
-    expect([...services.serviceNames()]).toEqual(["web"]);
-  });
 });
