@@ -19,6 +19,18 @@ async function expectSuccess(cluster: RotatingCluster, names = cluster.names): P
 }
 
 describe("a key rotation", () => {
+  it("locks nobody out if it begins while another one retries its last removal", async () => {
+    const keys = [1, 2].map((fill) => new Uint8Array(32).fill(fill));
+    for (let afterMs = 3_200; afterMs <= 3_500; afterMs += 10) {
+      const files = new Map(["m0", "m1", "m2", "m3", "m4"].map((name) => [name, keys]));
+      const cluster = new RotatingCluster({ seed: 1, memberCount: 5, network: { latency } }, files);
+
+      await cluster.rotate(["m0", { lossIndex: 5 }], ["m1", { afterMs }]);
+
+      expect({ afterMs, isSplit: cluster.isSplit }).toEqual({ afterMs, isSplit: false });
+    }
+  });
+
   it("locks nobody out despite overlaps, kills, crashes and pauses, and a rerun finishes it", async () => {
     const outcomes = new Set<string>();
     for (const seed of seeds(runCount(150))) {

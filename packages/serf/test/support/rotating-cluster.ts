@@ -10,6 +10,7 @@ import { NO_RESPONSE } from "../../src/keys/key-tally.ts";
 import { Cluster, type ClusterSetup } from "./cluster.ts";
 
 const FIRST_KEY = new Uint8Array(32).fill(1);
+const QUERY_TIMEOUT_MS = 3_200;
 export const OLD_KEY: string = encodeBase64(FIRST_KEY);
 
 interface Setup extends Pick<
@@ -26,6 +27,8 @@ interface RotationOptions {
   readonly afterMs?: number;
   /** Hides the names of silent members, as a HashiCorp Serf agent does. */
   readonly hidesNames?: boolean;
+  /** The number of the key operation that every member applies, but whose last response is lost. */
+  readonly lossIndex?: number;
   /** Runs before each key operation, numbered from 0. Returning `kill` abandons the rotation. */
   readonly before?: (operation: string, index: number) => "kill" | undefined | void;
 }
@@ -103,9 +106,9 @@ export class RotatingCluster extends Cluster {
   }
 
   async #rotate(via: string, options: RotationOptions): Promise<Result> {
-    const { afterMs = 0, before, hidesNames = false } = options;
+    const { afterMs = 0, before, hidesNames = false, lossIndex } = options;
     await this.#until<void>((resolve) => this.simulation.after(afterMs, resolve));
-    let index = 0;
+    let operationCount = 0;
     let kill: (result: "killed") => void;
     const killed = new Promise<"killed">((resolve) => (kill = resolve));
     const cluster: KeyCluster = {
@@ -123,14 +126,16 @@ export class RotatingCluster extends Cluster {
           this.call(via, (core, nowMs) => core.query(name, payload, parameters, listener, nowMs));
         }),
       run: async (operation, key) => {
+        const index = operationCount++;
         const outcome = await this.#until<KeyOutcome>((resolve) => {
-          if (before?.(operation, index++) === "kill") return kill("killed");
+          if (before?.(operation, index) === "kill") return kill("killed");
           this.call(via, ({ keys }, nowMs) =>
             operation === "list"
               ? keys.list({}, nowMs, resolve)
               : keys[operation](key, {}, nowMs, resolve),
           );
         });
+        if (index === lossIndex) return this.#withoutLastResponse(outcome);
         const shown = [...outcome.messages].filter(
           ([, text]) => !hidesNames || text !== NO_RESPONSE,
         );
@@ -143,6 +148,13 @@ export class RotatingCluster extends Cluster {
       if (error instanceof SerfError && error.code === "rotation-stopped") return error;
       throw error;
     }
+  }
+
+  async #withoutLastResponse(outcome: KeyOutcome): Promise<KeyOutcome> {
+    await this.#until<void>((resolve) => this.simulation.after(QUERY_TIMEOUT_MS, resolve));
+    const responseCount = outcome.responseCount - 1;
+    const messages = new Map(this.names.slice(-1).map((name) => [name, NO_RESPONSE]));
+    return { ...outcome, responseCount, messages, error: `only ${responseCount} responses` };
   }
 
   #until<Value>(begin: (resolve: (value: Value) => void) => void): Promise<Value> {
