@@ -7,6 +7,17 @@ const MINIMUM: SwimOptionsInput = {
 };
 
 describe("resolveSwimOptions", () => {
+  it("never takes null, an empty value in YAML, for a number", () => {
+    const defaults = Object.entries(resolveSwimOptions(MINIMUM));
+    for (const [name] of defaults.filter(([, value]) => typeof value === "number"))
+      expect(() => resolveSwimOptions({ ...MINIMUM, [name]: null })).toThrow(`${name} must be`);
+  });
+
+  it.each(["acceptNewAddress", "verifyIncoming", "verifyOutgoing"] as const)(
+    "keeps %s on if it is null",
+    (name) => expect(resolveSwimOptions({ ...MINIMUM, [name]: null })[name]).toBe(true),
+  );
+
   it.each([
     ["lan", [10_000, 3, 4, 4, 30_000, 500, 1_000, 3, 200, 30_000]],
     ["wan", [30_000, 3, 4, 6, 60_000, 3_000, 5_000, 4, 500, 60_000]],
