@@ -90,6 +90,33 @@ describe("an owner query", () => {
     expect(new Set(await network.until(Promise.all(calls)))).toEqual(new Set(["web-3"]));
   });
 
+  it.for(["missing", "silent"])(
+    "sheds no backlog that formed while the owner was %s",
+    async (state) => {
+      await using network = createTestNetwork({ latencyMs: 1 });
+      const [owner, router] = await network.startCluster(["a", "b"], { outstandingQueryLimit: 8 });
+      const announce = () => network.until(announceService(owner, { name: "work", port: 80 }));
+      void followShards(owner, { service: "work" })
+        .query("work")
+        .answer(() => "done");
+      const query = followShards(router, { service: "work" }).query("work");
+      if (state === "silent") {
+        await announce();
+        await network.advance(3_000);
+        network.pause("a");
+      }
+
+      const calls = Array.from({ length: 20 }, () =>
+        query.ask("a", undefined, { timeoutMs: 4_000 }).catch(({ code }) => code),
+      );
+      await network.advance(2_200);
+      if (state === "silent") network.resume("a");
+      else await announce();
+
+      expect(new Set(await network.until(Promise.all(calls)))).toEqual(new Set(["done"]));
+    },
+  );
+
   it("sheds load before it is handled, so that an overloaded owner's work is not wasted", async () => {
     await using network = createTestNetwork({ latencyMs: 1 });
     const [owner, router] = await network.startCluster(["a", "b"], { outstandingQueryLimit: 8 });
