@@ -3,7 +3,12 @@
 // Ignore SIGHUP while the code loads, so that an early reload request does not kill the agent.
 process.on("SIGHUP", () => {});
 // Name lookups and the log need an I/O thread even while each state file's write is stalled.
-process.env.UV_THREADPOOL_SIZE ??= "8";
+if (!process.env.UV_THREADPOOL_SIZE) {
+  process.env.UV_THREADPOOL_SIZE = "8";
+  // The first asynchronous call starts the threads. Scripts must not inherit the variable.
+  require("node:fs").access(__filename, () => {});
+  delete process.env.UV_THREADPOOL_SIZE;
+}
 const { writeFileSync } = require("node:fs");
 const { loadBundle } = require("../dist/bundle/load-bundle.cjs");
 
