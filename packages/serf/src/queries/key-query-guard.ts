@@ -1,5 +1,5 @@
 /**
- * Keeps key queries away from a member that has a key but still accepts unencrypted messages, as
+ * Keeps key queries away from a member that has a key but still uses unencrypted messages, as
  * during an encryption rollout. Such a member cannot tell whether the sender has the key.
  *
  * Besides rejecting the query (`key-responder.ts`), the member must not gossip or relay it. It
@@ -14,12 +14,13 @@ const KEY_QUERY = /^_serf_(?:(?:install|use|remove)-key|list-keys)$/;
 
 /** The error for a key query that `isBarredKeyQuery` rejects. */
 export const BARRED_KEY_QUERY =
-  "Keys cannot be listed or changed while unencrypted messages are accepted: complete the encryption rollout first";
+  "Keys cannot be listed or changed while unencrypted messages are accepted or sent: complete the encryption rollout first";
 
 /** Whether this member must not obey, forward or send the query. */
 export function isBarredKeyQuery(context: SerfContext, name: string): boolean {
+  const { verifyIncoming, verifyOutgoing } = context.options.swim;
   return (
-    !context.options.swim.verifyIncoming &&
+    !(verifyIncoming && verifyOutgoing) &&
     context.swim.keyring?.isEmpty === false &&
     KEY_QUERY.test(name)
   );

@@ -13,9 +13,14 @@ import { SerfParts } from "../support/serf-parts.ts";
 const [KEY, OTHER] = [new Uint8Array(16).fill(1), new Uint8Array(16).fill(2)];
 const REJECTION = /while unencrypted messages are accepted/;
 
-function member(verifyIncoming: boolean): SerfParts {
+function member(verifyIncoming: boolean, verifyOutgoing = true): SerfParts {
   const advertiseEndpoint = { address: "10.0.0.1", port: 7_946 };
-  const swim = { advertiseEndpoint, keyring: Keyring.create([], KEY), verifyIncoming };
+  const swim = {
+    advertiseEndpoint,
+    keyring: Keyring.create([], KEY),
+    verifyIncoming,
+    verifyOutgoing,
+  };
   const parts = new SerfParts({ options: { swim } }).joined("peer").joined("strict");
   parts.context.queues.clear();
   return parts;
@@ -64,8 +69,8 @@ describe.each(Object.values(KEY_QUERIES))("%s", (name) => {
   });
 });
 
-it("a member that accepts unencrypted messages sends no key", () => {
-  const parts = member(false);
+it.each(["accepts", "sends"])("a member that %s unencrypted messages sends no key", (verb) => {
+  const parts = member(verb !== "accepts", verb !== "sends");
   const outcomes: KeyOutcome[] = [];
 
   new KeyManager(parts.context, parts.queries).use("AQEBAQEBAQEBAQEBAQEBAQ==", {}, 0, (outcome) =>
