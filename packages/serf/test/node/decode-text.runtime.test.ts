@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { decodeText } from "../../src/node/decode-text.ts";
+import { decodePem, decodeText } from "../../src/node/decode-text.ts";
 
 const text = '["größe", "👍"]\r\nnext\n';
 const utf16 = (string: string): Buffer => Buffer.from(string, "utf16le");
@@ -16,7 +16,7 @@ describe("decodeText", () => {
     expect(decodeText(bytes)).toBe(text);
   });
 
-  it.each(["", "a", "\n", "a replacement \uFFFD in the text"])("keeps %j", (plain) => {
+  it.each(["", "a", "\n", "{}\0\0\0", "a replacement \uFFFD in the text"])("keeps %j", (plain) => {
     expect(decodeText(Buffer.from(plain))).toBe(plain);
   });
 
@@ -38,4 +38,11 @@ describe("decodeText", () => {
     expect(decodeText(latin1("a # Z\xfcrich\nb\n"), /#.*/g)).toBe("a \nb\n");
     expect(() => decodeText(latin1("a # b\nZ\xfcrich\n"), /#.*/g)).toThrow("line 2");
   });
+});
+
+it("decodePem honours a byte-order mark, and accepts any text around the blocks", () => {
+  const block = "-----BEGIN CERTIFICATE-----\n";
+
+  expect(decodePem(utf16(`\uFEFF${block}`))).toBe(block);
+  expect(decodePem(latin1(`friendlyName: Z\xfcrich\n${block}`))).toContain(block);
 });

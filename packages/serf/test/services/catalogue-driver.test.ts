@@ -63,10 +63,10 @@ describe.runIf(isFullSuite())(
     it("spread their document requests over 0.2 s", async () => {
       const firstMs: number[] = [];
       for (const _ of readers) {
-        const driver = start(responder([blue.document]));
-        driver.enter([blue, ...others]);
-        await driver.network.advance(220);
-        expect(driver.ids("m0")).toEqual(["blue"]);
+        const setup = start(responder([blue.document]));
+        setup.enter([blue, ...others]);
+        await setup.network.advance(220);
+        expect(setup.ids("m0")).toEqual(["blue"]);
         firstMs.push(...driver.askedMs);
       }
 
@@ -78,11 +78,11 @@ describe.runIf(isFullSuite())(
       const failed = { name: "m0", status: "failed", address: "10.0.1.185", ...web };
       const firstMs: number[] = [];
       for (const _ of readers) {
-        const driver = start(responder([]));
-        driver.enter([web, ...others]);
-        driver.driver.update({ members: [{ ...failed, status: "alive" }] });
-        driver.driver.update({ members: [failed] });
-        await driver.network.advance(210);
+        const setup = start(responder([]));
+        setup.enter([web, ...others]);
+        setup.driver.update({ members: [{ ...failed, status: "alive" }] });
+        setup.driver.update({ members: [failed] });
+        await setup.network.advance(210);
         firstMs.push(...driver.triedMs);
       }
 
@@ -99,12 +99,12 @@ describe("service documents", () => {
       const kinds = Array.from({ length: 50 }, (_, id) =>
         offering([{ service: "web", id: `${id}` }]),
       );
-      const driver = start(responder(kinds.map(({ document }) => document)), { isDirect: false });
+      const setup = start(responder(kinds.map(({ document }) => document)), { isDirect: false });
 
-      driver.enter(Array.from({ length: 100 }, () => kinds).flat());
-      await driver.network.until(() => driver.isLoaded(), { withinMs: 5_000 });
+      setup.enter(Array.from({ length: 100 }, () => kinds).flat());
+      await setup.network.until(() => setup.isLoaded(), { withinMs: 5_000 });
 
-      expect([driver.askedMs.length, driver.ids("m4999")]).toEqual([50, ["49"]]);
+      expect([setup.askedMs.length, driver.ids("m4999")]).toEqual([50, ["49"]]);
     },
   );
 
@@ -112,41 +112,41 @@ describe("service documents", () => {
     const large = offering([{ service: "web", id: "large", serviceTags: ["é".repeat(32_000)] }]);
     const respond = responder([large.document], 900);
     let count = 0;
-    const driver = start((...request) =>
+    const setup = start((...request) =>
       (count += 1) % 40 === 0 ? undefined : respond(...request),
     );
 
-    driver.enter([large]);
-    await driver.network.until(() => driver.isLoaded(), { withinMs: 10_000 });
+    setup.enter([large]);
+    await setup.network.until(() => setup.isLoaded(), { withinMs: 10_000 });
 
-    expect(driver.driver.catalogue.instancesOn("m0")[0]?.serviceTags[0]).toHaveLength(32_000);
-    expect(driver.askedMs.filter((atMs) => atMs < 1_000).length).toBeLessThanOrEqual(41);
+    expect(setup.driver.catalogue.instancesOn("m0")[0]?.serviceTags[0]).toHaveLength(32_000);
+    expect(setup.askedMs.filter((atMs) => atMs < 1_000).length).toBeLessThanOrEqual(41);
   });
 
   it("are not fetched a few bytes at a time", async () => {
     const large = offering([{ service: "web", id: "large", serviceTags: ["x".repeat(60_000)] }]);
-    const driver = start(responder([large.document], 40));
+    const setup = start(responder([large.document], 40));
 
-    driver.enter([large]);
-    await driver.network.advance(60_000);
+    setup.enter([large]);
+    await setup.network.advance(60_000);
 
-    expect(driver.ids("m0")).toEqual([]);
-    expect(driver.askedMs.length).toBeLessThan(20);
+    expect(setup.ids("m0")).toEqual([]);
+    expect(setup.askedMs.length).toBeLessThan(20);
   });
 
   it("are retried until a member responds, with a single warning", async () => {
     const documents: HashedDocument[] = [];
-    const driver = start(responder(documents));
-    driver.enter([blue]);
+    const setup = start(responder(documents));
+    setup.enter([blue]);
 
-    await driver.network.advance(600_000);
-    expect(driver.ids("m0")).toEqual(["web"]);
-    expect(driver.warnings).toEqual([expect.stringContaining('"m0" may be incomplete')]);
-    expect(driver.askedMs.length).toBeLessThan(70);
+    await setup.network.advance(600_000);
+    expect(setup.ids("m0")).toEqual(["web"]);
+    expect(setup.warnings).toEqual([expect.stringContaining('"m0" may be incomplete')]);
+    expect(setup.askedMs.length).toBeLessThan(70);
 
     documents.push(blue.document);
-    await driver.network.advance(10_100);
-    expect(driver.ids("m0")).toEqual(["blue"]);
+    await setup.network.advance(10_100);
+    expect(setup.ids("m0")).toEqual(["blue"]);
   });
 
   it.each([
@@ -159,29 +159,29 @@ describe("service documents", () => {
         responder([{ ...blue.document, bytes }]),
         responder([blue.document]),
       ];
-      const driver = start((request, member) =>
+      const setup = start((request, member) =>
         (member === "m0" ? corrupt : intact)(request, member),
       );
 
-      driver.enter([blue]);
-      await driver.network.advance(1_000);
-      expect([driver.ids("m0"), driver.isLoaded()]).toEqual([["web"], true]);
-      expect(driver.warnings).toEqual([expect.stringContaining(why)]);
+      setup.enter([blue]);
+      await setup.network.advance(1_000);
+      expect([setup.ids("m0"), setup.isLoaded()]).toEqual([["web"], true]);
+      expect(setup.warnings).toEqual([expect.stringContaining(why)]);
 
-      driver.enter([blue, blue]);
-      await driver.network.advance(20_000);
-      expect(driver.ids("m0")).toEqual(["blue"]);
+      setup.enter([blue, blue]);
+      await setup.network.advance(20_000);
+      expect(setup.ids("m0")).toEqual(["blue"]);
     },
   );
 
   it("fall back to port tags when the initial wait times out", async () => {
-    const driver = start(responder([]));
-    driver.enter([blue]);
-    expect(driver.ids("m0")).toEqual([]);
+    const setup = start(responder([]));
+    setup.enter([blue]);
+    expect(setup.ids("m0")).toEqual([]);
 
-    await driver.network.until(driver.driver.whenAllFetched(100), { withinMs: 101 });
+    await setup.network.until(setup.driver.whenAllFetched(100), { withinMs: 101 });
 
-    expect(driver.ids("m0")).toEqual(["web"]);
+    expect(setup.ids("m0")).toEqual(["web"]);
   });
 
   it.each([
@@ -192,17 +192,17 @@ describe("service documents", () => {
     async (has, ids) => {
       const job = offering([{ service: "job" }]);
       const respond = responder(has ? [job.document] : []);
-      const driver = start((request, member) =>
+      const setup = start((request, member) =>
         member === "own" ? respond(request, member) : undefined,
       );
 
-      driver.driver.update({ self: "own" });
-      driver.enter([job], "failed");
-      await driver.network.until(driver.driver.whenAllFetched(9_000), { withinMs: 500 });
-      await driver.network.advance(60_000);
+      setup.driver.update({ self: "own" });
+      setup.enter([job], "failed");
+      await setup.network.until(setup.driver.whenAllFetched(9_000), { withinMs: 500 });
+      await setup.network.advance(60_000);
 
-      expect([driver.ids("m0"), driver.askedMs.length]).toEqual([ids, 1]);
-      expect(driver.warnings.some((text) => text.includes('"m0" may be incomplete'))).toBe(!has);
+      expect([setup.ids("m0"), setup.askedMs.length]).toEqual([ids, 1]);
+      expect(setup.warnings.some((text) => text.includes('"m0" may be incomplete'))).toBe(!has);
     },
   );
 });
@@ -211,28 +211,28 @@ describe("an instance of a failed member", () => {
   const plain = offering([{ service: "web", port: 80 }]);
 
   it("gets a connection test immediately, every 10 s for a minute, and then every minute", async () => {
-    const driver = start(responder([]));
+    const setup = start(responder([]));
 
-    driver.enter([plain], "failed");
-    await driver.network.advance(7_200_000);
+    setup.enter([plain], "failed");
+    await setup.network.advance(7_200_000);
 
-    const seconds = driver.triedMs.map((atMs) => atMs / 1_000);
+    const seconds = setup.triedMs.map((atMs) => atMs / 1_000);
     expect(seconds.slice(0, 9)).toEqual([0, 10, 20, 30, 40, 50, 60, 120, 180]);
     expect(seconds.at(-1)).toBeGreaterThan(7_100);
-    expect(driver.driver.catalogue.service("web")?.serving).toHaveLength(1);
-    expect(driver.warnings).toEqual([
+    expect(setup.driver.catalogue.service("web")?.serving).toHaveLength(1);
+    expect(setup.warnings).toEqual([
       expect.stringContaining("As a last resort, instances on failed members"),
     ]);
   });
 
   it("is no longer tested or served after a failed connection test", async () => {
     let count = 0;
-    const driver = start(responder([]), { isUp: () => (count += 1) !== 2 });
+    const setup = start(responder([]), { isUp: () => (count += 1) !== 2 });
 
-    driver.enter([plain], "failed");
-    await driver.network.advance(600_000);
+    setup.enter([plain], "failed");
+    await setup.network.advance(600_000);
 
-    expect([count, driver.driver.catalogue.service("web")?.serving]).toEqual([2, []]);
+    expect([count, setup.driver.catalogue.service("web")?.serving]).toEqual([2, []]);
   });
 
   it("passes a connection test only while its port accepts connections", async () => {

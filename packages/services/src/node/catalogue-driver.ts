@@ -249,7 +249,7 @@ export class CatalogueDriver<Member extends TaggedMember> {
   }
 
   /** Records that the catalogue holds a complete list from before the agent started. */
-  restoreMember(): void {
+  noteRestoredList(): void {
     this.#updateListInputs({ hasMemory: true });
   }
 
@@ -368,7 +368,7 @@ export class CatalogueDriver<Member extends TaggedMember> {
       this.#updateListInputs({ hasDocuments: true });
     const { state, reason } = this.status;
     if (state === "unknown" && (this.#upstream?.state ?? state) !== "unknown" && !this.isBusy)
-      this.restoreMember();
+      this.noteRestoredList();
     if (state === "complete") this.#startWaitTimer.cancel();
     else if (hasConsumers && this.#listInputs.startMs === Infinity) {
       this.#updateListInputs({ startMs: this.#options.clock.nowMs() });

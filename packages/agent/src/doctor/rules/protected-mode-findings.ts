@@ -15,7 +15,7 @@ import { remedy, restartWith } from "./remedies.ts";
  */
 const MEMBER_REJECTION_COUNT = 3;
 
-/** Findings, and the examination without the paths and join attempts that they explain. */
+/** Findings, and the facts without the paths and join attempts that they explain. */
 interface Explained {
   readonly findings: readonly Finding[];
   readonly rest: DoctorFacts;

@@ -115,7 +115,7 @@ describe("HCL", () => {
 });
 
 function examine(
-  files: Record<string, string>,
+  files: Record<string, string | Buffer>,
   flags: (directory: string) => string[] = (directory) => [`-config-dir=${directory}`],
 ) {
   const directory = mkdtempSync(join(tmpdir(), "hcl-"));
@@ -132,6 +132,32 @@ function examine(
 }
 
 describe("an .hcl file", () => {
+  const web = 'service { name = "web" }\n';
+  const check = 'check {\n name = "Zürich"\n service_id = "web"\n ttl = "5s"\n}\n';
+
+  it.each([
+    ["is in Windows-1252", Buffer.from(check, "latin1")],
+    ["is in UTF-16 without a byte-order mark", Buffer.from(check, "utf16le")],
+    ["has lost its first line", check.replace("check {", "")],
+  ])("leaves no service without its check if it %s", (_, text) => {
+    expect(examine({ "check.hcl": text, "web.hcl": web })).toMatchObject({
+      services: [],
+      brokenFiles: [{ file: expect.stringContaining("check.hcl") as string }],
+    });
+  });
+
+  it("is broken if it has a service in another encoding, but not if it has no definitions", () => {
+    const comment = "# Zürich\n";
+    const files = { "a.hcl": comment, "web.hcl": comment + web };
+    const encoded = Object.entries(files).map(
+      ([name, text]) => [name, Buffer.from(text, "latin1")] as const,
+    );
+
+    expect(examine(Object.fromEntries(encoded)).brokenFiles).toMatchObject([
+      { fault: expect.stringContaining("web.hcl': line 1 is not UTF-8 text") as string },
+    ]);
+  });
+
   it("provides services and checks, and causes a warning about other settings", () => {
     const text =
       'bind_addr = "::"\nservices { name = "a" }\nservices { name = "b" }\ncheck { name = "c", ttl = "5s" }';

@@ -64,6 +64,15 @@ describe("a flag that supplies a key, a token or a configuration", () => {
     ]);
   });
 
+  it.each(flags)("is an error if %s lacks its dash, or has a space after =", (name) => {
+    for (const words of [[`${name}=secret`], [`-${name}=`, "secret"]]) {
+      const [error] = errorsOf(...words);
+
+      expect(error).toContain(`-${name} would be ignored`);
+      expect(error).not.toContain("secret");
+    }
+  });
+
   it("is an error if it starts with a typographic dash", () => {
     expect(errorsOf("–encrypt=secret")).toEqual([expect.stringContaining("would be ignored")]);
   });
@@ -360,7 +369,7 @@ describe("loadConfig (agent specification §1, §2)", () => {
     expect(load(`-config-file=${path}`).nodeName).toBe("café");
 
     writeFileSync(path, Buffer.from('{\n"node_name": "caf\xe9"}', "latin1"));
-    expect(() => load(`-config-file=${path}`)).toThrow(`${path}: line 2 is not UTF-8 text`);
+    expect(() => load(`-config-file=${path}`)).toThrow(`${path}': line 2 is not UTF-8 text`);
   });
 
   it.each([
