@@ -1,19 +1,22 @@
 import { Keyring } from "@x/swim";
 import { startSwim, SocketTransport } from "@x/swim/node";
+import { encodeMessage, sealPacket } from "@x/swim/wire";
 import { describe, expect, it } from "vitest";
 import { privateAddressTest } from "@x/support";
+import { nodeAead } from "../../src/node/runtime/aes-gcm.ts";
 import {
   aliveOf,
   CoreHarness,
   type CoreHarnessSettings,
   entryOf,
 } from "../harness/core-harness.ts";
+import { packetSettings } from "../harness/packet-settings.ts";
 
 const STRANGER = { address: "203.0.113.66", port: 7946 };
 const CAUSE_AND_CURE = /no encryption key.*public addresses.*encrypt_verify_incoming/;
 
 function member(settings: CoreHarnessSettings = {}): CoreHarness {
-  return new CoreHarness({ ...settings, environment: { isProtected: true } });
+  return new CoreHarness({ ...settings, environment: { isProtected: true, aead: nodeAead } });
 }
 
 function join(core: CoreHarness): ReturnType<CoreHarness["dialWith"]>["reply"] {
@@ -33,6 +36,22 @@ describe("privateAddressTest (RFC 6890)", () => {
     `172.32.0.1 100.128.0.1 192.0.1.1 198.51.100.1 203.0.113.1 2001:db8::1 ::ffff:203.0.113.1
     64:ff9b::10.0.0.1 2002:a00:1::1`.split(/\s+/),
   )("counts %s as public", (address) => expect(isPrivate(address)).toBe(false));
+
+  it.each([
+    ["9.255.255.255", "10.0.0.0", "10.255.255.255", "11.0.0.0"],
+    ["100.63.255.255", "100.64.0.0", "100.127.255.255", "100.128.0.0"],
+    ["126.255.255.255", "127.0.0.0", "127.255.255.255", "128.0.0.0"],
+    ["169.253.255.255", "169.254.0.0", "169.254.255.255", "169.255.0.0"],
+    ["172.15.255.255", "172.16.0.0", "172.31.255.255", "172.32.0.0"],
+    ["191.255.255.255", "192.0.0.0", "192.0.0.255", "192.0.1.0"],
+    ["192.0.1.255", "192.0.2.0", "192.0.2.255", "192.0.3.0"],
+    ["192.167.255.255", "192.168.0.0", "192.168.255.255", "192.169.0.0"],
+    ["198.17.255.255", "198.18.0.0", "198.19.255.255", "198.20.0.0"],
+    ["fbff::1", "fc00::", "fdff::1", "fe00::"],
+    ["fe7f::1", "fe80::", "febf::1", "fec0::"],
+  ])("counts %s as public, %s to %s as private, and %s as public", (...addresses) => {
+    expect(addresses.map((address) => isPrivate(address))).toEqual([false, true, true, false]);
+  });
 });
 
 describe("a member without a key", () => {
@@ -70,6 +89,20 @@ describe("a member without a key", () => {
     core.receive(aliveOf("peer", 2), STRANGER);
 
     expect(core.swim.memberCount).toBe(2);
+  });
+
+  it("accepts a public address once the application has added the first key", () => {
+    const [keyring, key] = [Keyring.create(), new Uint8Array(16).fill(1)];
+    const { nowMs, swim } = member({ keyring });
+
+    keyring.add(key);
+    const bytes = sealPacket([encodeMessage(aliveOf("peer", 2))], packetSettings({ keys: [key] }), {
+      compress: false,
+      checksum: false,
+    });
+    swim.handleDatagram({ bytes, source: STRANGER }, nowMs);
+
+    expect(swim.memberCount).toBe(2);
   });
 
   it("limits its reports while a stranger keeps sending", () => {

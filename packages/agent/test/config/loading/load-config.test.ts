@@ -58,6 +58,16 @@ describe("a flag that supplies a key, a token or a configuration", () => {
     }
   });
 
+  it.each(["tag", "retry-interval", "profile", "log-level", "config-file"])(
+    "is not quoted by the error of -%s, which has read it as its value",
+    (name) => {
+      const errors = errorsOf(`-${name}`, "-encrypt=secret").join("\n");
+
+      expect(errors).toContain(`-encrypt would be ignored: -${name} has no value`);
+      expect(errors).not.toContain("secret");
+    },
+  );
+
   it.each(flags)("is an error if -%s follows a stray argument", (name) => {
     expect(errorsOf("-rejoin", "true", "-node=a", `-${name}=secret`)).toEqual([
       expect.stringMatching(`-${name} would be ignored: .* write -rejoin=true`),
