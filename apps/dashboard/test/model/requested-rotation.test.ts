@@ -23,3 +23,15 @@ it("starts no second rotation while one is running", async () => {
 
   expect([rotateKey.mock.calls.length, rotation.state.kind]).toEqual([1, "done"]);
 });
+
+it("starts no second rotation after the panel of a running one was closed", async () => {
+  const rotateKey = vi.fn<() => Promise<void>>(() => Promise.resolve());
+  const rotation = new RequestedRotation({ rotateKey });
+
+  const running = rotation.run();
+  rotation.dismiss();
+  expect(rotation.state.kind).toBe("running");
+  await Promise.all([running, rotation.run()]);
+
+  expect(rotateKey).toHaveBeenCalledOnce();
+});
