@@ -102,6 +102,21 @@ describe("a query that arrives during a sync", () => {
 
     expect(started).toEqual(["a1", second]);
   });
+
+  it("stays behind an event of its script that waits for the next sync", async () => {
+    const { end, endSync, send, started } = withSnapshot(["user,query=a"]);
+    send("user", 1);
+    send("user", 2);
+    await endSync();
+    await end("a1");
+
+    send("query", 3);
+    expect(started).toEqual(["a1"]);
+
+    await endSync();
+    await end("a2");
+    expect(started).toEqual(["a1", "a2", "a3"]);
+  });
 });
 
 describe("syncFile", () => {
