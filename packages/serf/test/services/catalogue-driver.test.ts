@@ -67,7 +67,7 @@ describe.runIf(isFullSuite())(
         setup.enter([blue, ...others]);
         await setup.network.advance(220);
         expect(setup.ids("m0")).toEqual(["blue"]);
-        firstMs.push(...driver.askedMs);
+        firstMs.push(...setup.askedMs);
       }
 
       expect(busiest10Ms(firstMs)).toBeLessThan(25);
@@ -83,7 +83,7 @@ describe.runIf(isFullSuite())(
         setup.driver.update({ members: [{ ...failed, status: "alive" }] });
         setup.driver.update({ members: [failed] });
         await setup.network.advance(210);
-        firstMs.push(...driver.triedMs);
+        firstMs.push(...setup.triedMs);
       }
 
       expect(firstMs).toHaveLength(readers.length);
@@ -104,7 +104,7 @@ describe("service documents", () => {
       setup.enter(Array.from({ length: 100 }, () => kinds).flat());
       await setup.network.until(() => setup.isLoaded(), { withinMs: 5_000 });
 
-      expect([setup.askedMs.length, driver.ids("m4999")]).toEqual([50, ["49"]]);
+      expect([setup.askedMs.length, setup.ids("m4999")]).toEqual([50, ["49"]]);
     },
   );
 
