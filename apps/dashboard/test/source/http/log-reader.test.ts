@@ -24,6 +24,23 @@ function timelineOf({ timeline }: ClusterModel): readonly string[] {
 }
 
 describe("LogReader", () => {
+  it.each([
+    ["a restart follows the previous poll", 10_400, 11_000, 10_401],
+    ["an earlier restart keeps its time", 11_000, 12_000, 10_000],
+    ["a start before the first poll keeps its time", 10_400, 10_400, 10_000],
+  ])("%s, although the log has whole seconds", (_, polledMs, nowMs, expectedMs) => {
+    const line = "2020/01/01 00:00:10 [INFO] agent: Serf agent starting";
+    const record = { event: "log", time: timeAt(10), line };
+
+    const start = new LogReader(new ClusterModel()).read(
+      record,
+      START_MS + polledMs,
+      START_MS + nowMs,
+    );
+
+    expect(start).toMatchObject({ kind: "agent-started", atMs: START_MS + expectedMs });
+  });
+
   it("backfills only lines that predate the events", async () => {
     const server = await FakeGateway.start(crowd(3));
     const model = new ClusterModel();
