@@ -51,6 +51,14 @@ describe("serf keys (CLI specification §5.11)", () => {
     expect(stdout).not.toContain(key);
   });
 
+  it("does not print the key of -rotate=KEY", async () => {
+    const { exitCode, stdout, stderr } = await agent.serf(["keys", `-rotate=${key}`]);
+
+    expect([exitCode, agent.asked]).toEqual([1, []]);
+    expect(stdout + stderr).toContain("invalid boolean value for -rotate");
+    expect(stdout + stderr).not.toContain(key);
+  });
+
   it("lists the keys, sorted and aligned, with how many members hold each", async () => {
     agent.keyOutcome = {
       keys: new Map([

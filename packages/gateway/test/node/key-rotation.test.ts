@@ -68,3 +68,11 @@ describe("a key rotation stops for a missing member", () => {
     expect(savedKeys()).toEqual([OLD]);
   });
 });
+
+it("a key rotation rejects a key that the caller has chosen", async () => {
+  const { node } = await startWithMissingMember();
+  await using client = await connectRpc({ address: node.agent.rpcAddress ?? "", authKey: TOKEN });
+
+  await expect(node.serf.keys.rotate({ key: OLD } as never)).rejects.toThrow("generates the key");
+  await expect(client.rotateKey({ key: OLD } as never)).rejects.toThrow("generates the key");
+});
