@@ -1,10 +1,12 @@
-import { spawn } from "node:child_process";
+import { spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
 import { type AddressInfo, createServer, Socket } from "node:net";
 import { afterEach, describe, expect, it, onTestFinished, vi } from "vitest";
 import { isOwnerOrRoot } from "../../../../src/rpc/server/session/peer-user.ts";
 
 const [ROOT, SERF, NOBODY] = [0, 999, 65_534];
+/** In a container, even root may lack the capability to switch users. */
+const canSwitchUser = spawnSync(process.execPath, ["-e", `process.setuid(${SERF})`]).status === 0;
 
 afterEach(() => vi.restoreAllMocks());
 
@@ -31,7 +33,7 @@ describe.runIf(process.platform === "linux")("isOwnerOrRoot", () => {
     expect(await isOwnerOrRoot(socket)).toBe(false);
   });
 
-  it.runIf(process.getuid?.() === ROOT).each([
+  it.runIf(process.getuid?.() === ROOT && canSwitchUser).each([
     [ROOT, true],
     [SERF, true],
     [NOBODY, false],
