@@ -2,7 +2,7 @@ import fs from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
-import { checkBundles, replaceFile } from "../../bundle/bundle.mjs";
+import { bundleProgram, checkBundles, replaceFile } from "../../bundle/bundle.mjs";
 
 /** Describes a bundle as esbuild does, given the files that it loads or contains. */
 function output(entryPoint: string, ...files: readonly string[]) {
@@ -42,6 +42,20 @@ describe("the build", () => {
       "agent.cjs contains a copy of mdns.cjs",
     );
   });
+
+  // V8 keeps a bundle's source in memory, and one character beyond Latin-1 doubles its size.
+  // esbuild escapes such characters except in regular expressions and tagged templates.
+  it("emits only ASCII in the bundles that agents and commands load at startup", async () => {
+    const directory = fs.mkdtempSync(join(tmpdir(), "bundle-"));
+    onTestFinished(() => fs.rmSync(directory, { recursive: true }));
+
+    await bundleProgram("serf", directory);
+
+    for (const name of ["serf.cjs", "agent.cjs"]) {
+      const source = fs.readFileSync(join(directory, name), "utf8");
+      expect(source.match(/\P{ASCII}.{0,60}/gu), name).toBeNull();
+    }
+  }, 60_000);
 });
 
 /** Creates a bundle on a file system whose `fsync` fails with `code`, if one is given. */
