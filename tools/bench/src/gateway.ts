@@ -39,9 +39,11 @@ const queryFile = join(temporaryFolder(), "questions");
 writeFileSync(queryFile, "own.node.serf A\n");
 const [httpPort, dnsPort] = [await freePort(), await freePort()];
 const flags = [`-http-addr=127.0.0.1:${httpPort}`, `-dns-addr=127.0.0.1:${dnsPort}`];
+// The first start saves the code cache. Compiling from source would inflate the agent's memory.
+await idleMemoryMib(flags);
+const moreMib = (await idleMemoryMib(flags)) - (await idleMemoryMib([]));
 const agent = await AgentProcess.start(program, { node: "own", flags });
 try {
-  const moreMib = await extraMemoryMib();
   const rows = [
     ["Responses per second", "Gateway", "Baseline", "Ratio"],
     row("DNS (baseline: dnsmasq)", await dnsRates()),
@@ -74,13 +76,13 @@ async function interleave(gateway: Rate, baseline: Rate): Promise<Pair> {
   return [median(0), median(1)];
 }
 
-async function extraMemoryMib(): Promise<number> {
-  const plain = await AgentProcess.start(program, { node: "plain" });
+async function idleMemoryMib(agentFlags: readonly string[]): Promise<number> {
+  const idle = await AgentProcess.start(program, { node: "idle", flags: agentFlags });
   try {
     await wait(IDLE_MS);
-    return residentMib(agent.pid) - residentMib(plain.pid);
+    return residentMib(idle.pid);
   } finally {
-    await plain.kill();
+    await idle.kill();
   }
 }
 
