@@ -53,7 +53,7 @@ describe("the build", () => {
 
     for (const name of ["serf.cjs", "agent.cjs"]) {
       const source = fs.readFileSync(join(directory, name), "utf8");
-      expect(source.match(/\P{ASCII}.{0,60}/gu), name).toBeNull();
+      expect(source.match(/\P{ASCII}.{0,60}/gu)).toBeNull();
     }
   }, 60_000);
 });
