@@ -1,0 +1,83 @@
+/**
+ * Rejects calls that would lose their target. Some calls have a wide default: a query without a
+ * filter runs on every member, and a drain without an ID covers the whole host. Ignoring a target
+ * that is given in the wrong form would therefore act on more than was meant.
+ */
+import { isMap, tagOf } from "./argument-validation.ts";
+import { isStringArray } from "./type-guards.ts";
+import { looksLike, normalizeName, type OptionHint } from "./unknown-option.ts";
+
+/** How a call takes its target. */
+export interface CallTarget {
+  readonly call: string;
+  /** The options that hold the target. If one of them is set, nothing is lost. */
+  readonly options: readonly string[];
+  /** Matches the wrong names of those options, in lower case and without `-` and `_`. */
+  readonly lookalikes: RegExp;
+  /** The correct form, for the error message. */
+  readonly usage: string;
+}
+
+/** Shorter options resemble too many unrelated names, as `id` resembles `pid`. */
+const MIN_TYPO_LENGTH = 7;
+
+/** The filters of a query, in the library and in the RPC client. */
+export const queryTarget: CallTarget = {
+  call: "query",
+  options: ["filterNodes", "filterTags"],
+  lookalikes: /^filter|^(?:node|member|tag)s?$/,
+  usage: "filterNodes or filterTags",
+};
+
+const EVENT_TARGET: CallTarget = {
+  call: "userEvent",
+  options: [],
+  lookalikes: /^filter/,
+  usage: "a query (an event reaches every member)",
+};
+
+/** Whether `given` has a target under its right name. */
+export function hasTarget({ options }: CallTarget, given: object): boolean {
+  return options.some((option) => !isEmpty((given as Record<string, unknown>)[option]));
+}
+
+/** @throws {TypeError} if the unknown option `name` holds the call's only target. */
+export function rejectLostTarget(
+  target: CallTarget,
+  name: string,
+  given: Readonly<Record<string, unknown>>,
+): void {
+  if (isEmpty(given[name]) || hasTarget(target, given)) return;
+  const { call, options, lookalikes, usage } = target;
+  const isTypo = options.some((each) => each.length >= MIN_TYPO_LENGTH && looksLike(name, each));
+  if (isTypo || lookalikes.test(normalizeName(name)))
+    throw new TypeError(`${name} is not an option of ${call}: use ${usage}`);
+}
+
+/** @throws {TypeError} if a target stands in place of an object, as in `drain("web")`. */
+export function rejectBareTarget(call: string, value: unknown, usage: string): void {
+  if (typeof value === "string")
+    throw new TypeError(`${call} expects an object, got a string: use ${usage}`);
+  if (isStringArray(value) && value.length > 0)
+    throw new TypeError(`${call} expects an object, got an array: use ${usage}`);
+}
+
+/** Unless a query names its members, any unknown option may be a filter. */
+export const queryFilterHint: OptionHint = (name, given) => {
+  rejectLostTarget(queryTarget, name, given);
+  return isEmpty(given["filterNodes"]) ? queryTarget.usage : undefined;
+};
+
+/** A user event has no filters. */
+export const eventFilterHint: OptionHint = (name, given) => {
+  rejectLostTarget(EVENT_TARGET, name, given);
+  return undefined;
+};
+
+/** Whether a value selects nothing, like an absent option. */
+function isEmpty(value: unknown): boolean {
+  if (value === undefined || value === null || value === "") return true;
+  if (isMap(value)) return value.size === 0;
+  const isPlain = Array.isArray(value) || tagOf(value) === "Object";
+  return isPlain && Object.keys(value).length === 0;
+}
