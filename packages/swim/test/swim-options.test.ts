@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { resolveSwimOptions, type SwimOptionsInput } from "@x/swim";
+import { Keyring, resolveSwimOptions, type SwimOptionsInput } from "@x/swim";
 
 const MINIMUM: SwimOptionsInput = {
   name: "a",
@@ -17,6 +17,15 @@ describe("resolveSwimOptions", () => {
     "keeps %s on if it is null",
     (name) => expect(resolveSwimOptions({ ...MINIMUM, [name]: null })[name]).toBe(true),
   );
+
+  it("rejects a key with which the member would send plain text but reject it", () => {
+    const keyless = { ...MINIMUM, verifyOutgoing: false };
+    const keyed = { ...keyless, keyring: Keyring.create([], new Uint8Array(16)) };
+
+    expect(() => resolveSwimOptions(keyed)).toThrow("set verifyIncoming to false as well");
+    expect(resolveSwimOptions({ ...keyed, verifyIncoming: false }).verifyOutgoing).toBe(false);
+    expect(resolveSwimOptions(keyless).verifyOutgoing).toBe(false);
+  });
 
   it.each([
     ["lan", [10_000, 3, 4, 4, 30_000, 500, 1_000, 3, 200, 30_000]],
