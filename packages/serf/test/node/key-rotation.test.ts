@@ -2,6 +2,7 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { SerfError } from "@x/serf";
 import { type RunningSerf, startSerf, type StartSerfOptions } from "@x/serf/node";
 import { startSerfThread } from "@x/serf/thread";
 import { until } from "@x/test-support";
@@ -50,6 +51,23 @@ it.each(Object.entries({ startSerf, startSerfThread }))(
 
     expect(rest).toEqual({ memberCount: 2, leftMembers: [] });
     expect([savedKeys("seed"), savedKeys("app")]).toEqual([[key], [key]]);
+  },
+);
+
+it.each(Object.entries({ startSerf, startSerfThread }))(
+  "asks about a member that has left, and accepts the answer, with %s",
+  async (_, start) => {
+    const [seed, app] = await pair(keyringFile("app", OLD), start);
+    await app.leave();
+    await until(() => seed.members.some(({ status }) => status === "left"));
+
+    const error: unknown = await seed.keys.rotate().catch((thrown: unknown) => thrown);
+
+    if (!(error instanceof SerfError)) expect.fail("the rotation did not stop");
+    expect(error.doubts).toEqual({ assumeKeyring: [], assumeGone: ["app"] });
+    expect(savedKeys("seed")).toEqual([OLD]);
+    await app.close();
+    expect(await seed.keys.rotate(error.doubts)).toMatchObject({ leftMembers: ["app"] });
   },
 );
 

@@ -17,11 +17,13 @@ function member(verifyIncoming: boolean, verifyOutgoing = true): SerfParts {
   const advertiseEndpoint = { address: "10.0.0.1", port: 7_946 };
   const swim = {
     advertiseEndpoint,
-    keyring: Keyring.create([], KEY),
+    keyring: Keyring.create(),
     verifyIncoming,
     verifyOutgoing,
   };
   const parts = new SerfParts({ options: { swim } }).joined("peer").joined("strict");
+  // A member that sends plain text but rejects it can get a key only after its start.
+  parts.swim.keyring?.add(KEY);
   parts.context.queues.clear();
   return parts;
 }

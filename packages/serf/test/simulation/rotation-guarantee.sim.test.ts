@@ -2,6 +2,7 @@
 import { SeededRandom } from "@x/simulator";
 import { runCount, workload } from "@x/test-support";
 import { afterEach, describe, expect, it, vi } from "vitest";
+import { MemorySnapshot } from "../support/memory-snapshot.ts";
 import { isSuccess, OLD_KEY, type Result, RotatingCluster } from "../support/rotating-cluster.ts";
 
 afterEach(() => vi.restoreAllMocks());
@@ -71,7 +72,7 @@ describe("a key rotation", () => {
   }, 300_000);
 
   it.each(seeds(workload({ local: 1, full: 5 })))(
-    "succeeds among 50 members that lose every tenth packet and resend nothing (seed %i)",
+    "asks no question among 50 members that lose every tenth packet and resend nothing (seed %i)",
     async (seed) => {
       // HashiCorp Serf members never resend a response, so nearly every attempt lacks some.
       const options = { reaskMemberLimit: 0 };
@@ -104,17 +105,90 @@ describe("a key rotation", () => {
     },
   );
 
-  it("waits for a failed member, and finishes once that member is forced to leave", async () => {
+  it("waits for a failed member, and still asks about it after a plain force-leave", async () => {
     const cluster = new RotatingCluster({ seed: 1, memberCount: 2 });
     cluster.simulation.crash("m1");
     cluster.simulation.runFor(60_000);
 
-    expect(messageOf(await cluster.rotate(["m0"]))).toBe(
-      "a new key would lock out m1 (failed). Bring each back, or run 'serf force-leave NAME' if it is gone for good, and then rotate again",
+    expect(messageOf(await cluster.rotate(["m0", { assumeGone: ["*"] }]))).toBe(
+      "a new key would lock out m1 (failed). Bring each back, or force-leave it with 'prune' if it is gone for good, and then rotate again",
     );
-    cluster.call("m0", (core, nowMs) => core.forceLeave("m1", { prune: false }, nowMs, () => {}));
+    cluster.forceLeave("m0", "m1", { prune: false });
 
-    expect(await cluster.rotate(["m0"])).toMatchObject([{ memberCount: 1, leftMembers: ["m1"] }]);
+    expect(await cluster.rotate(["m0"])).toMatchObject([{ doubts: { assumeGone: ["m1"] } }]);
+    expect(await cluster.rotate(["m0", { assumeGone: ["m1"] }])).toMatchObject([
+      { memberCount: 1, leftMembers: ["m1"] },
+    ]);
+  });
+
+  it("stops for a member that only a peer lists as failed, until it is pruned", async () => {
+    const cluster = new RotatingCluster({ seed: 1, memberCount: 2 });
+    cluster.simulation.crash("m1");
+    cluster.simulation.runFor(60_000);
+    cluster.add("late");
+    cluster.join("late", "m0");
+    cluster.simulation.runFor(5_000);
+
+    expect(messageOf(await cluster.rotate(["late", { assumeGone: ["*"] }]))).toContain(
+      "would lock out m1 (m0 cannot reach it)",
+    );
+    cluster.forceLeave("late", "m1", { prune: true });
+    cluster.simulation.runFor(5_000);
+
+    expect(await cluster.rotate(["late"])).toMatchObject([{ memberCount: 2, leftMembers: [] }]);
+  });
+
+  it("stops for a member that only a peer knows, and still only suspects", async () => {
+    const swim = { suspicionMultiplier: 1_000 };
+    const cluster = new RotatingCluster({ seed: 1, memberCount: 2, swim });
+    cluster.simulation.crash("m1");
+    cluster.simulation.runFor(10_000);
+    cluster.add("late");
+    cluster.join("late", "m0");
+    cluster.simulation.runFor(5_000);
+
+    expect(messageOf(await cluster.rotate(["late"]))).toContain("m1 (m0 cannot reach it)");
+  });
+
+  it("asks about the member that left last, even if a peer's report cannot hold all", async () => {
+    const options = { queryResponseSizeLimit: 200 };
+    const cluster = new RotatingCluster({ seed: 1, memberCount: 2, options });
+    for (const name of [
+      ...seeds(8).map((index) => `worker-${index}.example`),
+      "db-1.example.com",
+    ]) {
+      cluster.add(name);
+      cluster.join(name, "m0");
+      cluster.simulation.runFor(5_000);
+      cluster.leave(name);
+    }
+    cluster.add("late");
+    cluster.join("late", "m0");
+    cluster.simulation.runFor(5_000);
+
+    expect(await cluster.rotate(["late", { assumeGone: ["worker-*"] }])).toMatchObject([
+      { doubts: { assumeKeyring: [], assumeGone: ["db-1.example.com"] } },
+    ]);
+  });
+
+  it("gets a report from a member with more absent peers than fit in one", async () => {
+    const name = (index: number): string => `ip-10-0-1-${index}.eu-west-1.compute.internal`;
+    const alive = new Map(seeds(200).map((index) => [name(index), `10.0.1.${index}:7946`]));
+    const recovered = { ...new MemorySnapshot().recover(), alive };
+    const environmentOf = (member: string) => (member === "m1" ? { recovered } : {});
+    const cluster = new RotatingCluster({ seed: 1, memberCount: 2, environmentOf });
+
+    expect(await cluster.rotate(["m0"])).toMatchObject([
+      {
+        doubts: {
+          assumeKeyring: [],
+          assumeGone: expect.arrayContaining([expect.stringMatching(/^ip-/)]),
+        },
+      },
+    ]);
+    expect(await cluster.rotate(["m0", { assumeGone: ["ip-*"] }])).toMatchObject([
+      { memberCount: 2 },
+    ]);
   });
 
   it.each([

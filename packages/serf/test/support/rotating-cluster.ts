@@ -1,6 +1,13 @@
 /** A simulated encrypted cluster with keyring files, in which `rotateKey` runs in virtual time. */
 import { SeededRandom } from "@x/simulator";
-import { type KeyCluster, type KeyOutcome, type KeyRotation, rotateKey, SerfError } from "@x/serf";
+import {
+  type KeyCluster,
+  type KeyOutcome,
+  type KeyRotation,
+  rotateKey,
+  type RotationAssumptions,
+  SerfError,
+} from "@x/serf";
 import type { QueryAnswer } from "@x/serf/node";
 import { Keyring } from "@x/swim";
 import { setImmediate } from "node:timers/promises";
@@ -15,7 +22,7 @@ export const OLD_KEY: string = encodeBase64(FIRST_KEY);
 
 interface Setup extends Pick<
   ClusterSetup,
-  "seed" | "memberCount" | "network" | "options" | "swim"
+  "seed" | "memberCount" | "network" | "options" | "swim" | "environmentOf"
 > {
   /** The members that have no keyring file. */
   readonly unsaved?: readonly string[];
@@ -23,7 +30,7 @@ interface Setup extends Pick<
   readonly full?: readonly string[];
 }
 
-interface RotationOptions {
+interface RotationOptions extends RotationAssumptions {
   readonly afterMs?: number;
   /** Hides the names of silent members, as a HashiCorp Serf agent does. */
   readonly hidesNames?: boolean;
@@ -41,7 +48,7 @@ export class RotatingCluster extends Cluster {
   #hasProgress = false;
 
   constructor(
-    { unsaved = [], full = [], ...setup }: Setup,
+    { unsaved = [], full = [], environmentOf, ...setup }: Setup,
     files: Map<string, readonly Uint8Array[]> = new Map(),
   ) {
     super({
@@ -50,16 +57,16 @@ export class RotatingCluster extends Cluster {
         const keys = files.get(name) ?? [FIRST_KEY];
         return { swim: { keyring: Keyring.create(keys, keys[0]) } };
       },
-      environmentOf: (name) =>
-        unsaved.includes(name)
-          ? {}
-          : {
-              saveKeyring(keys, settled) {
-                if (full.includes(name)) return settled("no space left on device");
-                files.set(name, keys);
-                settled();
-              },
-            },
+      environmentOf: (name) => ({
+        ...environmentOf?.(name),
+        ...(!unsaved.includes(name) && {
+          saveKeyring(keys, settled) {
+            if (full.includes(name)) return settled("no space left on device");
+            files.set(name, keys);
+            settled();
+          },
+        }),
+      }),
     });
     this.#files = files;
     // Keys affect the size of compressed messages, and so the course of the simulation.
@@ -79,6 +86,17 @@ export class RotatingCluster extends Cluster {
   get isSplit(): boolean {
     const rings = this.savedKeys();
     return rings.some((one) => rings.some(([primary = ""]) => !one.includes(primary)));
+  }
+
+  /** Stops a member gracefully, as a host does when it shuts down. */
+  leave(name: string): void {
+    this.call(name, (core, nowMs) => core.leave(nowMs, () => {}));
+    this.simulation.runUntil(() => this.core(name).state === "left", { withinMs: 60_000 });
+    this.simulation.crash(name);
+  }
+
+  forceLeave(via: string, name: string, options: { readonly prune: boolean }): void {
+    this.call(via, (core, nowMs) => core.forceLeave(name, options, nowMs, () => {}));
   }
 
   /** Runs one rotation through each of the named members, all at the same time. */
@@ -106,7 +124,7 @@ export class RotatingCluster extends Cluster {
   }
 
   async #rotate(via: string, options: RotationOptions): Promise<Result> {
-    const { afterMs = 0, before, hidesNames = false, lossIndex } = options;
+    const { afterMs = 0, before, hidesNames = false, lossIndex, ...assumed } = options;
     await this.#until<void>((resolve) => this.simulation.after(afterMs, resolve));
     let operationCount = 0;
     let kill: (result: "killed") => void;
@@ -143,7 +161,7 @@ export class RotatingCluster extends Cluster {
       },
     };
     try {
-      return await Promise.race([rotateKey(cluster), killed]);
+      return await Promise.race([rotateKey(cluster, assumed), killed]);
     } catch (error) {
       if (error instanceof SerfError && error.code === "rotation-stopped") return error;
       throw error;
