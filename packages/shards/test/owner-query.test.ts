@@ -2,6 +2,7 @@ import { isFullSuite } from "@x/test-support";
 import { describe, expect, it } from "vitest";
 import { announceService, type RunningSerf } from "@x/serf/node";
 import { createTestNetwork, type SerfTestNetwork } from "@x/serf/testing";
+import { defineQuery } from "@x/serf/typed";
 import { followShards, Shards } from "@x/shards";
 import { createTestNetwork as createSwimNetwork } from "@x/swim/testing";
 
@@ -66,6 +67,44 @@ describe("an owner query", () => {
 
     await expect(network.until(hasty)).rejects.toMatchObject({ code: "query-limit" });
     expect(new Set(await network.until(Promise.all(calls)))).toEqual(new Set(["done"]));
+  });
+
+  it("holds a burst while the owner recovers from a pause, without answering busy", async () => {
+    await using network = createTestNetwork({ latencyMs: 1 });
+    const [owner, caller] = await network.startCluster(["a", "b"]);
+    const shards = followShards(owner, { where: ({ name }) => name === "a" });
+    void shards.query("work").answer(() => "done");
+    await network.advance(5_000);
+    network.pause("a");
+    await network.advance(1_500);
+    network.resume("a");
+
+    // A plain query shows the owner's first reply, which `ask` would hide by retrying.
+    const replies = Array.from({ length: 800 }, (_, index) =>
+      defineQuery("work").askMember(caller, "a", [`user:${index}`, null], { timeoutMs: 20_000 }),
+    );
+
+    const distinct = new Set(
+      (await network.until(Promise.all(replies))).map((each) => JSON.stringify(each)),
+    );
+    expect([...distinct]).toEqual(['{"value":"done"}']);
+  });
+
+  it("still responds after its handler has thrown more errors than it has room for calls", async () => {
+    await using network = createTestNetwork({ latencyMs: 1 });
+    const query = followShards(await network.start({ name: "a" })).query<boolean, string>("work");
+    const respond = (_key: string, fails: boolean): string => {
+      if (fails) throw new Error("the database is down");
+      return "done";
+    };
+    void query.answer(respond, { onProblem() {} });
+
+    const calls = Array.from({ length: 1_100 }, () => query.ask("user:1", true).catch(String));
+
+    expect([...new Set(await network.until(Promise.all(calls)))]).toEqual([
+      expect.stringContaining("the database is down"),
+    ]);
+    expect(await network.until(query.ask("user:1", false))).toBe("done");
   });
 
   it("loses no call of a burst that reaches the next owner before the drain does", async () => {

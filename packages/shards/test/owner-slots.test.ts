@@ -46,6 +46,17 @@ describe("OwnerSlots", () => {
     expect(takeAll(slots, "b")).toBe(1);
   });
 
+  it("gives a slot that one owner frees to a call that waits for another owner", async () => {
+    await using network = createTestNetwork();
+    const slots = OwnerSlots.of({ clock: network.clock, outstandingQueryLimit: 2 });
+    expect(["a", "b", "c"].map((owner) => takeAll(slots, owner))).toEqual([1, 1, 0]);
+    const waiting = slots.wait("c", 9_000, undefined);
+
+    slots.release("a");
+
+    await expect(network.until(waiting, { withinMs: 10 })).resolves.toBeUndefined();
+  });
+
   it("bounds the queue of each owner", async () => {
     const clock = { nowMs: () => 0, startTimer: () => ({ cancel() {} }) };
     const slots = OwnerSlots.of({ clock, outstandingQueryLimit: 2 });
