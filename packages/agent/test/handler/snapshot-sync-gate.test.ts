@@ -2,6 +2,7 @@ import { setImmediate } from "node:timers/promises";
 import { describe, expect, it, vi } from "vitest";
 import type { HandlerOrder } from "../../src/handler/handler-order.ts";
 import { syncFile } from "../../src/handler/snapshot-sync-gate.ts";
+import { userEvent } from "../support/members.ts";
 import { useVirtualTime, virtualScripts } from "../support/virtual-scripts.ts";
 
 useVirtualTime();
@@ -87,6 +88,18 @@ describe("a query that arrives during a sync", () => {
     send("query", 2);
 
     expect(started).toEqual(["b2"]);
+  });
+
+  it("starts at once a script whose own events waited only for an earlier sync", async () => {
+    const { end, endSync, runner, send, started } = withSnapshot(["user=a", "user:other,query=b"]);
+    runner.handle(userEvent("other", "1"));
+    await endSync();
+    await Promise.all([end("a1"), end("b1")]);
+
+    send("user", 2);
+    send("query", 3);
+
+    expect(started).toEqual(["a1", "b1", "b3"]);
   });
 
   it.each([

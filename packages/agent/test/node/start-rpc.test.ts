@@ -27,6 +27,20 @@ describe("Agent.startRpc", () => {
     expect(await client.members()).toHaveLength(1);
   });
 
+  it.each([
+    ["rpcAuth", ""],
+    ["rpcAuth", undefined],
+    ["rpcAuthFile", ""],
+  ])("does not listen if %s is configured but the token is %j", async (setting, token) => {
+    const config = { bind: "127.0.0.1:0", rpcAddress: "127.0.0.1:0", [setting]: authKey };
+    const agent = await Agent.start({ config: { ...config, logLevel: "ERR" } });
+    onTestFinished(() => agent.close());
+
+    await expect(agent.startRpc(token as string)).rejects.toThrow(`${setting} is set`);
+
+    expect(agent.rpcAddress).toBeUndefined();
+  });
+
   it.skipIf(process.platform === "win32")("masks both tokens in a script's output", async () => {
     const { agent, lines } = await startAgent(["user=cat"]);
     await agent.startRpc(authKey, { servicesToken });

@@ -267,10 +267,19 @@ describe("loadConfig (agent specification §1, §2)", () => {
     expect(load(`-config-dir=${directory}`).nodeName).toBe("b");
   });
 
-  it("ignores the case of keys and everything after the first value", () => {
+  it("ignores the case of keys, and harmless text after the object", () => {
     const path = file("a.json", '{"NODE_Name": "x", "bind": null} trailing {');
 
     expect(load(`-config-file=${path}`)).toMatchObject({ nodeName: "x", bind: "0.0.0.0" });
+  });
+
+  it("rejects settings after a surplus brace, without quoting them", () => {
+    const path = file("a.json", '{"tags": {"role": "web"}},\n"rpc_auth": "hunter2"}');
+
+    const errors = errorsOf(`-config-file=${path}`);
+
+    expect(errors).toEqual([expect.stringMatching(/a\.json.*line 1.*Running agents ignore/)]);
+    expect(String(errors)).not.toContain("hunter2");
   });
 
   it("looks up the host name only if no node name is given", () => {
@@ -516,6 +525,25 @@ it("counts a broken HCL file, so that serf validate does not ask for a file", ()
 
   expect([brokenFiles.length, fileCount]).toEqual([1, 1]);
 });
+
+it("counts an oversized HCL file as broken, wherever its check is", () => {
+  file("web.hcl", `${"\n".repeat(2 ** 21)}check { service_id = "web" }`);
+
+  const { brokenFiles } = readConfigSources([`-config-dir=${tempRoot}`], () => "host");
+
+  expect(brokenFiles.map(({ fault }) => fault)).toEqual([expect.stringContaining("1 MiB")]);
+});
+
+it.each([{ encrypt_key: "YWFhYWFhYWFhYWFhYWFhYQ==" }, { keyring_file: "keyring" }])(
+  "rejects an agent with %j that would send plain text but reject it",
+  (key) => {
+    const flag = `-config-file=${file("a.json", { ...key, encrypt_verify_outgoing: false })}`;
+    const relaxed = `-config-file=${file("b.json", { encrypt_verify_incoming: false })}`;
+
+    expect(errorsOf(flag)).toEqual([expect.stringMatching(/encrypt_verify_incoming.*a\.json/)]);
+    expect(load(flag, relaxed).encryptVerifyOutgoing).toBe(false);
+  },
+);
 
 it("rejects a negative A record limit", () => {
   expect(() => load("-dns-a-record-limit=-1")).toThrow("Invalid A record limit: -1");

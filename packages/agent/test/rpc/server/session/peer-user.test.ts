@@ -1,6 +1,7 @@
 import { spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
 import { type AddressInfo, createServer, Socket } from "node:net";
+import { hasIpv6 } from "@x/test-support";
 import { afterEach, describe, expect, it, onTestFinished, vi } from "vitest";
 import { isOwnerOrRoot } from "../../../../src/rpc/server/session/peer-user.ts";
 
@@ -31,6 +32,15 @@ describe.runIf(process.platform === "linux")("isOwnerOrRoot", () => {
     await once(socket.resume(), "end");
 
     expect(await isOwnerOrRoot(socket)).toBe(false);
+  });
+
+  it.runIf(hasIpv6)("identifies a client with a dual-stack socket, as Java uses", async () => {
+    const client = new Socket();
+    onTestFinished(() => void client.destroy());
+
+    const socket = await accept((port) => client.connect(port, "::ffff:127.0.0.1"));
+
+    expect(await isOwnerOrRoot(socket)).toBe(true);
   });
 
   it.runIf(process.getuid?.() === ROOT && canSwitchUser).each([
