@@ -34,7 +34,7 @@ async function startWithMissingMember() {
   const web = await start("web", `alive: db 127.0.0.1:${await freePort()}\n`);
   await web.node.serf.join(`127.0.0.1:${seed.node.serf.localMember.endpoint.port}`);
   await until("both are members", () => seed.node.serf.members.length === 2);
-  return web;
+  return { ...web, seed };
 }
 
 describe("a key rotation stops for a missing member", () => {
@@ -66,6 +66,46 @@ describe("a key rotation stops for a missing member", () => {
       expect.stringContaining(LOCKOUT),
     ]);
     expect(savedKeys()).toEqual([OLD]);
+  });
+});
+
+describe("a key rotation asks about a member that only a peer's snapshot has", () => {
+  it("over RPC", async () => {
+    const { seed, savedKeys } = await startWithMissingMember();
+    const address = seed.node.agent.rpcAddress ?? "";
+    await using client = await connectRpc({ address, authKey: TOKEN });
+
+    await expect(client.rotateKey()).rejects.toMatchObject({
+      message: expect.stringContaining('assumeGone: ["db"]') as string,
+      doubts: { assumeKeyring: [], assumeGone: ["db"] },
+    });
+    expect(savedKeys()).toEqual([OLD]);
+
+    const { key, leftMembers } = await client.rotateKey({ assumeGone: ["db"] });
+    expect([savedKeys(), leftMembers]).toEqual([[key], ["db"]]);
+  });
+
+  it("over HTTP", async () => {
+    const { seed, savedKeys } = await startWithMissingMember();
+    const rotate = async (body: object): Promise<[number, unknown]> => {
+      const response = await fetch(`${seed.node.httpUrl}v1/keys/rotate`, {
+        method: "POST",
+        headers: { authorization: `Bearer ${TOKEN}`, "content-type": "application/json" },
+        body: JSON.stringify(body),
+      });
+      return [response.status, await response.json()];
+    };
+
+    const detail = expect.stringContaining('assume_gone: ["db"]') as string;
+    expect(await rotate({})).toMatchObject([
+      409,
+      { detail, assume_keyring: [], assume_gone: ["db"] },
+    ]);
+    expect(await rotate({ assume_gone: "*" })).toMatchObject([400, {}]);
+    expect(savedKeys()).toEqual([OLD]);
+
+    expect(await rotate({ assume_gone: ["d*"] })).toEqual([200, { members: 2, left: ["db"] }]);
+    expect(savedKeys()).not.toContain(OLD);
   });
 });
 
