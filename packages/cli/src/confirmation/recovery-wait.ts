@@ -1,8 +1,9 @@
 /** Waits for drained instances to become healthy, for `serf drain -off -wait-healthy`. */
 import { type RpcClient, RpcError } from "@x/agent/rpc-client";
 import { type DrainTarget, instancesOf } from "@x/services";
-import { covers, DOCUMENT_TAG, findById, serviceTagName, targetKey } from "@x/services/internal";
+import { covers, DOCUMENT_TAG, serviceTagName } from "@x/services/internal";
 import { type LocalList, poll, stateLine, statesOf } from "./instance-health.ts";
+import { findDrain, resolveTarget } from "./local-drain.ts";
 
 /** The minimum time that the agent gets to respond, even at the end of the wait. */
 const RESPONSE_TIMEOUT_MS = 10_000;
@@ -88,9 +89,8 @@ export class RecoveryWait {
 }
 
 function recoveryIn(list: LocalList, given: DrainTarget): Recovery {
-  const named = given.id === undefined ? undefined : findById(list.instances, given.id);
-  const target = named === undefined ? given : { id: named.id };
-  const hasDrain = list.drains.some((drain) => targetKey(drain) === targetKey(target));
+  const target = resolveTarget(list, given);
+  const hasDrain = findDrain(list, given) !== undefined;
   const ids = list.instances.filter((each) => covers(target, each)).map(({ id }) => id);
   if (ids.length === 0) {
     // A drain outlives the instances of an application that registers itself at every start.

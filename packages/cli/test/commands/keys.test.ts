@@ -59,6 +59,52 @@ describe("serf keys (CLI specification §5.11)", () => {
     expect(stdout + stderr).not.toContain(key);
   });
 
+  it("rejects -assume-gone without -rotate, before it asks the agent", async () => {
+    const { exitCode, stdout } = await agent.serf(["keys", "-assume-gone=db", `-use=${key}`]);
+
+    expect([exitCode, agent.asked]).toEqual([1, []]);
+    expect(stdout).toContain("need -rotate");
+  });
+
+  it("-rotate names the command that prunes a failed member", async () => {
+    agent.memberList = [member("lb"), member("db", { status: "failed" })];
+
+    const { exitCode, stdout } = await agent.serf(["keys", "-rotate", "-assume-gone=*"]);
+
+    expect(exitCode).toBe(1);
+    expect(stdout).toContain("db (failed). Bring each back, or run 'serf force-leave -prune NAME'");
+  });
+
+  describe("-rotate with members that have left", () => {
+    beforeEach(() => {
+      const left = [" padded", "$(reboot)", "a,b", "web-*", "web-1"];
+      agent.memberList = [member("lb"), ...left.map((name) => member(name, { status: "left" }))];
+      agent.answers = [{ kind: "response", from: "lb", payload: Buffer.from('{"keys":"file"}') }];
+      agent.keyOutcome = { memberCount: 1, responseCount: 1 };
+    });
+
+    async function advice(...flags: string[]): Promise<string | undefined> {
+      const { stdout } = await agent.serf(["keys", "-rotate", ...flags]);
+      return / add (.*)\n$/.exec(stdout)?.[1];
+    }
+
+    it("prints a flag that is safe to paste, whatever their names", async () => {
+      expect(await advice()).toBe(String.raw`-assume-gone='\ padded,$(reboot),a\,b,web-\*,web-1'`);
+    });
+
+    it("reads that flag as exactly those names", async () => {
+      expect(await advice(String.raw`-assume-gone=\ padded,$(reboot),a\,b,web-\*`)).toBe(
+        "-assume-gone=web-1",
+      );
+    });
+
+    it("accepts spaces after commas, wildcards and a repeated flag", async () => {
+      expect(await advice("-assume-gone=*padded, web-*,", "-assume-gone=$(reboot)")).toBe(
+        String.raw`-assume-gone='a\,b'`,
+      );
+    });
+  });
+
   it("lists the keys, sorted and aligned, with how many members hold each", async () => {
     agent.keyOutcome = {
       keys: new Map([

@@ -199,6 +199,13 @@ describe("the hint about a missing token", () => {
     expect((await agent.serf(line.split(" "), { isErrInteractive: true })).stderr).toContain(hint);
   });
 
+  it("mentions sudo, except for a sidecar, which does not use the default token", async () => {
+    const agent = await start("one", "secret");
+
+    expect((await agent.serf(["services"])).stderr).toContain("sudo");
+    expect((await agent.serf(["dns"])).stderr).not.toContain("sudo");
+  });
+
   it.each([
     "check -service=web:80",
     "config",

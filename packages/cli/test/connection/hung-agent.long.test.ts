@@ -75,11 +75,12 @@ function stalls(proxy: StallingProxy, exitCode: Promise<number>): Promise<boolea
 
 describe.concurrent("wherever the agent stalls", () => {
   it.for([
-    "query -timeout=100ms uptime",
+    "query -timeout=3s uptime",
     "drain -wait=10ms",
     "drain -strict -wait=10ms",
     "drain -confirm-node=a -wait=10ms",
     "drain -off",
+    "drain -off -keep-other",
     "reachability",
     "register -wait=3s -service=web:PORT",
     "services",
