@@ -62,8 +62,8 @@ describe.skipIf(firefoxPath === undefined)("the dashboard in Firefox", () => {
     await firefox.click(".drawer .close");
 
     server.fail(server.members.slice(1, 3));
-    server.join(server.members.slice(1, 4));
-    await expect.poll(text).toMatch(/node-3 joined[^]*2 members recovered/);
+    server.join(server.members.slice(1, 3));
+    await expect.poll(text).toMatch(/2 members recovered[^]*2 members failed/);
     expect(server.sentCount).toBe(1);
 
     await firefox.click(".chip");

@@ -49,14 +49,10 @@ describe.skipIf(chromiumPath === undefined)("the dashboard with 2,000 members", 
     await headline(page, "db and web are degraded.");
     await page.getByRole("heading", { name: "web 1,421/1,496 usable" }).waitFor();
     expect(busyShare).toBeLessThan(0.9);
-    await page.getByText("Preceding change: deploy event (v42)").waitFor();
+    expect(await page.getByRole("region", { name: "Timeline, newest" }).innerText()).toMatch(
+      /100 members failed[^]*deploy event received/,
+    );
     await takeScreenshot(page, "dashboard-map.png");
-  });
-
-  it("reports a possible network partition", async () => {
-    server.emitPartition(members.filter(({ status }) => status === "failed"));
-    const timeline = page.getByRole("region", { name: "Timeline" });
-    await timeline.getByText("100 members failed together: possible network partition").waitFor();
   });
 
   it("fits on a phone and is accessible in dark mode", async () => {

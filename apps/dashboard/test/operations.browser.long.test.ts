@@ -73,7 +73,7 @@ describe.skipIf(chromiumPath === undefined)("the dashboard during operations", (
 
     await page
       .locator(".missing")
-      .filter({ hasText: /No response.*other$/ })
+      .filter({ hasText: /No response.*printed too much.*other$/ })
       .waitFor();
     await closePanel(page);
   });
@@ -117,11 +117,12 @@ describe.skipIf(chromiumPath === undefined)("the dashboard during operations", (
     await closePanel(page);
   });
 
-  it("has one entry for the agent's restart, and does not date the other member from it", async () => {
-    await timelineOf(page).getByText("This agent restarted and discovered 1 member").waitFor();
-
+  it("begins a new history at the agent's restart, and does not date the other member from it", async () => {
     const text = await timelineOf(page).innerText();
-    expect(text.match(/restarted|joined|missing/g)).toEqual(["restarted"]);
+
+    expect(text.match(/This agent started|changed version|joined|missing/g)).toEqual([
+      "This agent started",
+    ]);
     await page.getByRole("row", { name: /^other alive – / }).waitFor();
   });
 
@@ -160,13 +161,13 @@ describe.skipIf(chromiumPath === undefined)("the dashboard during operations", (
       await Promise.all([first.kill(), gone.kill()]);
       await agents.start(reference, { node: "serving", bindPort, rpcPort });
       await headline(page, "1 of 2 members is missing: gone");
-      await timelineOf(page).getByText("This agent restarted").waitFor();
-      expect(await timelineOf(page).innerText()).not.toContain("may be missing");
+      await timelineOf(page).getByText("gone missing after this agent's restart").waitFor();
 
       await openMember(page, "gone");
       await page.getByRole("button", { name: "Mark as left" }).click();
       await page.getByRole("button", { name: "Mark it as left" }).click();
       await page.getByText("This member is not in the agent's list.").waitFor();
+      await timelineOf(page).getByText("gone removed from the list").waitFor();
     },
   );
 

@@ -72,7 +72,8 @@ function postState(cluster: LabCluster): void {
   postedListsMs = performance.now();
   if (core.memberRevision !== postedRevision) {
     postedRevision = core.memberRevision;
-    post({ kind: "members", members: core.members().map(recordOf), atMs: nowMs });
+    const update = { members: core.members().map(recordOf), isComplete: true };
+    post({ kind: "happened", happening: { kind: "membership", atMs: nowMs, update } });
   }
   post({ kind: "coordinates", coordinates: cluster.coordinates() });
 }

@@ -109,6 +109,7 @@ describe.skipIf(chromiumPath === undefined)("the lab by keyboard alone", () => {
     await page.getByText("is paused. Resume it from the simulation bar.").waitFor();
 
     await page.getByRole("button", { name: "Resume 1 paused" }).press("Enter");
+    await page.getByText("This agent was not watching from").waitFor();
     await headline(page, "All 10 members are alive.");
   });
 

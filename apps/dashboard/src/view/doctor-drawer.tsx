@@ -22,9 +22,8 @@ export function DoctorDrawer({ source, close, waitsForClick }: DoctorDrawerProps
   const [{ findings, unchecked }, setDiagnosis] = useState(EMPTY_DIAGNOSIS);
   const [state, run] = useAction();
   const examine = (): void => {
-    if (state.kind === "running") return;
-    setDiagnosis(EMPTY_DIAGNOSIS);
     void run(async () => {
+      setDiagnosis(EMPTY_DIAGNOSIS);
       const found = (await source.examine?.()) ?? EMPTY_DIAGNOSIS;
       setDiagnosis(found);
       if (found.findings.length > 0) return `${countText(found.findings.length, "problem")}:`;

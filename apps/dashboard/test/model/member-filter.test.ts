@@ -53,7 +53,6 @@ describe("memberFilter", () => {
       ...service,
       instances: service.instances.map((each) => ({ ...each, ...documents[each.name] })),
     })),
-    0,
   );
 
   it.each([
@@ -100,10 +99,10 @@ describe("memberFilter", () => {
     const mixed = new ClusterModel();
     const tags = { "service.left": "80:passing", is: "failed" };
     const listed = [record("up", { tags }), record("down", { tags, status: "failed" })];
-    mixed.membersListed([...listed, record("gone", { status: "left" })], 0);
-    mixed.statusRead({ ...mixed.status, missing: [{ name: "lost", address: "10.0.0.2:7946" }] }, 0);
+    const lost = record("lost", { tags, status: "failed", condition: "missing" });
+    mixed.membersListed([...listed, record("gone", { status: "left" }), lost], 0);
     // The agent lists the instances of a missing member as failed.
-    mixed.servicesListed(servicesJson([...listed, record("lost", { tags, status: "failed" })]), 0);
+    mixed.servicesListed(servicesJson([...listed, lost]));
     const count = (text: string) => memberFilter(text)(mixed.memberList, mixed.services).length;
 
     expect(
@@ -117,7 +116,7 @@ describe("memberFilter", () => {
     growing.membersListed([record("a")], 0);
     expect(find(growing.memberList, growing.services)).toHaveLength(0);
 
-    growing.servicesListed(servicesJson([record("a", { tags: web })]), 0);
+    growing.servicesListed(servicesJson([record("a", { tags: web })]));
 
     expect(find(growing.memberList, growing.services)).toHaveLength(1);
   });
@@ -129,7 +128,6 @@ describe("memberFilter", () => {
       changing.membersListed([record("a", { tags: { dc } })], 0);
       changing.servicesListed(
         servicesJson([record("a", { tags: { "service.web": `80:${state}` } })]),
-        0,
       );
       return find(changing.memberList, changing.services).length;
     };
@@ -166,7 +164,6 @@ describe("a search among members with several instances", () => {
         ...documents[`${each.name} ${service.name}`],
       })),
     })),
-    0,
   );
 
   it.each([

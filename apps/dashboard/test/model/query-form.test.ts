@@ -3,7 +3,7 @@ import { parseQuery } from "../../src/model/query-form.ts";
 
 const parse = (filters: { nodes?: string; tag?: string }) =>
   parseQuery(
-    { name: "restart", payload: "", nodes: "", tag: "", ...filters },
+    { name: " restart ", payload: "", nodes: "", tag: "", ...filters },
     new Set(["web-1", "web-2"]),
   );
 

@@ -16,7 +16,7 @@ it("keeps the outcome of a rotation whose panel was closed, until it is dismisse
 });
 
 it("starts no second rotation while one is running", async () => {
-  const rotateKey = vi.fn<() => Promise<void>>(() => Promise.resolve());
+  const rotateKey = vi.fn<() => Promise<undefined>>(() => Promise.resolve(undefined));
   const rotation = new RequestedRotation({ rotateKey });
 
   await Promise.all([rotation.run(), rotation.run()]);
@@ -25,7 +25,7 @@ it("starts no second rotation while one is running", async () => {
 });
 
 it("starts no second rotation after the panel of a running one was closed", async () => {
-  const rotateKey = vi.fn<() => Promise<void>>(() => Promise.resolve());
+  const rotateKey = vi.fn<() => Promise<undefined>>(() => Promise.resolve(undefined));
   const rotation = new RequestedRotation({ rotateKey });
 
   const running = rotation.run();

@@ -3,8 +3,7 @@ import { ClusterModel } from "../../src/model/cluster-model.ts";
 import { memberFilter } from "../../src/model/member-filter.ts";
 import { problemsOf } from "../../src/model/services.ts";
 import { caveatsOf, factsOf, serviceFactsOf, titleOf } from "../../src/model/cluster-summary.ts";
-import type { SourceMember } from "../../src/source/cluster-source.ts";
-import { record, servicesJson } from "../support/member-records.ts";
+import { record, servicesJson, type TestMember } from "../support/member-records.ts";
 
 const passing = { tags: { "service.web": "80:passing" } };
 const critical = { tags: { "service.web": "80:critical" } };
@@ -13,16 +12,18 @@ const standby = { tags: { ...critical.tags, "serf.withheld": "web:standby" } };
 const held = { tags: { ...critical.tags, "serf.withheld": "web:held" } };
 const database = { tags: { role: "db" } };
 
-function modelOf(...members: readonly Partial<SourceMember>[]): ClusterModel {
+type Fields = Parameters<typeof record>[1];
+
+function modelOf(...members: readonly Fields[]): ClusterModel {
   const model = new ClusterModel();
   const listed = members.map((more, index) => record(`m${index}`, more));
   model.membersListed(listed, 1_000);
-  model.servicesListed(servicesJson(listed), 1_000);
+  model.servicesListed(servicesJson(listed));
   return model;
 }
 
 describe("services in the dashboard", () => {
-  it.each<[string | undefined, Partial<SourceMember>[]]>([
+  it.each<[string | undefined, Fields[]]>([
     [undefined, [{}]],
     [
       "Service web is up: 1 of 2 instances usable.",
@@ -42,7 +43,7 @@ describe("services in the dashboard", () => {
   });
 
   const failed = { ...passing, status: "failed" } as const;
-  it.each<[Partial<SourceMember>[], string[]]>([
+  it.each<[Fields[], string[]]>([
     [
       [drained, failed, critical, passing],
       ["m2 critical", "m1 failed", "m0 draining"],
@@ -79,10 +80,7 @@ describe("services in the dashboard", () => {
 
   it("are not reported as up while a member is missing", () => {
     const model = modelOf(passing, passing);
-    model.statusRead(
-      { ...model.status, missing: [{ name: "db-1", address: "[fd00::3]:7946" }] },
-      2_000,
-    );
+    model.membersListed([record("m0"), record("db-1", { condition: "missing" })], 2_000);
 
     expect(serviceFactsOf(model)).toEqual([]);
     expect(caveatsOf(model).join()).toContain("It counts as failed");
@@ -97,7 +95,7 @@ describe("services in the dashboard", () => {
       instances: web.instances.map((each) => ({ ...each, output: "500" })),
     });
 
-    model.servicesListed(servicesJson([record("m0", critical), record("m1", drained)]), 2_000);
+    model.servicesListed(servicesJson([record("m0", critical), record("m1", drained)]));
 
     expect(model.services.all[0]?.instances.map(({ output }) => output)).toEqual([
       "500",
@@ -133,7 +131,6 @@ describe("the status summary", () => {
         model.memberList.map(({ name, tags, condition }) => ({ name, tags, status: condition })),
         { isServing: true },
       ),
-      2_000,
     );
 
     expect(factsOf(model).map(({ sentence }) => sentence)).toEqual([
@@ -144,7 +141,7 @@ describe("the status summary", () => {
     ]);
   });
 
-  it.each<[string[], Partial<SourceMember>[]]>([
+  it.each<[string[], Fields[]]>([
     [
       ["Service web is up: 2 of 2 instances usable.", "Both members are alive."],
       [passing, passing],
@@ -156,15 +153,13 @@ describe("the status summary", () => {
   });
 
   describe("when a restarted agent has not reached any peer", () => {
-    function alone(own: Partial<SourceMember>, remembered: readonly SourceMember[]): ClusterModel {
+    function alone(own: Fields, remembered: readonly TestMember[]): ClusterModel {
       const model = modelOf(own);
-      const missing = [{ name: "billing-1", address: "[fd00::3]:7946" }];
+      const missing = record("billing-1", { condition: "missing" });
       const isListUnknown = remembered.length === 0;
-      model.statusRead(
-        { ...model.status, doubt: "it has met nobody", isListUnknown, missing },
-        2_000,
-      );
-      model.servicesListed(servicesJson([record("m0", own), ...remembered]), 2_000);
+      model.membersListed([record("m0", own), missing], 2_000);
+      model.statusRead({ ...model.status, doubt: "it has met nobody", isListUnknown });
+      model.servicesListed(servicesJson([record("m0", own), ...remembered]));
       return model;
     }
 

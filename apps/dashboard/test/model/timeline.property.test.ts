@@ -1,76 +1,57 @@
+/** Draws histories, and compares tabs that have polled the recorder at different moments. */
+import { Catalogue } from "@x/services";
+import { ClusterHistory } from "@x/services/internal";
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { EventGrouping } from "../../src/model/event-grouping.ts";
-import type { TimelineEntry, TimelineEvent } from "../../src/model/timeline-entry.ts";
 import { Timeline } from "../../src/model/timeline.ts";
 
-const names = fc.subarray(["self", "a", "b", "c", "d"], { minLength: 1 });
-const memberKind = fc.constantFrom(
-  ...(["member-join", "member-leave", "member-failed", "member-update", "member-reap"] as const),
-  ...(["member-suspected", "suspicion-refuted", "member-partition", "listed-as-failed"] as const),
-);
-const content = fc.oneof(
-  { weight: 10, arbitrary: fc.record({ kind: memberKind, names }) },
-  fc.record({
-    kind: fc.constant("user"),
-    name: fc.constantFrom("x", "y"),
-    payload: fc.constant(""),
-  }),
-  fc.record({ kind: fc.constant("key"), step: fc.constantFrom("install", "use", "refused") }),
-  fc.record({ kind: fc.constant("gap"), count: fc.nat(1) }),
-  fc.record({ kind: fc.constant("agent-started") }),
-);
+const step = fc.record({
+  kind: fc.constantFrom("alive", "alive", "failed", "failed", "user", "user", "flood", "restart"),
+  name: fc.constantFrom("a", "b", "c"),
+  pauseMs: fc.constantFrom(1, 900, 9_000, 40_000),
+  isPolled: fc.boolean(),
+});
+/** Two floods overflow the queue of messages. */
+const FLOOD = { count: 150, text: "x".repeat(500) };
 
-/** Events in chronological order, with pauses on both sides of every coalescing window. */
-function histories(...pausesMs: readonly number[]): fc.Arbitrary<TimelineEvent[]> {
-  const pause = fc.constantFrom(...pausesMs, 20, 900, 2_500, 15_000, 70_000);
-  return fc.array(fc.tuple(pause, content), { maxLength: 150, size: "max" }).map((steps) => {
-    let atMs = 0;
-    return steps.map(([pauseMs, event]) => ({ ...event, atMs: (atMs += pauseMs) }));
-  });
-}
+class Tab {
+  readonly timeline = new Timeline();
+  #cursor = "";
 
-/** IDs only tell entries apart, and depend on the order of arrival. */
-const withoutIds = (entries: readonly TimelineEntry[]) =>
-  entries.map((each) => ({ ...each, id: 0 }));
-
-/** Adds the events one by one, and returns the entries that were read after each. */
-function readings(events: readonly TimelineEvent[]): (readonly TimelineEntry[])[] {
-  const timeline = new Timeline();
-  timeline.observedBy("self");
-  return events.map((event) => {
-    timeline.add(event);
-    return timeline.entries;
-  });
+  poll(history: ClusterHistory): this {
+    const page = history.after(this.#cursor);
+    this.#cursor = page.cursor;
+    this.timeline.apply(page);
+    return this;
+  }
 }
 
 describe("Timeline", () => {
-  it("reads the same in whatever order the events arrive, even simultaneous ones", () => {
-    const orders = histories(0, 0).chain((events) =>
-      fc.tuple(fc.constant(events), fc.shuffledSubarray(events, { minLength: events.length })),
-    );
-
+  it("is the same in a tab that stayed open, one that was suspended, and a new one", () => {
     fc.assert(
-      fc.property(orders, (both) => {
-        const [ordered, shuffled] = both.map((events) => withoutIds(readings(events).at(-1) ?? []));
+      fc.property(fc.array(step, { maxLength: 30, size: "max" }), (steps) => {
+        const [catalogue, open, suspended] = [new Catalogue(), new Tab(), new Tab()];
+        let nowMs = 0;
+        let history = new ClusterHistory(catalogue, "agent", nowMs);
+        catalogue.subscribe(({ members }) => history.observe(members, nowMs));
+        for (const { kind, name, pauseMs, isPolled } of steps) {
+          nowMs += pauseMs;
+          if (kind === "restart") history = new ClusterHistory(catalogue, "agent", nowMs);
+          else if (kind === "user") history.addMessage({ kind, name, payload: "" }, nowMs);
+          else if (kind === "flood") {
+            for (let count = 0; count < FLOOD.count; count += 1)
+              history.addMessage({ kind: "query", name: FLOOD.text, payload: FLOOD.text }, nowMs);
+          } else catalogue.update({ members: [{ name, status: kind, tags: {} }] }, nowMs);
+          open.poll(history);
+          if (isPolled) suspended.poll(history);
+        }
 
-        expect(shuffled).toEqual(ordered);
-      }),
-    );
-  });
+        const [fresh, ...others] = [new Tab(), open, suspended].map((tab) => {
+          const { entries, extent } = tab.poll(history).timeline;
+          return { entries, extent };
+        });
 
-  it("agrees with grouping from scratch, and never changes the entries that it has returned", () => {
-    fc.assert(
-      fc.property(histories(1), fc.nat(), (events, pick) => {
-        const count = pick % (events.length + 1);
-        const grouping = new EventGrouping("self");
-        for (const [index, event] of events.slice(0, count).entries())
-          grouping.add({ ...event, id: index + 1 });
-
-        const entries = readings(events)[count - 1] ?? [];
-
-        expect(entries).toEqual(grouping.entries());
-        expect(new Set(entries.map(({ id }) => id)).size).toBe(entries.length);
+        expect(others).toEqual([fresh, fresh]);
       }),
     );
   });

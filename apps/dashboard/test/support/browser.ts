@@ -12,23 +12,37 @@ if (chromiumPath === undefined) reportMissing("Chromium (Debian's package chromi
 /** Console errors that are expected when a test stops a server. */
 const EXPECTED = /net::ERR_|Failed to load resource/;
 
+/**
+ * Dates each press a minute after the previous one. A test presses faster than a person, so on a
+ * fast machine the page would otherwise ignore some presses as repeats.
+ */
+const SPACE_OUT_PRESSES = `{
+  let atMs = 0;
+  const date = (press) => Object.defineProperty(press, "timeStamp", { value: (atMs += 60_000) });
+  for (const type of ["click", "keydown"]) addEventListener(type, date, { capture: true });
+}`;
+
 export class TestBrowser {
   /** Uncaught exceptions and console errors from all pages. */
   readonly faults: string[] = [];
   readonly #browser: Browser;
+  readonly #keepsPressTimes: boolean;
 
-  private constructor(browser: Browser) {
+  private constructor(browser: Browser, keepsPressTimes: boolean) {
     this.#browser = browser;
+    this.#keepsPressTimes = keepsPressTimes;
   }
 
-  static async start(): Promise<TestBrowser> {
+  /** Set `keepsPressTimes` to test repeated presses. */
+  static async start({ keepsPressTimes = false } = {}): Promise<TestBrowser> {
     const args = [
       "--no-sandbox",
       "--disable-background-networking",
       "--no-proxy-server",
       "--host-resolver-rules=MAP serf.test 127.0.0.1",
     ];
-    return new TestBrowser(await chromium.launch({ executablePath: chromiumPath ?? "", args }));
+    const browser = await chromium.launch({ executablePath: chromiumPath ?? "", args });
+    return new TestBrowser(browser, keepsPressTimes);
   }
 
   async open(url: string, viewport = { width: 1440, height: 900 }): Promise<Page> {
@@ -39,6 +53,7 @@ export class TestBrowser {
       if (message.type() !== "error" || EXPECTED.test(message.text())) return;
       this.faults.push(message.text());
     });
+    if (!this.#keepsPressTimes) await page.addInitScript(SPACE_OUT_PRESSES);
     await page.goto(url);
     return page;
   }

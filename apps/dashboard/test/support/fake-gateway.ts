@@ -1,11 +1,12 @@
 /**
  * A fake gateway for clusters that are too large to start in a test. It serves the routes of
- * `docs/reference/http.md` that the dashboard reads, and emits events on demand.
+ * `docs/reference/http.md` that the dashboard reads, and changes its cluster on demand.
  */
 import { createServer, type Server, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
 import { Catalogue } from "@x/services";
 import type { ClusterMember } from "../../../../packages/gateway/src/agent/cluster-agent.ts";
+import { HistoryRecorder } from "../../../../packages/gateway/src/agent/history-recorder.ts";
 import { catalogueChanges } from "../../../../packages/gateway/src/http/routes/catalogue-changes.ts";
 import { pollFeed } from "../../../../packages/gateway/src/records/poll-feed.ts";
 import { RecordFeed } from "../../../../packages/gateway/src/records/record-feed.ts";
@@ -57,11 +58,19 @@ export class FakeGateway {
   readonly #numbers: ReadonlyMap<string, number>;
   readonly #catalogue = new Catalogue<ClusterMember>();
   readonly #feeds = { events: new RecordFeed(1), log: new RecordFeed(1) };
+  readonly #recorder: HistoryRecorder;
 
   private constructor(members: readonly FakeMember[], key: string) {
     this.members = members;
     this.responses = new Map(members.slice(0, 20).map(({ name }) => [name, "up 3 days"]));
     this.#numbers = new Map(members.map(({ name }, index) => [name, index]));
+    this.#recorder = new HistoryRecorder({
+      recorder: "agent",
+      catalogue: this.#catalogue,
+      events: this.#feeds.events,
+      // The clock stands still, so that a busy machine adds no pause to the history.
+      watchedMs: () => 0,
+    });
     this.#update(members);
     this.#server = createServer(({ headers, url = "" }, response) => {
       const path = url.replace(/\?.*/, "");
@@ -110,46 +119,35 @@ export class FakeGateway {
 
   /** Emits a user event. */
   sendEvent(name: string, payload: string): void {
-    this.tell("events", [{ event: "user", name, ltime: "1", payload }]);
+    this.#feeds.events.push({ event: "user", name, fields: { payload } });
   }
 
-  /**
-   * Marks the members as failed and emits one event per member, like an agent without coalescing.
-   */
+  /** Marks the members as failed, in one change for each member. */
   fail(members: readonly FakeMember[]): void {
-    this.#change(members, "failed", "member-failed");
+    this.#change(members, "failed");
   }
 
-  /** Marks the members as alive, and emits their joins. */
+  /** Marks the members as alive, in one change for each member. */
   join(members: readonly FakeMember[]): void {
-    this.#change(members, "alive", "member-join");
+    this.#change(members, "alive");
   }
 
-  /** Emits a partition event for the members. */
-  emitPartition(members: readonly FakeMember[]): void {
-    this.tell("events", [
-      { event: "member-partition", members: members.map((each) => this.#listed(each)) },
-    ]);
-  }
-
-  /** Appends records to a feed. Timestamps default to the current time. */
-  tell(feed: "events" | "log", records: readonly object[]): void {
-    for (const record of records)
-      this.#feeds[feed].push({ event: "", name: "", fields: { ...record } });
+  /** Appends lines to the agent's log. */
+  log(lines: readonly string[]): void {
+    for (const line of lines) this.#feeds.log.push({ event: "log", name: "", fields: { line } });
   }
 
   async close(): Promise<void> {
+    this.#recorder.close();
     this.#server.closeAllConnections();
     await new Promise((resolve) => this.#server.close(resolve));
   }
 
-  #change(members: readonly FakeMember[], status: string, event: string): void {
-    for (const member of members) member.status = status;
-    this.#update(members);
-    this.tell(
-      "events",
-      members.map((member) => ({ event, members: [this.#listed(member)] })),
-    );
+  #change(members: readonly FakeMember[], status: string): void {
+    for (const member of members) {
+      member.status = status;
+      this.#update([member]);
+    }
   }
 
   #update(changed: readonly FakeMember[]): void {
@@ -163,9 +161,10 @@ export class FakeGateway {
   async #sendChanges(url: string, response: ServerResponse): Promise<void> {
     const query = new URL(url, "http://localhost").searchParams;
     const log = await pollFeed(this.#feeds.log, Number(query.get("log")));
-    const events = await pollFeed(this.#feeds.events, Number(query.get("events")));
-    const catalogue = catalogueChanges(this.#catalogue, query.get("catalogue") ?? "");
-    response.end(JSON.stringify({ time: new Date(), log, events, catalogue }));
+    const recorded = this.#recorder.history;
+    const history = recorded.after(query.get("history") ?? "");
+    const catalogue = catalogueChanges(this.#catalogue, recorded, query.get("catalogue") ?? "");
+    response.end(JSON.stringify({ time: new Date(), log, history, catalogue }));
   }
 
   #sendResponses(response: ServerResponse): void {
@@ -197,12 +196,6 @@ export class FakeGateway {
     }
     if (path !== "/v1/coordinates") return undefined;
     return { coordinates: this.members.map(({ name }, index) => ({ name, ...placeOf(index) })) };
-  }
-
-  #listed({ name, status, tags }: FakeMember): unknown {
-    const number = this.#numbers.get(name) ?? 0;
-    const addr = `10.0.${number >> 8}.${number & 255}:7946`;
-    return { name, addr, port: 7946, tags, status, protocol: { min: 2, max: 5, version: 5 } };
   }
 }
 

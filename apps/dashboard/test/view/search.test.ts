@@ -71,7 +71,7 @@ it("finds a member by every word that shows its state, a service, a tag or metad
     });
     const model = new ClusterModel();
     model.membersListed(listed, 0);
-    model.servicesListed(services, 0);
+    model.servicesListed(services);
 
     const shared = { nowMs: 0, open: () => {} };
     const table = { members: model.memberList, services: model.services, filter: undefined };

@@ -104,7 +104,7 @@ describe("ViewHistory", () => {
     expect(settled()).toBe("#web&log");
   });
 
-  it("adds no entries for a search, and limits the rate of its writes", () => {
+  it("adds no entries for changes that are no steps, and limits the rate of its writes", () => {
     const { tab, change, settled } = openTab("#");
     const replace = vi.spyOn(tab, "replaceState");
 
@@ -146,6 +146,16 @@ describe("ViewHistory", () => {
     tab.back();
 
     expect(settled()).toBe(before);
+  });
+
+  it("keeps a step that returns to a URL whose replacement the rate limit has delayed", () => {
+    const { tab, change, settled } = openTab("#");
+    for (const search of ["we", "web"]) change({ search });
+    change({ search: "we" }, "search");
+
+    tab.back();
+
+    expect(settled()).toBe("#web");
   });
 
   it("returns to the previous panel on Back", () => {

@@ -1,7 +1,7 @@
 /** Tests the dashboard's polling against the real HTTP server. */
+import { ClusterHistory } from "@x/services/internal";
 import fc from "fast-check";
-import { describe, expect, it, onTestFinished, vi } from "vitest";
-import { eventRecord } from "../../../../../packages/gateway/src/agent/event-record.ts";
+import { describe, expect, it, vi } from "vitest";
 import { FEED_RECORD_LIMIT } from "../../../../../packages/gateway/src/records/record-feed.ts";
 import { serve } from "../../../../../packages/gateway/test/support/http-harness.ts";
 import { enter, member } from "../../../../../packages/gateway/test/support/members.ts";
@@ -16,14 +16,18 @@ async function openTab(token = "full") {
   const client = new GatewayClient(new URL(server.url));
   client.key = token;
   const model = new ClusterModel();
-  const poller = new ChangePoller(client, model, AbortSignal.abort());
+  const poller = new ChangePoller(client, model);
   const poll = async () => {
     const pages = await poller.fetch({});
     poller.deliver(pages, model.status);
     return pages;
   };
+  /** The entries after the start of the history and the first sight of its only member. */
   const timeline = () =>
-    model.timeline.entries.map(entryText).map(({ subject, verb }) => `${subject} ${verb}`);
+    model.timeline.entries
+      .slice(2)
+      .map(entryText)
+      .map(({ subject, verb }) => `${subject} ${verb}`);
   return { agent, client, model, poll, timeline };
 }
 
@@ -66,8 +70,13 @@ describe("ChangePoller", () => {
         const listed = (await client.json("GET", "v1/members")) as { members: unknown[] | null };
         const expected = listed.members
           ?.map(readMember)
-          .map((each) => ({ ...each, isSuspect: known.suspects.has(each.name) }));
-        expect(new Set(members.mock.lastCall?.[0])).toEqual(new Set(expected));
+          .map((each) => ({ ...each, ...agent.history().conditionOf(each.name) }));
+        const delivered = members.mock.lastCall?.[0] ?? [];
+        const missing = delivered.filter(({ condition }) => condition === "missing");
+        expect(new Set(missing.map(({ name }) => name))).toEqual(known.missing);
+        expect(new Set(delivered.filter((each) => !missing.includes(each)))).toEqual(
+          new Set(expected),
+        );
         expect({ services: services.mock.lastCall?.[0] }).toEqual(
           await client.json("GET", "v1/services"),
         );
@@ -105,77 +114,53 @@ describe("ChangePoller", () => {
     await poll();
 
     expect(model.services.instancesOn("new")).toMatchObject([{ meta: { version: "1.2" } }]);
-    expect(timeline()).toEqual(["new added web"]);
-  });
-
-  it("lets the member list override a delayed event", async () => {
-    const { agent, model, poll, timeline } = await openTab();
-    await poll();
-
-    const members = [member("a", {}, { status: "failed" })];
-    agent.events.push(eventRecord({ kind: "member-failed", members }));
-    await poll();
-
-    expect([model.counts.alive, timeline()]).toEqual([1, ["a failed"]]);
-  });
-
-  it("keeps only the agent's current suspicions after events were lost", async () => {
-    const { agent, model, poll } = await openTab();
-    agent.list = [member("a"), member("b")];
-    await poll();
-    agent.events.push(eventRecord({ kind: "member-suspected", members: agent.list }));
-    await poll();
-    expect(model.counts.suspect).toBe(2);
-
-    agent.known.update({ suspects: ["b"] }, 0);
-    agent.events.pushGap("agent-connection-lost");
-    await poll();
-
-    expect(model.memberList.map(({ condition }) => condition)).toEqual(["alive", "suspect"]);
+    expect(timeline()).toEqual(["new first seen, already failed", "new recovered"]);
   });
 
   it("shows an outage that began and ended while the tab was frozen", async () => {
     const { agent, poll, timeline } = await openTab();
     agent.list = [web("a", "passing")];
     await poll();
-    onTestFinished(() => void vi.useRealTimers());
 
-    for (const state of ["critical", "passing"]) {
-      vi.setSystemTime(Date.now() + 60_000);
-      agent.list = [web("a", state)];
-      agent.events.push(eventRecord({ kind: "member-update", members: agent.list }));
-    }
+    for (const state of ["critical", "passing"]) agent.list = [web("a", state)];
     await poll();
 
-    expect(timeline()).toEqual(["a reports web is critical", "a reports web is passing"]);
+    expect(timeline()).toEqual([
+      "a lists web",
+      "a reports web is critical",
+      "a reports web is passing",
+    ]);
   });
 
-  it("reports evicted events, even if the tab had not received any event before", async () => {
-    const { agent, poll, timeline } = await openTab();
+  it("discards its records and Since values when a new history begins", async () => {
+    const { agent, model, poll } = await openTab();
+    agent.list = [member("a", {}, { status: "failed" })];
+    await poll();
+    expect(model.members.get("a")?.isSinceExact).toBe(true);
+
+    const history = new ClusterHistory(agent.known, "sidecar", Date.now() + 1);
+    agent.history = () => history;
     await poll();
 
-    for (let count = 0; count < FEED_RECORD_LIMIT + 5; count += 1)
-      agent.events.push({ event: "user", name: "tick", fields: { name: "tick" } });
-    await poll();
-
-    expect(timeline()[0]).toBe("5 events missed");
+    expect(model.timeline.entries).toMatchObject([
+      { kind: "started" },
+      { kind: "first-seen-failed" },
+    ]);
+    expect(model.members.get("a")?.isSinceExact).toBe(false);
   });
 
   it.each([
-    ["full", 1_000, ["Some events may be missing here"]],
-    ["read", 0, []],
-  ])(
-    "with the %s token, shows %i lines after the log overflows",
-    async (token, lineCount, entries) => {
-      const { agent, model, poll, timeline } = await openTab(token);
+    ["full", 1_000],
+    ["read", 0],
+  ])("with the %s token, shows %i lines after the log overflows", async (token, lineCount) => {
+    const { agent, model, poll, timeline } = await openTab(token);
 
-      for (let count = 0; count < FEED_RECORD_LIMIT + 5; count += 1) {
-        agent.logFeed.push({ event: "log", name: "", fields: { line: `line ${count}` } });
-        if (count === 0) await poll();
-      }
-      await poll();
+    for (let count = 0; count < FEED_RECORD_LIMIT + 5; count += 1) {
+      agent.logFeed.push({ event: "log", name: "", fields: { line: `line ${count}` } });
+      if (count === 0) await poll();
+    }
+    await poll();
 
-      expect([model.log.newestFirst().length, timeline()]).toEqual([lineCount, entries]);
-    },
-  );
+    expect([model.log.newestFirst().length, timeline()]).toEqual([lineCount, []]);
+  });
 });

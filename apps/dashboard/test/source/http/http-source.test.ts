@@ -49,8 +49,7 @@ class RecordingObserver implements SourceObserver {
   }
 
   servicesListed(): void {}
-  interrupted(): void {}
-  happened(): void {}
+  historyRead(): void {}
   coordinatesRead(): void {}
   statsRead(): void {}
   statusRead(): void {}
