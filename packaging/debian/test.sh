@@ -44,6 +44,14 @@ echo "ok: its configuration is valid before the first start"
 serf licenses | grep -q "LIBRARY GENERAL PUBLIC LICENSE" || fail "it has the licence of JavaScriptCore"
 echo "ok: it has the licence of JavaScriptCore"
 
+for file in haproxy.cfg.liquid serf.rules.yml; do
+  [ -s /usr/share/serf/$file ] || fail "it has $file"
+done
+for unit in serf-drain@web serf-render@haproxy serf-resolved; do
+  [ "$(systemctl is-enabled $unit)" = disabled ] || fail "it has the unit $unit, and does not enable it"
+done
+echo "ok: it has the examples and the optional units"
+
 config=/etc/serf/test.json
 echo '{"node_name": "one", "event_handlers": ["user:hello=touch /var/lib/serf/hello"]}' >"$config"
 systemctl enable --now serf 2>/dev/null
@@ -60,6 +68,21 @@ echo '{"node_name": "one", "tags": {"role": "web"}}' >"$config"
 systemctl reload serf
 until_true "a reload reads the configuration again" shows role=web
 
+echo '{"services": [{"name": "serf-test", "port": 80}]}' >/etc/serf/services.json
+systemctl reload serf
+printf '[Service]\nExecStart=sleep 600\n' >/run/systemd/system/serf-test.service
+systemctl start serf-test
+systemctl enable --runtime --now serf-drain@serf-test 2>/dev/null
+systemctl stop serf-test
+shows serf.drain.serf-test=systemd || fail "serf-drain@ drains a service before its application stops"
+systemctl start serf-test
+systemctl start serf-drain@serf-test
+! shows serf.drain || fail "serf-drain@ ends the drain after the next start"
+echo "ok: serf-drain@ drains a service while its application is stopped"
+systemctl disable --runtime --now serf-drain@serf-test 2>/dev/null
+systemctl stop serf-test
+rm /etc/serf/services.json /run/systemd/system/serf-test.service
+
 address=$(serf members | awk '{ print $2 }')
 serf agent -node=two -bind="${address%:*}:7947" -rpc-addr=127.0.0.1:7374 -join="$address" >/dev/null &
 second=$!
@@ -73,12 +96,16 @@ before=$(main_process)
 apt-get install --yes --reinstall "$(realpath "$1")" >/dev/null
 until_true "an upgrade starts the agent again" has_new_process
 until_true "after an upgrade it rejoins the cluster" both_alive
+! systemctl is-enabled --quiet serf-resolved || fail "an upgrade enables no optional unit"
 before=$(main_process)
 echo '{"advertise": "203.0.113.1"}' >/etc/serf/public.json
 apt-get install --yes --reinstall "$(realpath "$1")" 2>&1 | grep "is a public address" >/dev/null ||
   fail "an upgrade reports a configuration that it rejects"
 [ "$(main_process)" = "$before" ] || fail "such an upgrade leaves the agent running"
 echo "ok: an upgrade that rejects the configuration says why, and leaves the agent running"
+/etc/needrestart/restart.d/serf.service 2>/dev/null
+[ "$(main_process)" = "$before" ] || fail "needrestart leaves that agent running too"
+echo "ok: needrestart leaves that agent running too"
 rm /etc/serf/public.json
 mkdir /run/systemd/system/serf.service.d
 printf '[Service]\nExecStart=\nExecStart=%s\n' '/usr/bin/serf agent -config-dir=/etc/serf -tag "site=New York"' \
