@@ -133,18 +133,10 @@ export function sectionRows(section: Figure["section"]): readonly FigureName[] {
 /** The rows of the README's performance tables. */
 export const headline: readonly FigureName[] = [
   "event",
-  "handler-event",
-  "delivered-at-300",
-  "join",
-  "restart",
   "killed",
-  "frozen",
-  "machine-killed",
-  "service-killed",
-  "service-hangs",
-  "cpu-at-rest",
   "cpu-at-10",
   "memory-at-10",
-  "private-memory-at-10",
   "start",
+  "machine-killed",
+  "service-killed",
 ];

@@ -53,9 +53,9 @@ describe("the benchmark documentation", () => {
       values: { "cpu-at-rest": idle },
     };
 
-    expect(pagesOf({ ...saved, resources })["README.md"]?.["headline"]).toMatch(
-      /Serf 9\.9 used 60 ms .* 1\.1 times as much/,
-    );
+    const blocks = pagesOf({ ...saved, resources })["docs/internals/benchmarks/cluster.md"];
+
+    expect(blocks?.["cost"]).toMatch(/Serf 9\.9 used 60 ms .* 1\.1 times as much/);
   });
 
   it("describes every suite's machine in the README", () => {
@@ -69,18 +69,6 @@ describe("the benchmark documentation", () => {
     expect(text("16 cores (B)")).toContain("one machine with 2 or 16 cores.");
     expect(text("2 cores (B)")).toContain("The machine differs between rows.");
     expect(text("2 cores (A)")).not.toContain("The machine differs");
-  });
-
-  it("keeps the tuned result out of the README's table", () => {
-    const values = {
-      "handler-event": { "one-file": [1_100], ours: [1_200], tuned: [300], reference: [1_300] },
-    };
-    const blocks = pagesOf({ ...saved, handlers: { ...saved.handlers, values } })["README.md"];
-
-    expect(blocks?.["headline"]).toContain(
-      "to handlers, 16 members | 1,100 ms | 1,200 ms | 1,300 ms |",
-    );
-    expect(blocks?.["headline"]).toMatch(/^Tuned with .* 300 ms\.$/m);
   });
 
   it("compares each README row with one peer, and leaves no cell empty", () => {

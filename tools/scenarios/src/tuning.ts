@@ -1,7 +1,7 @@
 /**
  * `npm run sim tuning`: simulates failure detection at several probe intervals, and prints the
- * results table for `docs/guides/failure-detection.md`. The method is described in
- * `docs/internals/benchmarks/probe-intervals.md`.
+ * results for `docs/guides/failure-detection.md` and `docs/internals/benchmarks/probe-intervals.md`,
+ * which also describes the method.
  */
 import { stdout } from "node:process";
 import { table } from "../../bench/src/update-docs.ts";

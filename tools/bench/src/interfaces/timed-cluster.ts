@@ -21,7 +21,7 @@ export interface TimedCluster {
   readonly agent: AgentProcess;
   readonly client: RpcClient;
   readonly addresses: Readonly<Record<"http" | "ui" | "consul", string>>;
-  /** Has the files `agent.json`, `job.json` and `hosts.liquid`. */
+  /** Has the files `agent.json`, `job.json`, `hosts.liquid` and `invitation`. */
   readonly directory: string;
   /** A member of a second cluster of the same size, in this process. */
   readonly serf: RunningSerf;
@@ -110,6 +110,8 @@ export async function startTimedCluster(
   }
 
   const [first, serf] = [await startAgent(), await startMember()];
+  const secrets = { keyring: [KEY], http_read_token: "benchmark-read-token" };
+  write("invitation", JSON.stringify({ retry_join: [first.agent.bind], ...secrets }));
   if (emulatedCount > 0) {
     await surround(first.agent.bindPort, () => first.client.members());
     await surround(serf.localMember.endpoint.port, async () => serf.members);

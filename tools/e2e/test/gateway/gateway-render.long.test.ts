@@ -56,7 +56,8 @@ it("reloads once when ten members fail at the same moment", async () => {
         profile: "local",
         tags: { role: index < 10 ? "web" : "db" },
       });
-      await serf.join([own.bind]);
+      // This profile allows a join only 1 s, which fourteen at once can exceed on a busy machine.
+      await expect.poll(() => serf.join([own.bind])).toBeDefined();
       return serf;
     }),
   );

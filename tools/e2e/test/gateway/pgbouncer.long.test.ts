@@ -1,4 +1,4 @@
-/** Tests the PgBouncer configuration of the DNS guide with a PostgreSQL primary and its standby. */
+/** Tests the PgBouncer recipe with a PostgreSQL primary and its standby. */
 import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -109,8 +109,8 @@ describe.skipIf(programs === undefined || !canCreateNamespaces({ isRootless: tru
     });
 
     it("moves its pooled connections to a new primary, and follows a host name's new address", async () => {
-      const guide = readFileSync(join(root, "docs/guides/dns.md"), "utf8");
-      const [, documented] = /```ini\n(.*?)```/s.exec(guide) ?? [];
+      const recipe = readFileSync(join(root, "examples/recipes/pgbouncer/README.md"), "utf8");
+      const [, documented] = /```ini\n(.*?)```/s.exec(recipe) ?? [];
       const users = write("users", '"app" ""\n');
       const settings = ["listen_addr = 127.0.0.1", "unix_socket_dir =", "pool_mode = transaction"];
       settings.push("auth_type = trust", `auth_file = ${users}`);

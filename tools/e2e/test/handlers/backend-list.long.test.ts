@@ -1,4 +1,4 @@
-/** Runs the add and remove scripts of the events guide with real agents and default settings. */
+/** Runs the add and remove scripts of the backend list recipe with real agents and default settings. */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -8,12 +8,12 @@ import { AgentGroup, type AgentProcess } from "../../src/agent-process.ts";
 import { ourProgram } from "../../src/programs.ts";
 
 const ours = ourProgram();
-const GUIDE = new URL("../../../../docs/guides/events-and-queries.md", import.meta.url);
+const RECIPE = new URL("../../../../examples/recipes/backend-list/README.md", import.meta.url);
 
-/** Writes the guide's scripts to `directory`, and returns its flags. */
+/** Writes the recipe's scripts to `directory`, and returns its flags. */
 function installHandlers(directory: string): string[] {
-  const section = readFileSync(GUIDE, "utf8").split("### Adding and removing backends")[1] ?? "";
-  const [command = "", add = "", remove = ""] = section.match(/(?<=```sh\n)[^`]+/g) ?? [];
+  const page = readFileSync(RECIPE, "utf8");
+  const [command = "", add = "", remove = ""] = page.match(/(?<=```sh\n)[^`]+/g) ?? [];
   for (const [name, script] of Object.entries({ add, remove })) {
     // A slow edit makes sure that overlapping runs would lose an update.
     const slow = script.replace("\nmv ", "\nsleep 0.2\nmv ");

@@ -24,12 +24,12 @@ function configFlag(name: string, settings: unknown): string {
   return `-config-file=${join(directory, name)}`;
 }
 
-/** The setting that the upgrade page prints. */
+/** The setting that the security page prints. */
 const CONSENT = configFlag(
   "consent.json",
   JSON.parse(
     /```json\n(.*verify_incoming.*)/.exec(
-      readFileSync(join(root, "docs/operations/upgrading.md"), "utf8"),
+      readFileSync(join(root, "docs/operations/security.md"), "utf8"),
     )?.[1] ?? "",
   ),
 );
@@ -121,14 +121,15 @@ describe.skipIf(!canRun)("an agent without a key", () => {
     }
   });
 
-  it("is upgraded from 0.6.0 at a public address with the documented setting, and rolled back", async () => {
-    const released = await releasedProgram("0.6.0");
+  it("is upgraded from 0.7.0 at a public address with the documented setting, and rolled back", async () => {
+    const released = await releasedProgram("0.7.0");
     const hosts = await Host.pair(["203.0.113.1/24"], ["203.0.113.2/24"]);
     const flagsOf = (index: number): string[] => [
       `-node=n${index}`,
       `-bind=203.0.113.${index + 1}`,
       `-retry-join=203.0.113.${2 - index}`,
       `-snapshot=${join(directory, `snapshot-${index}`)}`,
+      CONSENT,
     ];
     const agents = [
       await hosts[0].agent(flagsOf(0), released),
@@ -138,7 +139,7 @@ describe.skipIf(!canRun)("an agent without a key", () => {
     for (const program of [ours, released]) {
       for (const [index, host] of hosts.entries()) {
         await agents[index]?.kill("SIGTERM");
-        agents[index] = await host.agent([...flagsOf(index), CONSENT], program);
+        agents[index] = await host.agent(flagsOf(index), program);
         await until("both members acknowledge a query", async () =>
           (await host.serf("query", "-timeout=2s", "hello")).includes("Total Acks: 2"),
         );

@@ -15,7 +15,7 @@ const execute = promisify(execFile);
 
 const DEBOOTSTRAP_ARGUMENTS = [
   "--variant=minbase",
-  "--include=systemd,systemd-sysv,dbus,haproxy,procps,openssl,curl,iproute2,sudo",
+  "--include=systemd,systemd-sysv,systemd-resolved,dbus,haproxy,procps,openssl,curl,iproute2,sudo",
   "bookworm",
 ];
 /**
@@ -63,6 +63,7 @@ function ownCgroups(): string[] {
 export class Container {
   readonly name: string;
   readonly address: string;
+  readonly #network: PodNetwork;
   readonly #pod: Pod;
   readonly #directory: string;
   readonly #shared: string;
@@ -76,6 +77,7 @@ export class Container {
   private constructor(network: PodNetwork, pod: Pod, name: string, number: number) {
     this.name = name;
     this.address = network.address(number);
+    this.#network = network;
     this.#pod = pod;
     this.#directory = join(network.folder, name);
     this.#shared = join(network.folder, "shared");
@@ -89,7 +91,7 @@ export class Container {
     const container = new Container(network, pod, name, number);
     const directory = container.#directory;
     // A tmpfs makes dpkg fast, and disappears with the pod's mount namespace.
-    await pod.shell(`mkdir ${directory}; mount -t tmpfs tmpfs ${directory}; cd ${directory}
+    await pod.shell(`mkdir -p ${directory}; mount -t tmpfs tmpfs ${directory}; cd ${directory}
       tar --numeric-owner -xf '${await debianImage()}'
       echo ${name} > etc/hostname; echo 127.0.0.1 localhost ${name} > etc/hosts; : > etc/machine-id
       cp --remove-destination ${network.resolverFile} etc/resolv.conf
@@ -99,10 +101,11 @@ export class Container {
   }
 
   async boot(): Promise<void> {
+    // serf-resolved.service needs CAP_NET_ADMIN to create its interface in the pod's namespace.
     const script = `for cgroup in ${this.#cgroups}; do mkdir "$cgroup"; echo $$ > "$cgroup/cgroup.procs"; done
       exec systemd-nspawn --boot --register=no --keep-unit --console=read-only --resolv-conf=off \
-        --link-journal=no --directory=${this.#directory} --bind=${this.#shared}:/mnt \
-        '--bind-ro=${process.execPath}:/usr/local/bin/node'`;
+        --link-journal=no --capability=CAP_NET_ADMIN --directory=${this.#directory} \
+        --bind=${this.#shared}:/mnt '--bind-ro=${process.execPath}:/usr/local/bin/node'`;
     const nspawn = this.#pod.start({ executable: "sh", words: ["-ec"] }, [script]);
     this.#nspawn = nspawn;
     const hasBooted = (): boolean => {
@@ -166,6 +169,12 @@ export class Container {
     await this.#nspawn.ended;
     this.#nspawn = undefined;
     await this.#removeCgroups();
+  }
+
+  /** Powers the container off and discards its disk. Another can then take its name and address. */
+  async destroy(): Promise<void> {
+    await this.powerOff();
+    await this.#network.removePod(this.#pod);
   }
 
   #initPid(): number {
