@@ -85,7 +85,7 @@ const FIGURES = {
   "service-hangs": { ...services, title: "Hung service removed from DNS" },
   "service-hangs-strict": {
     ...services,
-    title: "Hung service removed from DNS (`fall` 1, as in Consul)",
+    title: "Hung service removed from DNS (`fall` 1, `timeout` 1 s)",
   },
   "machine-killed": { ...services, title: "Dead machine removed from DNS" },
   "machine-killed-traefik": { ...services, title: "Dead machine removed from Traefik" },
@@ -98,6 +98,10 @@ const FIGURES = {
     limitMs: GONE_LIMIT_MS,
   },
   restart: { ...restart, title: "Convergence after 16 members restart" },
+  "restart-last": {
+    ...restart,
+    title: "Convergence after the last of 16 restarting members has started",
+  },
   "restart-alone": {
     ...restart,
     title: "Convergence after 16 members restart without a join address",

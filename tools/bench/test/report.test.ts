@@ -71,6 +71,19 @@ describe("the benchmark documentation", () => {
     expect(text("2 cores (A)")).not.toContain("The machine differs");
   });
 
+  it("gives the README a hung service's removal with default and with equal check settings", () => {
+    const values = {
+      "service-hangs": { ours: [2_000], consul: [10_000] },
+      "service-hangs-strict": { ours: [1_700], consul: [1_500] },
+    };
+    const faults = { ...saved["fault-injection"], values };
+
+    const text = pagesOf({ ...saved, "fault-injection": faults })["README.md"]?.["headline"];
+
+    expect(text).toMatch(/hung service in 2\.00 s, and Consul, .* in 10\.00 s\./);
+    expect(text).toContain("we take 1.70 s and Consul takes 1.50 s");
+  });
+
   it("compares each README row with one peer, and leaves no cell empty", () => {
     const lines = (pagesOf(saved)["README.md"]?.["headline"] ?? "").split("\n");
     const rows = lines

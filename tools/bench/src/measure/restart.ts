@@ -27,18 +27,31 @@ export const restart: Measurement = {
   // The estimate includes all of `RESTART_LIMIT_MS`, because HashiCorp Serf times out in the
   // variant without a seed.
   runSeconds: 2 * 7 + 4 * 3 + RESTART_LIMIT_MS / 1_000,
-  measure: async ({ program }) => ({
-    restart: [await restartMs(program, true)],
-    "restart-alone": [await restartMs(program, false)],
-  }),
+  async measure({ program }) {
+    const seeded = await timeRestart(program, true);
+    const alone = await timeRestart(program, false);
+    return {
+      restart: [seeded.totalMs],
+      "restart-last": [seeded.afterLastStartMs],
+      "restart-alone": [alone.totalMs],
+    };
+  },
 };
 
+/** The time until a restarted cluster converges. A timeout is reported as `RESTART_LIMIT_MS`. */
+interface RestartTimes {
+  /** Measured from the launch of the first agent. */
+  readonly totalMs: number;
+  /** Measured from the last agent's startup banner, which precedes its join. */
+  readonly afterLastStartMs: number;
+}
+
 /**
- * Restarts a cluster and returns the time until it converges.
+ * Restarts a cluster and times its convergence.
  *
  * @param hasSeed - whether the members restart with `-join` pointing at the first member.
  */
-async function restartMs(program: Program, hasSeed: boolean): Promise<number> {
+async function timeRestart(program: Program, hasSeed: boolean): Promise<RestartTimes> {
   const directory = mkdtempSync(join(tmpdir(), "serf-restart-"));
   const [before, after] = [new AgentGroup(), new AgentGroup()];
   const snapshotFlags = (node: string): string[] => [`-snapshot=${join(directory, node)}`];
@@ -64,8 +77,15 @@ async function restartMs(program: Program, hasSeed: boolean): Promise<number> {
     if (hasSeed) await first.sees("Log data will now stream in");
     const restarted = [first, ...(await Promise.all(others.map(relaunch)))];
     const isOver = (): boolean => performance.now() - startMs > RESTART_LIMIT_MS;
-    await until("all know all again", () => restarted.every(knowsAll) || isOver());
-    return Math.min(performance.now() - startMs, RESTART_LIMIT_MS);
+    // `until` polls less often as it waits, which is too coarse for the difference of two times.
+    const timeWhenAll = async (isDone: (agent: AgentProcess) => boolean): Promise<number> => {
+      while (!restarted.every(isDone) && !isOver()) await wait(1);
+      return performance.now();
+    };
+    const lastStartMs = await timeWhenAll(({ output }) => output.includes("Serf agent running!"));
+    const endMs = await timeWhenAll(knowsAll);
+    if (isOver()) return { totalMs: RESTART_LIMIT_MS, afterLastStartMs: RESTART_LIMIT_MS };
+    return { totalMs: endMs - startMs, afterLastStartMs: endMs - lastStartMs };
   } finally {
     await before.close();
     await after.close();

@@ -3,8 +3,8 @@
  * `serf check`, and Consul.
  *
  * Each web server is registered as three services, all checked every second. `web` has an HTTP check
- * with the product's default thresholds. `quick` has a TCP check and `strict` an HTTP check, and
- * both turn critical on the first failure.
+ * with the product's default thresholds and timeout. `quick` has a TCP check and `strict` an HTTP
+ * check. Both turn critical on the first failure, and time out after 1 s.
  */
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -167,7 +167,7 @@ export function consulProduct(consul: string, { webs, balancer, server }: Machin
       check: { http: `http://${web.host.address}/`, ...timing },
     };
     const checked = services.map(({ name, url }) => {
-      return { name, port: 80, check: { http: url, ...timing } };
+      return { name, port: 80, check: { http: url, interval: timing.interval } };
     });
     writeJson(web, "services.json", { services: [...checked, quick, strict] });
   };
