@@ -81,6 +81,7 @@ describe.skipIf(reference === undefined || programOnPath("dig", "bind9-dnsutils"
     it.runIf(canCreateNamespaces())("responds from the address of an idle bridge", async () => {
       // A bridge whose only port is down has no carrier, like Docker's without containers. The
       // agent cannot run `ip`, as in our image. `dig` ignores a response from another address.
+      // An idle address that nobody has queried must not hide a new active one.
       // At the end, hundreds of idle addresses must not take the socket of an active one.
       const script = `
       idle() {
@@ -96,12 +97,13 @@ describe.skipIf(reference === undefined || programOnPath("dig", "bind9-dnsutils"
       for _ in $(seq 200); do "$@" members >/dev/null && break; sleep 0.05; done
       ask 10.99.1.1
       idle late 10.99.2.1 && ask 10.99.2.1
+      idle unused 10.99.4.1 && ip address add 10.99.5.1/32 dev lo && ask 10.99.5.1
       seq 300 | awk '{ print "address add 10.96." int($1 / 250) "." $1 % 250 "/32 dev late" }' | ip -batch -
       ip address add 10.99.3.1/32 dev lo && dig +short +tries=8 +time=1 -p 8600 -b 10.99.0.1 @10.99.3.1 db-1.node.serf | tail -n 1
       kill -9 $agent`;
       const words = ["--net", "sh", "-c", script, "sh", ours.executable, ...ours.words];
 
-      expect(await outputOf("unshare", words)).toBe("127.0.0.1\n".repeat(3));
+      expect(await outputOf("unshare", words)).toBe("127.0.0.1\n".repeat(4));
     });
 
     it.runIf(canCreateNamespaces())("answers the system's resolver", async () => {
