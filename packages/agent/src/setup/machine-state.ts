@@ -9,6 +9,12 @@ import {
 } from "./machine-files.ts";
 import { type SecretFileField, secretFileFields, type SetupPaths } from "./setup-paths.ts";
 
+const INLINE_TOKENS = {
+  rpcAuthFile: "rpcAuth",
+  servicesTokenFile: "servicesToken",
+  httpReadTokenFile: "httpReadToken",
+} as const;
+
 /** A file that `serf init` has yet to create. */
 export interface MissingFile {
   readonly kind: "settings" | SecretFileField;
@@ -35,6 +41,8 @@ export function readMachineState(paths: SetupPaths): MachineState {
   const missing: MissingFile[] = hasSettings ? [] : [{ kind: "settings", path: settingsFile }];
   for (const kind of secretFileFields) {
     if (!hasSettings) config[kind] ||= paths.secretFiles[kind];
+    // The agent ignores a token's file if the configuration has the token itself.
+    if (kind !== "keyringFile" && config[INLINE_TOKENS[kind]] !== "") continue;
     const path = config[kind];
     if (path !== "" && !exists(path, "file")) missing.push({ kind, path: resolve(path) });
   }

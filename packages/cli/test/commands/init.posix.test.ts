@@ -181,6 +181,22 @@ describe("serf init", () => {
     const { stdout } = await init();
 
     expect(stdout).toContain(`Created ${FILES.with(1, used).map(pathOf).join(", ")}. `);
+    expect(stdout).toContain(`-rpc-auth-file=${pathOf(used)} `);
+  });
+
+  it.each([
+    ["rpc_auth", "token", /pass the value of rpc_auth in SERF_RPC_AUTH to/],
+    ["services_token", "services-token", /pass -rpc-auth-file=/],
+    ["http_read_token", "read-token", /pass -rpc-auth-file=/],
+  ])("creates no file whose token the agent would ignore for %s", async (key, file, advice) => {
+    write("site.json", { [key]: TOKEN });
+
+    const { stdout } = await init();
+
+    expect(fs.existsSync(pathOf(file))).toBe(false);
+    expect(stdout).toMatch(advice);
+    expect(stdout).not.toContain(TOKEN);
+    expect(await init()).toEqual({ exitCode: 0, stdout: "Already configured.\n", stderr: "" });
   });
 
   it.runIf(process.geteuid?.() === 0)("lets the directory's owner run the agent", async () => {
