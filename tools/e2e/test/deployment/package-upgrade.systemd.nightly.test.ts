@@ -89,5 +89,26 @@ describe.skipIf(!canBootHosts)("the Debian package", { timeout: 300_000 }, () =>
 
     expect(await host.succeeds("pgrep -x serf")).toBe(false);
     expect(await host.succeeds(`[ -L ${NEEDRESTART} ]`)).toBe(false);
+
+    await host.run("dpkg -i serf.deb");
+
+    expect(await host.succeeds("systemctl is-active serf-render@names")).toBe(false);
+  });
+
+  it("starts enabled units after a reinstall, but no stopped unit in an upgrade", async () => {
+    const units = ["serf-render@names", "serf-resolved"];
+    const states = (): Promise<string> =>
+      host.run(`systemctl is-active ${units.join(" ")} | xargs`).then((text) => text.trim());
+    // The image has no systemd-resolved.
+    await host.run(`cp render-names.env /etc/serf; ${edit("serf-resolved", "ExecStart=\nExecStart=true\nExecStop=")}
+      systemctl enable ${units.join(" ")}`);
+
+    await host.run("dpkg -i serf.deb");
+
+    expect(await states()).toBe("inactive inactive");
+
+    await host.run(`systemctl start ${units.join(" ")}; dpkg --remove serf-ts; dpkg -i serf.deb`);
+
+    expect(await states()).toBe("active active");
   });
 });
