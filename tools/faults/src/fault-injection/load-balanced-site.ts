@@ -7,7 +7,7 @@ import { timeUntil } from "../cluster.ts";
 import type { Machine } from "./machine.ts";
 import { DNS_PORT, type Machines, type Product, serf } from "./discovery-products.ts";
 import { serverCountInTraefik, startTraefik, traefikOn } from "./traefik.ts";
-import { answers, type Routes, type Target } from "./load-generator.ts";
+import { answers, type Routes, type Target, TIMEOUT_MS } from "./load-generator.ts";
 import { type CheckResponse, WEB_SERVER } from "./web-server.ts";
 
 /** Must match the port in the HAProxy recipe's template. */
@@ -27,14 +27,12 @@ export class Site {
    * port 80.
    */
   usesSrv = false;
-  readonly #resolver = new Resolver({ timeout: 1_000, tries: 1 });
 
   constructor(product: Product, { webs, balancer, server }: Machines) {
     this.product = product;
     this.webs = webs;
     this.balancer = balancer;
     this.server = server;
-    this.#resolver.setServers([`${balancer.host.address}:${DNS_PORT}`]);
   }
 
   /**
@@ -104,7 +102,7 @@ export class Site {
    */
   async lookUp(service: string): Promise<readonly string[] | undefined> {
     try {
-      return await this.#resolver.resolve4(`${service}.service.${this.product.domain}`);
+      return await this.#newResolver().resolve4(`${service}.service.${this.product.domain}`);
     } catch (error) {
       const { code } = error as NodeJS.ErrnoException;
       return code === "ENOTFOUND" || code === "ENODATA" ? [] : undefined;
@@ -155,9 +153,16 @@ export class Site {
     });
   }
 
+  /** Each lookup gets its own resolver, because c-ares shortens its timeout after fast responses. */
+  #newResolver(): Resolver {
+    const resolver = new Resolver({ timeout: TIMEOUT_MS, tries: 1 });
+    resolver.setServers([`${this.balancer.host.address}:${DNS_PORT}`]);
+    return resolver;
+  }
+
   async #lookUpSrv(): Promise<Target | undefined> {
-    const [record] = await this.#resolver.resolveSrv(`web.service.${this.product.domain}`);
-    const [host] = record === undefined ? [] : await this.#resolver.resolve4(record.name);
+    const [record] = await this.#newResolver().resolveSrv(`web.service.${this.product.domain}`);
+    const [host] = record === undefined ? [] : await this.#newResolver().resolve4(record.name);
     return record && host !== undefined ? { host, port: record.port } : undefined;
   }
 

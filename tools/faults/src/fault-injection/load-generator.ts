@@ -30,17 +30,19 @@ export interface RouteResults {
  */
 const REQUEST_INTERVAL_MS = 20;
 /**
- * The request timeout. It is long enough for HAProxy to time out on one server and retry on
- * another.
+ * The request timeout, which includes the DNS lookup. It is long enough for HAProxy to time out on
+ * one server and retry on another.
  */
-const TIMEOUT_MS = 3_000;
+export const TIMEOUT_MS = 3_000;
 
-/**
- * Sends a request on a new connection, and returns whether it gets status 200 within `TIMEOUT_MS`.
- */
-export function answers(target: Target, method = "GET"): Promise<boolean> {
+/** Sends a request on a new connection, and returns whether it gets status 200 in time. */
+export function answers(
+  target: Target,
+  method = "GET",
+  signal = AbortSignal.timeout(TIMEOUT_MS),
+): Promise<boolean> {
   return new Promise((resolve) => {
-    const options = { ...target, method, agent: false, signal: AbortSignal.timeout(TIMEOUT_MS) };
+    const options = { ...target, method, agent: false, signal };
     request(options, (response) => resolve(response.resume().statusCode === 200))
       .on("error", () => resolve(false))
       .end(method === "POST" ? "order=1" : undefined);
@@ -61,8 +63,9 @@ export async function withTraffic(
     const outcomes: Promise<number | undefined>[] = [];
     const send = async (method: string): Promise<number | undefined> => {
       const sentMs = performance.now() - startMs;
+      const deadline = AbortSignal.timeout(TIMEOUT_MS);
       const target = await find();
-      return target !== undefined && (await answers(target, method)) ? undefined : sentMs;
+      return target !== undefined && (await answers(target, method, deadline)) ? undefined : sentMs;
     };
     const next = (): void => void outcomes.push(send(outcomes.length % 2 === 0 ? "GET" : "POST"));
     return { name, outcomes, timer: setInterval(next, REQUEST_INTERVAL_MS) };
