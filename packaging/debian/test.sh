@@ -25,8 +25,9 @@ shows() {
 logs() {
   journalctl --unit serf --no-pager | grep -q "$1"
 }
+# Counting lines would also accept the error of an agent that is down, which has two.
 both_alive() {
-  [ "$(serf members -status=alive | wc -l)" = 2 ]
+  [ "$(serf members | grep -cw alive)" = 2 ]
 }
 main_process() {
   systemctl show serf --property MainPID --value
