@@ -1,5 +1,5 @@
 /** Measures the cost of single queue operations at different queue sizes. */
-import { bench, describe } from "vitest";
+import { test } from "vitest";
 import { TransmitLimitedQueue } from "@x/gossip-broadcast";
 
 const PACKET_BYTES = 1400;
@@ -28,51 +28,40 @@ function payloadFor(index: number): Uint8Array {
 }
 
 for (const count of [100, 10_000, 100_000]) {
-  describe(`${count} queued broadcasts`, () => {
+  test(`${count} queued broadcasts`, async ({ bench }) => {
     const queue = filled(count);
     const payloads = Array.from({ length: 1024 }, (_, index) => payloadFor(index));
     let next = 0;
-    bench("fill one packet of 1400 bytes", () => {
+    await bench("fill one packet of 1400 bytes", () => {
       queue.take(OVERHEAD_BYTES, PACKET_BYTES);
-    });
-    bench("replace one named broadcast", () => {
+    }).run();
+    await bench("replace one named broadcast", () => {
       next += 1;
       queue.enqueue({
         payload: payloads[next % 1024] ?? payloadFor(next),
         key: `member-${(next * 104_729) % count}`,
       });
-    });
-    bench("look up a key", () => {
+    }).run();
+    await bench("look up a key", () => {
       next += 1;
       queue.has(`member-${next % count}`);
-    });
+    }).run();
   });
 }
 
-describe("empty queue", () => {
+test("empty queue", async ({ bench }) => {
   const queue = filled(0);
-  bench("fill one packet", () => {
+  await bench("fill one packet", () => {
     queue.take(OVERHEAD_BYTES, PACKET_BYTES);
-  });
+  }).run();
 });
 
-describe("100000 queued broadcasts, refilled before each iteration", () => {
+test("100000 queued broadcasts, refilled before each iteration", async ({ bench }) => {
   let queue = filled(0);
-  bench(
-    "prune to 4096",
-    () => {
-      queue.prune(4096);
-    },
-    {
-      iterations: 5,
-      time: 0,
-      warmupIterations: 1,
-      warmupTime: 0,
-      setup: (task) => {
-        task.opts.beforeEach = (): void => {
-          queue = filled(100_000);
-        };
-      },
-    },
-  );
+  const beforeEach = (): void => {
+    queue = filled(100_000);
+  };
+  await bench("prune to 4096", { beforeEach }, () => {
+    queue.prune(4096);
+  }).run({ iterations: 5, time: 0, warmupIterations: 1, warmupTime: 0 });
 });

@@ -1,5 +1,5 @@
 import { runCount } from "@x/test-support";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { TransmitLimitedQueue, type Broadcast } from "../src/index.ts";
 import { NaiveQueue } from "./support/naive-queue.ts";
@@ -177,8 +177,8 @@ function runSteps(queue: Queue, steps: readonly Step[], members: { count: number
 }
 
 describe("TransmitLimitedQueue", () => {
-  it("agrees with the naive model", () => {
-    fc.assert(
+  it("agrees with the naive model", async () => {
+    await fc.assert(
       fc.property(
         fc.array(step, { maxLength: 120, size: "max" }),
         fc.nat(4),
@@ -203,8 +203,8 @@ describe("TransmitLimitedQueue", () => {
     );
   });
 
-  it("finishes every broadcast exactly once and never exceeds the budget of a packet", () => {
-    fc.assert(
+  it("finishes every broadcast exactly once and never exceeds the budget of a packet", async () => {
+    await fc.assert(
       fc.property(
         fc.array(fc.integer({ min: 1, max: 60 }), { minLength: 1, maxLength: 60 }),
         fc.nat(3),

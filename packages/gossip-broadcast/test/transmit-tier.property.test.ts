@@ -1,5 +1,5 @@
 import { runCount } from "@x/test-support";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { InvariantError } from "../src/index.ts";
 import { QueuedBroadcast, TransmitTier } from "../src/transmit-tier.ts";
@@ -24,8 +24,8 @@ function checkedHeight(node: QueuedBroadcast | undefined): number {
 }
 
 describe("TransmitTier", () => {
-  it("matches a sorted array and stays balanced under random insertions and removals", () => {
-    fc.assert(
+  it("matches a sorted array and stays balanced under random insertions and removals", async () => {
+    await fc.assert(
       fc.property(
         fc.array(fc.tuple(fc.integer({ min: 1, max: 12 }), fc.boolean(), fc.nat()), {
           maxLength: 200,
@@ -58,8 +58,8 @@ describe("TransmitTier", () => {
     );
   });
 
-  it("returns items from removeLast in reverse order and stays balanced", () => {
-    fc.assert(
+  it("returns items from removeLast in reverse order and stays balanced", async () => {
+    await fc.assert(
       fc.property(
         fc.array(fc.integer({ min: 1, max: 12 }), { maxLength: 300, size: "max" }),
         fc.oneof(fc.nat(12), fc.nat(320)),

@@ -1,5 +1,5 @@
 /** Measures the encoding and decoding throughput of Serf messages. */
-import { bench, describe } from "vitest";
+import { test } from "vitest";
 import { decodeSerfMessage, encodeSerfMessage } from "../src/wire/message-codec.ts";
 import type { SerfMessage } from "../src/wire/message.ts";
 
@@ -43,13 +43,13 @@ const messages: Readonly<Record<string, SerfMessage>> = {
   },
 };
 
-describe.each(Object.entries(messages))("%s, times per second", (_name, message) => {
+test.for(Object.entries(messages))("%s, times per second", async ([, message], { bench }) => {
   const encoded = encodeSerfMessage(message);
 
-  bench("encode", () => {
+  await bench("encode", () => {
     encodeSerfMessage(message);
-  });
-  bench("decode", () => {
+  }).run();
+  await bench("decode", () => {
     decodeSerfMessage(encoded);
-  });
+  }).run();
 });

@@ -1,5 +1,5 @@
 /** Measures encoding and merging a push/pull state of 10,000 members that the receiver knows. */
-import { bench, describe } from "vitest";
+import { test } from "vitest";
 import { SerfParts } from "../test/support/serf-parts.ts";
 
 const parts = new SerfParts();
@@ -8,12 +8,12 @@ parts.events.length = 0;
 parts.reports.length = 0;
 const state = parts.pushPull.encode();
 
-describe("push/pull of 10,000 members", () => {
-  bench("encode", () => {
+test("push/pull of 10,000 members", async ({ bench }) => {
+  await bench("encode", () => {
     parts.pushPull.encode();
-  });
+  }).run();
 
-  bench("merge", () => {
+  await bench("merge", () => {
     parts.pushPull.merge(state, false, 0);
-  });
+  }).run();
 });

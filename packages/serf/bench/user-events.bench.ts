@@ -1,5 +1,5 @@
 /** Measures how many user events one member can receive and send per second. */
-import { bench, describe } from "vitest";
+import { test } from "vitest";
 import { resolveSerfOptions, Serf } from "@x/serf";
 import { encodeMessage } from "@x/swim/wire";
 import { encodeSerfMessage } from "../src/wire/message-codec.ts";
@@ -43,20 +43,20 @@ const datagrams = Array.from({ length: EVENT_COUNT }, (_, index) =>
   }),
 );
 
-describe("user events (10,000 of 20 bytes per iteration)", () => {
-  bench("received, delivered and queued for rebroadcast", () => {
+test("user events (10,000 of 20 bytes per iteration)", async ({ bench }) => {
+  await bench("received, delivered and queued for rebroadcast", () => {
     const serf = member();
     for (const bytes of datagrams) {
       serf.handleDatagram({ bytes, source }, 1);
       serf.takeDirectives();
     }
-  });
+  }).run();
 
-  bench("sent", () => {
+  await bench("sent", () => {
     const serf = member();
     for (let index = 0; index < EVENT_COUNT; index += 1) {
       serf.userEvent("deploy", payload, { coalesce: false }, 1);
       serf.takeDirectives();
     }
-  });
+  }).run();
 });

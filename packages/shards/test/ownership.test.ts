@@ -1,5 +1,5 @@
 import { readFileSync } from "node:fs";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { Ownership } from "@x/shards";
 import { hashString } from "../src/hash.ts";
@@ -23,8 +23,8 @@ describe("Ownership", () => {
     }
   });
 
-  it("ignores the order of names and any duplicates", () => {
-    fc.assert(
+  it("ignores the order of names and any duplicates", async () => {
+    await fc.assert(
       fc.property(someNames, fc.string(), (names, key) => {
         const repeated = new Ownership([...names.toReversed(), ...names]);
 
@@ -34,8 +34,8 @@ describe("Ownership", () => {
     );
   });
 
-  it("preserves the ranking of the remaining members when one is removed", () => {
-    fc.assert(
+  it("preserves the ranking of the remaining members when one is removed", async () => {
+    await fc.assert(
       fc.property(someNames, fc.string(), ([gone, ...rest], key) => {
         const before = new Ownership([gone ?? "", ...rest]).owners(key, Infinity);
 

@@ -2,7 +2,7 @@
  * Measures the cost of a UDP round trip through `NodeDriver` and the kernel. The cores are stubs,
  * so no protocol code runs.
  */
-import { bench, describe } from "vitest";
+import { test } from "vitest";
 import { NodeDriver } from "../src/node/driver/node-driver.ts";
 import { SocketTransport } from "../src/node/transport/socket-transport.ts";
 import { StubCore } from "../test/node/harness/stub-core.ts";
@@ -19,9 +19,9 @@ const [clientCore, serverCore] = [new StubCore(), new StubCore()];
 const client = await drive(clientCore);
 const server = await drive(serverCore);
 
-describe("1,000 datagram round trips of 300 bytes on loopback, one process", () => {
+test("1,000 datagram round trips of 300 bytes on loopback, one process", async ({ bench }) => {
   for (const windowSize of [1, 32]) {
-    bench(`${windowSize} under way at a time`, () => roundTrips(windowSize));
+    await bench(`${windowSize} under way at a time`, () => roundTrips(windowSize)).run();
   }
 
   function roundTrips(windowSize: number): Promise<void> {

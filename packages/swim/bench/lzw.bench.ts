@@ -25,7 +25,7 @@
  * because V8's on-stack replacement produced code that deoptimised at the end of every call
  * (visible with `--trace-opt --trace-deopt`).
  */
-import { bench, describe } from "vitest";
+import { test } from "vitest";
 import { compressLzw, decompressLzw } from "../src/wire/lzw.ts";
 import { xorshift32 } from "../test/harness/vectors.ts";
 
@@ -48,8 +48,8 @@ const inputs = {
 
 for (const [name, bytes] of Object.entries(inputs)) {
   const compressed = compressLzw(bytes);
-  describe(`LZW of 100 kB, ${name} (${compressed.length} bytes compressed)`, () => {
-    bench("compress", () => void compressLzw(bytes));
-    bench("expand", () => void decompressLzw(compressed, size));
+  test(`LZW of 100 kB, ${name} (${compressed.length} bytes compressed)`, async ({ bench }) => {
+    await bench("compress", () => void compressLzw(bytes)).run();
+    await bench("expand", () => void decompressLzw(compressed, size)).run();
   });
 }

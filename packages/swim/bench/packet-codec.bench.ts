@@ -8,7 +8,7 @@
  * map keys as bytes, predicting the next map key from the sort order, and caching recently decoded
  * names.
  */
-import { bench, describe } from "vitest";
+import { test } from "vitest";
 import { decodeMessage, encodeMessage } from "../src/wire/message-codec.ts";
 import type { DatagramMessage, PushPullNode } from "../src/wire/message.ts";
 import { openPacket, sealPacket } from "../src/wire/packet.ts";
@@ -41,9 +41,9 @@ const messages: readonly DatagramMessage[] = [
 
 for (const message of messages) {
   const encoded = encodeMessage(message);
-  describe(`one ${message.kind} message`, () => {
-    bench("encode", () => void encodeMessage(message));
-    bench("decode", () => void decodeMessage(encoded));
+  test(`one ${message.kind} message`, async ({ bench }) => {
+    await bench("encode", () => void encodeMessage(message)).run();
+    await bench("decode", () => void decodeMessage(encoded)).run();
   });
 }
 
@@ -59,9 +59,11 @@ const parts = Array.from({ length: 8 }, (_, i) => encodeMessage({ ...alive, node
 for (const compress of [false, true]) {
   const options = { compress, checksum: true };
   const packet = sealPacket(parts, settings, options);
-  describe(`a gossip packet of 8 alive messages (${packet.length} bytes)${compress ? ", compressed" : ""}`, () => {
-    bench("seal", () => void sealPacket(parts, settings, options));
-    bench("open", () => openPacket(packet, settings, sink));
+  test(`a gossip packet of 8 alive messages (${packet.length} bytes)${compress ? ", compressed" : ""}`, async ({
+    bench,
+  }) => {
+    await bench("seal", () => void sealPacket(parts, settings, options)).run();
+    await bench("open", () => openPacket(packet, settings, sink)).run();
   });
 }
 
@@ -74,10 +76,13 @@ const pushPull = { kind: "push-pull", isJoin: false, nodes, userState: new Uint8
 
 for (const compress of [false, true]) {
   const bytes = encodeStream(pushPull, settings, { role: "dialler", compress });
-  describe(`a push-pull of 10,000 members (${bytes.length} bytes)${compress ? ", compressed" : ""}`, () => {
-    bench("encode", () => void encodeStream(pushPull, settings, { role: "dialler", compress }));
-    bench("decode", () => new StreamReader(settings, "acceptor").push(bytes));
-    bench("unwrap and decode the first 1,000, as one slice", () =>
-      new StreamReader(settings, "acceptor").push(bytes, 1000));
+  test(`a push-pull of 10,000 members (${bytes.length} bytes)${compress ? ", compressed" : ""}`, async ({
+    bench,
+  }) => {
+    await bench("encode", () =>
+      void encodeStream(pushPull, settings, { role: "dialler", compress })).run();
+    await bench("decode", () => new StreamReader(settings, "acceptor").push(bytes)).run();
+    await bench("unwrap and decode the first 1,000, as one slice", () =>
+      new StreamReader(settings, "acceptor").push(bytes, 1000)).run();
   });
 }

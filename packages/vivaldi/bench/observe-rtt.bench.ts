@@ -13,7 +13,7 @@
  *
  * Copying the returned coordinate from a cached plain array gave no worthwhile gain.
  */
-import { bench, describe } from "vitest";
+import { test } from "vitest";
 import { SeededRandom } from "@x/simulator";
 import type { Coordinate, VivaldiOptions } from "@x/vivaldi";
 import { CoordinateClient, defaultVivaldiOptions, referenceVivaldiOptions } from "@x/vivaldi";
@@ -54,9 +54,18 @@ function observeThousand(options: VivaldiOptions, memberCount: number): () => vo
   };
 }
 
-describe("1,000 observations, each with the new coordinate read", () => {
-  bench("default options, 100 members", observeThousand(defaultVivaldiOptions, 100));
-  bench("default options, 10,000 members", observeThousand(defaultVivaldiOptions, 10_000));
-  bench("reference options, 100 members", observeThousand(referenceVivaldiOptions, 100));
-  bench("reference options, 10,000 members", observeThousand(referenceVivaldiOptions, 10_000));
+test("1,000 observations, each with the new coordinate read", async ({ bench }) => {
+  await bench("default options, 100 members", observeThousand(defaultVivaldiOptions, 100)).run();
+  await bench(
+    "default options, 10,000 members",
+    observeThousand(defaultVivaldiOptions, 10_000),
+  ).run();
+  await bench(
+    "reference options, 100 members",
+    observeThousand(referenceVivaldiOptions, 100),
+  ).run();
+  await bench(
+    "reference options, 10,000 members",
+    observeThousand(referenceVivaldiOptions, 10_000),
+  ).run();
 });

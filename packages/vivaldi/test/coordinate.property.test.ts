@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import type { Coordinate } from "@x/vivaldi";
 import {
@@ -24,8 +24,8 @@ const pair = fc
   .chain((dimensionality) => fc.tuple(coordinate(dimensionality), coordinate(dimensionality)));
 
 describe("Estimated RTT", () => {
-  it("is symmetric", () => {
-    fc.assert(
+  it("is symmetric", async () => {
+    await fc.assert(
       fc.property(pair, ([a, b]) => {
         // Adjustments apply only if the adjusted distance is positive. Skip distances near zero,
         // where rounding could make that decision differ between the two directions.
@@ -38,16 +38,16 @@ describe("Estimated RTT", () => {
     );
   });
 
-  it("is non-negative for non-negative heights", () => {
-    fc.assert(
+  it("is non-negative for non-negative heights", async () => {
+    await fc.assert(
       fc.property(pair, ([a, b]) => {
         expect(estimatedRttSeconds(a, b)).toBeGreaterThanOrEqual(0);
       }),
     );
   });
 
-  it("is rounded down by less than a nanosecond", () => {
-    fc.assert(
+  it("is rounded down by less than a nanosecond", async () => {
+    await fc.assert(
       fc.property(pair, ([a, b]) => {
         const adjusted = rawDistanceSeconds(a, b) + a.adjustment + b.adjustment;
         const exact = adjusted > 0 ? adjusted : rawDistanceSeconds(a, b);
@@ -58,9 +58,9 @@ describe("Estimated RTT", () => {
     );
   });
 
-  it("obeys the triangle inequality without heights and adjustments", () => {
+  it("obeys the triangle inequality without heights and adjustments", async () => {
     const triple = fc.tuple(coordinate(3), coordinate(3), coordinate(3));
-    fc.assert(
+    await fc.assert(
       fc.property(triple, (corners) => {
         const [a, b, c] = corners.map((corner) => ({ ...corner, height: 0, adjustment: 0 })) as [
           Coordinate,
@@ -73,9 +73,9 @@ describe("Estimated RTT", () => {
     );
   });
 
-  it("throws if and only if the vectors differ in length", () => {
+  it("throws if and only if the vectors differ in length", async () => {
     const any = fc.integer({ min: 1, max: 4 }).chain(coordinate);
-    fc.assert(
+    await fc.assert(
       fc.property(any, any, (a, b) => {
         if (areCompatible(a, b)) expect(estimatedRttSeconds(a, b)).not.toBeNaN();
         else expect(() => estimatedRttSeconds(a, b)).toThrow(RangeError);
@@ -85,8 +85,8 @@ describe("Estimated RTT", () => {
 });
 
 describe("A duration", () => {
-  it("converts to seconds with the same rounding as Go, for either sign", () => {
-    fc.assert(
+  it("converts to seconds with the same rounding as Go, for either sign", async () => {
+    await fc.assert(
       fc.property(fc.bigInt({ min: -(10n ** 12n), max: 10n ** 12n }), (nanoseconds) => {
         const whole = Number(nanoseconds / 1_000_000_000n);
         const rest = Number(nanoseconds % 1_000_000_000n) / 1e9;

@@ -1,5 +1,5 @@
 import { runCount } from "@x/test-support";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { SeededRandom } from "@x/simulator";
 import type { Coordinate } from "@x/vivaldi";
@@ -39,8 +39,8 @@ const inputs = fc.array(
 );
 
 describe("With arbitrary input from peers", () => {
-  it("observe never throws, and the local coordinate stays valid", () => {
-    fc.assert(
+  it("observe never throws, and the local coordinate stays valid", async () => {
+    await fc.assert(
       fc.property(inputs, fc.integer(), (taken, seed) => {
         const client = new CoordinateClient(
           defaultVivaldiOptions,
@@ -64,8 +64,8 @@ describe("With arbitrary input from peers", () => {
     );
   });
 
-  it("restore never throws", () => {
-    fc.assert(
+  it("restore never throws", async () => {
+    await fc.assert(
       fc.property(anyCoordinate, (saved) => {
         const client = new CoordinateClient(defaultVivaldiOptions, () => 0.3);
 
@@ -77,9 +77,9 @@ describe("With arbitrary input from peers", () => {
     );
   });
 
-  it("each of a new client's first two steps is limited by the RTT or its own distance from the origin", () => {
+  it("each of a new client's first two steps is limited by the RTT or its own distance from the origin", async () => {
     const seconds = fc.double({ min: 0.0001, max: 1, noNaN: true });
-    fc.assert(
+    await fc.assert(
       fc.property(plausibleLie, seconds, seconds, (lie, x, rttSeconds) => {
         const client = new CoordinateClient(defaultVivaldiOptions, () => 0.3);
         const height = 0.00001;
@@ -95,8 +95,8 @@ describe("With arbitrary input from peers", () => {
     );
   });
 
-  it("one forged sample moves a member on a 0.5 ms network by less than 1 ms", () => {
-    fc.assert(
+  it("one forged sample moves a member on a 0.5 ms network by less than 1 ms", async () => {
+    await fc.assert(
       fc.property(plausibleLie, fc.double({ min: 0, max: 10, noNaN: true }), (lie, rttSeconds) => {
         const client = new CoordinateClient(defaultVivaldiOptions, () => 0.3);
         const neighbour: Coordinate = {

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { LatencyFilter } from "../src/latency-filter.ts";
 import { NaiveLatencyFilter } from "./support/naive-latency-filter.ts";
@@ -18,8 +18,8 @@ const step = fc.oneof(
 );
 
 describe("LatencyFilter", () => {
-  it("agrees with the naive model", () => {
-    fc.assert(
+  it("agrees with the naive model", async () => {
+    await fc.assert(
       fc.property(
         fc.integer({ min: 1, max: 6 }),
         fc.oneof(fc.integer({ min: 1, max: 5 }), fc.constant(1000)),

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { RecentSamples } from "../src/recent-samples.ts";
 
@@ -39,8 +39,8 @@ function rttsOf(samples: RecentSamples): number[] {
 }
 
 describe("RecentSamples", () => {
-  it("keeps one sample per member, respects its capacity and tracks the residual sum", () => {
-    fc.assert(
+  it("keeps one sample per member, respects its capacity and tracks the residual sum", async () => {
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 120 }), (steps) => {
         const samples = new RecentSamples(CAPACITY, 2);
         const model = new Map<number, { readonly rtt: number; readonly residual: number }>();

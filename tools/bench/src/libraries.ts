@@ -16,7 +16,7 @@ import { summarize } from "./statistics.ts";
 interface Comparison {
   readonly what: string;
   /**
-   * Identifies our Vitest benchmark by part of its file path, the start of its group name, and its
+   * Identifies our Vitest benchmark by part of its file path, the start of its test's name, and its
    * own name.
    */
   readonly ours: readonly [file: string, group: string, name: string];
@@ -70,12 +70,18 @@ const comparisons: readonly Comparison[] = [
   },
 ];
 
+/** The part of Vitest's JSON report that holds the timings, in milliseconds. */
 interface BenchReport {
-  readonly files: readonly {
-    readonly filepath: string;
-    readonly groups: readonly {
-      readonly fullName: string;
-      readonly benchmarks: readonly { readonly name: string; readonly mean: number }[];
+  readonly testResults: readonly {
+    readonly name: string;
+    readonly assertionResults: readonly {
+      readonly title: string;
+      readonly benchmarks: readonly {
+        readonly tasks: readonly {
+          readonly name: string;
+          readonly latency: { readonly mean: number };
+        }[];
+      }[];
     }[];
   }[];
 }
@@ -84,7 +90,7 @@ function measureOurs(): BenchReport {
   const directory = mkdtempSync(join(tmpdir(), "serf-bench-"));
   const report = join(directory, "report.json");
   const files = ["observe-rtt", "take-broadcasts", "packet-codec", "lzw"];
-  const args = ["vitest", "bench", "--run", `--outputJson=${report}`, ...files];
+  const args = ["vitest", "bench", "--run", "--reporter=json", `--outputFile=${report}`, ...files];
   execFileSync("npx", args, { cwd: root, stdio: ["ignore", "ignore", "inherit"] });
   const text = readFileSync(report, "utf8");
   rmSync(directory, { recursive: true });
@@ -97,15 +103,15 @@ function measureOurs(): BenchReport {
  */
 function ourMicroseconds(report: BenchReport, { ours, batch = 1 }: Comparison): number {
   const [file, group, name] = ours;
-  const found = report.files
-    .filter(({ filepath }) => filepath.includes(file))
-    .flatMap(({ groups }) => groups)
-    // Include the separator to anchor the match at the start of the group name.
-    .filter(({ fullName }) => fullName.includes(` > ${group}`))
+  const found = report.testResults
+    .filter((result) => result.name.includes(file))
+    .flatMap(({ assertionResults }) => assertionResults)
+    .filter(({ title }) => title.startsWith(group))
     .flatMap(({ benchmarks }) => benchmarks)
+    .flatMap(({ tasks }) => tasks)
     .find((benchmark) => benchmark.name === name);
   if (found === undefined) throw new Error(`no benchmark ${ours.join(" / ")}`);
-  return (found.mean * 1_000) / batch;
+  return (found.latency.mean * 1_000) / batch;
 }
 
 const ROUND_COUNT = 3;

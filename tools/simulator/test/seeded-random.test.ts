@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { SeededRandom, seeds } from "@x/simulator";
 
@@ -86,8 +86,8 @@ describe("SeededRandom", () => {
     expect(draw(random, 3)).toEqual(draw(new SeededRandom(2), 3));
   });
 
-  it("stays within bounds", () => {
-    fc.assert(
+  it("stays within bounds", async () => {
+    await fc.assert(
       fc.property(fc.maxSafeInteger(), fc.integer({ min: 1, max: 1e9 }), (seed, bound) => {
         const random = new SeededRandom(seed);
         for (let count = 0; count < 20; count += 1) {

@@ -1,5 +1,5 @@
 import { runCount } from "@x/test-support";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { SeededRandom, seeds } from "@x/simulator";
 import { endpointOf, ToyCluster, type ToyOptions } from "./support/toy-cluster.ts";
@@ -125,13 +125,13 @@ describe("dialling", () => {
 });
 
 describe("stream data", () => {
-  it("arrives complete and in order despite chunking, latency and loss", () => {
+  it("arrives complete and in order despite chunking, latency and loss", async () => {
     const write = fc.record({
       fromA: fc.boolean(),
       length: fc.integer({ min: 1, max: 3_000 }),
       waitMs: fc.nat(30),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.array(write, { maxLength: 12 }),
         fc.integer({ min: 1, max: 1_000 }),

@@ -1,16 +1,16 @@
 import { runCount } from "@x/test-support";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { TimedEvent, VirtualClock } from "@x/simulator";
 
 describe("VirtualClock", () => {
-  it("matches a sorted-list model when events are scheduled, rescheduled and cancelled", () => {
+  it("matches a sorted-list model when events are scheduled, rescheduled and cancelled", async () => {
     const step = fc.record({
       what: fc.constantFrom("schedule", "schedule", "schedule", "cancel", "fire"),
       timer: fc.nat(40),
       delayMs: fc.nat(20),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 300, size: "max" }), (steps) => {
         const clock = new VirtualClock();
         const fired: number[] = [];

@@ -155,12 +155,14 @@ const round = fc.record({
   faultAt: fc.nat(3),
   stopAt: fc.nat(12),
 });
-const histories = fc.sample(
-  fc.record({
-    hasSnapshot: fc.boolean(),
-    rounds: fc.array(round, { minLength: 10, maxLength: 10 }),
-  }),
-  { numRuns: Number(process.env["LIFECYCLE_HISTORIES"] ?? 5), unbiased: true },
+const histories = await fc.sample(
+  fc.noBias(
+    fc.record({
+      hasSnapshot: fc.boolean(),
+      rounds: fc.array(round, { minLength: 10, maxLength: 10 }),
+    }),
+  ),
+  { numRuns: Number(process.env["LIFECYCLE_HISTORIES"] ?? 5) },
 );
 
 it.each(histories)("keeps its guarantees in history %#", async ({ hasSnapshot, rounds }) => {

@@ -27,8 +27,8 @@ class Tab {
 }
 
 describe("Timeline", () => {
-  it("is the same in a tab that stayed open, one that was suspended, and a new one", () => {
-    fc.assert(
+  it("is the same in a tab that stayed open, one that was suspended, and a new one", async () => {
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 30, size: "max" }), (steps) => {
         const [catalogue, open, suspended] = [new Catalogue(), new Tab(), new Tab()];
         let nowMs = 0;

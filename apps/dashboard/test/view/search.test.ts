@@ -1,7 +1,7 @@
 /** Renders a member's row and panel, and searches for the words that they show. */
 import type { ServiceJson } from "@x/serf/services";
 import { runCount } from "@x/test-support";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { h } from "preact";
 import { renderToString } from "preact-render-to-string";
 import { expect, it } from "vitest";
@@ -55,7 +55,7 @@ function wordsOf(html: string): readonly string[] {
   return shown.match(/\S+/g) ?? [];
 }
 
-it("finds a member by every word that shows its state, a service, a tag or metadata", () => {
+it("finds a member by every word that shows its state, a service, a tag or metadata", async () => {
   const source = new HttpSource(new URL("http://127.0.0.1/"), browserStorage("sessionStorage"));
   const property = fc.property(member, ({ instances, isSuspect, stateTags, status, tags }) => {
     const portTags = instances.map(({ check, service }) => [`service.${service}`, `80:${check}`]);
@@ -84,5 +84,5 @@ it("finds a member by every word that shows its state, a service, a tag or metad
     expect(words.length).toBeGreaterThan(1);
     expect(words.filter((word) => !finds(word))).toEqual([]);
   });
-  fc.assert(property, { numRuns: runCount(3_000) });
+  await fc.assert(property, { numRuns: runCount(3_000) });
 });

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { jsonText, sortedKeys } from "../../src/formats/json.ts";
 
@@ -32,9 +32,9 @@ describe("jsonText (CLI specification §4)", () => {
     expect(Object.keys(sortedKeys({ b: 1, a: 2, C: 3 }))).toEqual(["C", "a", "b"]);
   });
 
-  it("round-trips any value through JSON.parse", () => {
+  it("round-trips any value through JSON.parse", async () => {
     const value = fc.jsonValue({ maxDepth: 3 });
-    fc.assert(
+    await fc.assert(
       fc.property(value, (written) => {
         const plain = JSON.parse(JSON.stringify(written)) as unknown;
         expect(JSON.parse(jsonText(written))).toEqual(plain);

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { setImmediate } from "node:timers/promises";
 import { workload } from "@x/test-support";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it, vi } from "vitest";
 import { handlerOrders } from "../../src/config/settings/member.ts";
 import { parseHandlerSpec } from "../../src/handler/handler-spec.ts";
@@ -37,59 +37,55 @@ const step = fc.oneof(
 const history = fc.array(step, { maxLength: 60, size: "max" });
 
 it.each(handlerOrders)("starts the same runs at the same times as the model: %s", (order) => {
-  const property = fc.asyncProperty(
-    fc.record({ scripts, filters }),
-    history,
-    async (first, steps) => {
-      let layout = first;
-      const specs = () => layout.filters.map((each, index) => `${each}=${layout.scripts[index]}`);
-      const { runner, started, running, send, end } = virtualScripts(order, specs());
-      const model = new HandlerModel(order, runner.handlers);
-      const compare = (): void =>
-        assert.deepEqual(started.splice(0).sort(), model.started.splice(0).sort());
-      const endRun = async (index: number): Promise<void> => {
-        const name = running()[index % running().length] ?? "";
-        model.end(name);
-        await end(name);
-        compare();
-      };
+  const property = fc.property(fc.record({ scripts, filters }), history, async (first, steps) => {
+    let layout = first;
+    const specs = () => layout.filters.map((each, index) => `${each}=${layout.scripts[index]}`);
+    const { runner, started, running, send, end } = virtualScripts(order, specs());
+    const model = new HandlerModel(order, runner.handlers);
+    const compare = (): void =>
+      assert.deepEqual(started.splice(0).sort(), model.started.splice(0).sort());
+    const endRun = async (index: number): Promise<void> => {
+      const name = running()[index % running().length] ?? "";
+      model.end(name);
+      await end(name);
+      compare();
+    };
 
-      let id = 0;
-      for (const each of steps) {
-        if ("burst" in each) {
-          for (const event of each.burst) {
-            send(event, ++id);
-            model.add(event, id);
-            compare();
-          }
-        } else if ("seconds" in each) {
-          for (let second = 0; second < each.seconds; second += 1) {
-            vi.advanceTimersByTime(1_000);
-            await setImmediate();
-            model.tick();
-            compare();
-          }
-        } else if ("scripts" in each) {
-          layout = { ...layout, ...each };
-          runner.setHandlers(specs().flatMap(parseHandlerSpec));
-          model.reload(runner.handlers);
-        } else if ("stop" in each) {
-          const deadlineMs = performance.now() + 10_000;
-          void (each.stop === "leave"
-            ? runner.finishLeave(deadlineMs)
-            : runner.finish(deadlineMs, "queued"));
+    let id = 0;
+    for (const each of steps) {
+      if ("burst" in each) {
+        for (const event of each.burst) {
+          send(event, ++id);
+          model.add(event, id);
+          compare();
+        }
+      } else if ("seconds" in each) {
+        for (let second = 0; second < each.seconds; second += 1) {
+          vi.advanceTimersByTime(1_000);
           await setImmediate();
-          model.stop();
-        } else await endRun(each.end);
-        compare();
-      }
-      while (running().length > 0) await endRun(0);
+          model.tick();
+          compare();
+        }
+      } else if ("scripts" in each) {
+        layout = { ...layout, ...each };
+        runner.setHandlers(specs().flatMap(parseHandlerSpec));
+        model.reload(runner.handlers);
+      } else if ("stop" in each) {
+        const deadlineMs = performance.now() + 10_000;
+        void (each.stop === "leave"
+          ? runner.finishLeave(deadlineMs)
+          : runner.finish(deadlineMs, "queued"));
+        await setImmediate();
+        model.stop();
+      } else await endRun(each.end);
+      compare();
+    }
+    while (running().length > 0) await endRun(0);
 
-      expect([runner.hasWaitingEvents, vi.getTimerCount()]).toEqual([false, 0]);
-    },
-  );
-  return fc.assert(
-    property.afterEach(() => void vi.clearAllTimers()),
-    { numRuns: workload({ local: 30, full: 1_000 }) },
-  );
+    expect([runner.hasWaitingEvents, vi.getTimerCount()]).toEqual([false, 0]);
+  });
+  return fc.assert(property, {
+    numRuns: workload({ local: 30, full: 1_000 }),
+    plugins: [fc.afterEach(() => void vi.clearAllTimers())],
+  });
 });

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import { HandlerQueues, REPLACED_RUN_TIMEOUT_MS } from "../../src/handler/handler-queues.ts";
 import { parseHandlerSpec } from "../../src/handler/handler-spec.ts";
@@ -230,7 +230,7 @@ describe("a reload that changes a command", () => {
 
   it("runs each event once, in order and alone, through any history of such reloads", () => {
     const step = fc.constantFrom("deploy", "end", "a", "b", "c");
-    const property = fc.asyncProperty(fc.array(step, { maxLength: 40 }), async (steps) => {
+    const property = fc.property(fc.array(step, { maxLength: 40 }), async (steps) => {
       const { deploy, reload, end, finish, running } = setUp("user:deploy=a");
       const versions: number[] = [];
       for (const each of steps) {

@@ -1,5 +1,5 @@
 import { encode } from "@msgpack/msgpack";
-import fc from "fast-check";
+import * as fc from "fast-check";
 
 /** Generates shallowly nested MessagePack values, encoded with an independent codec. */
 export const encodedValue: fc.Arbitrary<Uint8Array> = fc

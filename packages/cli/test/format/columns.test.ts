@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { formatColumns } from "../../src/format/columns.ts";
 
@@ -27,9 +27,9 @@ describe("formatColumns (CLI specification §4)", () => {
     expect(formatColumns([["pipe=x|y", "z"]])).toBe("pipe=x|y  z");
   });
 
-  it("always prints one line per row, with aligned columns", () => {
+  it("always prints one line per row, with aligned columns", async () => {
     const cell = fc.stringMatching(/^[a-z]{0,6}$/);
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(fc.tuple(cell, cell), { minLength: 1, maxLength: 8 }), (rows) => {
         const lines = formatColumns(rows).split("\n");
         const start = Math.max(...rows.map(([first]) => first.length)) + 2;

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { setMaxListeners } from "node:events";
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
@@ -126,7 +126,7 @@ describe("BlockingQueries", () => {
       fc.record({ follow: name }),
       fc.constant("turn" as const),
     );
-    const property = fc.asyncProperty(fc.array(step, { maxLength: 30 }), async (steps) => {
+    const property = fc.property(fc.array(step, { maxLength: 30 }), async (steps) => {
       const store = new Store();
       const followers: { readonly key: string; readonly seen: IndexedResponse[] }[] = [];
       const follow = async (key: string, seen: IndexedResponse[]): Promise<never> => {

@@ -1,6 +1,6 @@
 import { Catalogue } from "@x/services";
 import { portTagCatalogue } from "@x/services/internal";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { Liquid } from "liquidjs";
 import { afterEach, expect, it, vi } from "vitest";
 import type { ClusterMember } from "../../src/agent/cluster-agent.ts";
@@ -68,7 +68,7 @@ it("does not count building the variables towards the render timeout", () => {
   );
 });
 
-it("gives the same variables through the catalogue's indexes as by scanning all members", () => {
+it("gives the same variables through the catalogue's indexes as by scanning all members", async () => {
   const engine = new Liquid({ ownPropertyOnly: true });
   const parsed = engine.parse(
     "{{ services.Web | json }}{{ self | json }}{{ services | json }}{{ members | json }}",
@@ -95,7 +95,7 @@ it("gives the same variables through the catalogue's indexes as by scanning all 
       fc.constantFrom("alive", "failed", "left"),
     )
     .map(([name, tags, status]) => member(name, tags, { status }));
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.array(members),
       names,

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { Coalescer, type CoalescePolicy } from "../../src/coalesce/coalescer.ts";
 import { UserEventCoalescer } from "../../src/coalesce/user-event-coalescer.ts";
@@ -98,8 +98,8 @@ describe("Coalescer", () => {
 describe("Coalescer, with arbitrary arrival times", () => {
   const gaps = fc.array(fc.integer({ min: 0, max: 4000 }), { maxLength: 30 });
 
-  it("loses nothing, keeps the order, and holds nothing longer than the coalesce period", () => {
-    fc.assert(
+  it("loses nothing, keeps the order, and holds nothing longer than the coalesce period", async () => {
+    await fc.assert(
       fc.property(gaps, (gapsMs) => {
         const coalescer = new Coalescer(keepAllPolicy(), periods);
         const sentAtMs: number[] = [];
@@ -195,11 +195,11 @@ describe("UserEventCoalescer", () => {
     expect(coalescer.isFull).toBe(false);
   });
 
-  it("agrees with a simple model for all sequences of events", () => {
+  it("agrees with a simple model for all sequences of events", async () => {
     const event = fc
       .tuple(fc.constantFrom("a", "b"), fc.bigInt({ min: 0n, max: 4n }), fc.nat(255))
       .map(([name, time, byte]) => userEvent(name, time, { payload: new Uint8Array([byte]) }));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(event), (events) => {
         const coalescer = new UserEventCoalescer();
         for (const each of events) coalescer.add(each);

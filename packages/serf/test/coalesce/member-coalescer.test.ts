@@ -1,5 +1,5 @@
 import { runCount } from "@x/test-support";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { MemberCoalescer } from "../../src/coalesce/member-coalescer.ts";
 import type { MemberEvent, MemberEventKind, QueryEvent } from "../../src/serf-event.ts";
@@ -329,8 +329,8 @@ describe("MemberCoalescer, with arbitrary events", () => {
     return table;
   }
 
-  it("yields the same final state as the uncoalesced events", () => {
-    fc.assert(
+  it("yields the same final state as the uncoalesced events", async () => {
+    await fc.assert(
       fc.property(windows, (changes) => {
         const coalescer = new MemberCoalescer();
         const uncoalesced: MemberEvent[] = [];
@@ -355,8 +355,8 @@ describe("MemberCoalescer, with arbitrary events", () => {
     );
   });
 
-  it("delivers at most one status change, update and reap per changed member and window", () => {
-    fc.assert(
+  it("delivers at most one status change, update and reap per changed member and window", async () => {
+    await fc.assert(
       fc.property(windows, (changes) => {
         const coalescer = new MemberCoalescer();
         for (const window of changes) {

@@ -1,6 +1,6 @@
 /** Checks the order of joins and departures within one coalescing window. */
 import { runCount } from "@x/test-support";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { MemberCoalescer } from "../../src/coalesce/member-coalescer.ts";
 import type { Member } from "../../src/member.ts";
@@ -102,8 +102,8 @@ describe("a coalescing window", () => {
     ["name", nameOf],
     ["endpoint", endpointOf],
     ["a tag that is handed over", ({ tags }: Member) => tags["slot"]],
-  ])("leaves exactly the live members in a list that is keyed by %s", (_, keyOf) => {
-    fc.assert(
+  ])("leaves exactly the live members in a list that is keyed by %s", async (_, keyOf) => {
+    await fc.assert(
       fc.property(windows, ({ known, arrived }) => {
         const list = listAfter([...known.map(join), ...coalesce(known, arrived)], keyOf);
 
@@ -113,8 +113,8 @@ describe("a coalescing window", () => {
     );
   });
 
-  it("delivers a departure before the joins only if it precedes one or shares its endpoint", () => {
-    fc.assert(
+  it("delivers a departure before the joins only if it precedes one or shares its endpoint", async () => {
+    await fc.assert(
       fc.property(windows, ({ known, arrived }) => {
         const delivered = coalesce(known, arrived);
         const joins = delivered.filter(isJoin);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { DedupWindow, type WindowLimits } from "../../src/core/dedup-window.ts";
 
@@ -61,8 +61,8 @@ describe("DedupWindow", () => {
   const create = (weightLimit: number): DedupWindow<number> => queries({ slotCount, weightLimit });
   const arrivals = fc.array(fc.tuple(fc.bigInt({ min: 0n, max: 30n }), fc.nat(3)));
 
-  it("delivers nothing twice and keeps its weight limit for all inputs", () => {
-    fc.assert(
+  it("delivers nothing twice and keeps its weight limit for all inputs", async () => {
+    await fc.assert(
       fc.property(arrivals, fc.integer({ min: 1, max: 6 }), (items, weightLimit) => {
         const window = create(weightLimit);
         const delivered = new Set<string>();
@@ -80,8 +80,8 @@ describe("DedupWindow", () => {
     );
   });
 
-  it("matches a simple model of HashiCorp Serf while below its weight limit", () => {
-    fc.assert(
+  it("matches a simple model of HashiCorp Serf while below its weight limit", async () => {
+    await fc.assert(
       fc.property(arrivals, (items) => {
         const window = create(1000);
         const seen = new Set<string>();

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { LamportClock, MAX_LAMPORT_TIME } from "../../src/core/lamport-clock.ts";
 import { lamportTime } from "../support/arbitraries.ts";
@@ -15,8 +15,8 @@ const step = fc.oneof(
 );
 
 describe("LamportClock", () => {
-  it("never decreases or overflows 64 bits", () => {
-    fc.assert(
+  it("never decreases or overflows 64 bits", async () => {
+    await fc.assert(
       fc.property(fc.array(step), (steps) => {
         const clock = new LamportClock();
         for (const each of steps) {
@@ -32,8 +32,8 @@ describe("LamportClock", () => {
     );
   });
 
-  it("advances past every accepted time below the maximum", () => {
-    fc.assert(
+  it("advances past every accepted time below the maximum", async () => {
+    await fc.assert(
       fc.property(fc.array(nearTime), (times) => {
         const clock = new LamportClock();
         for (const time of times) {
@@ -44,8 +44,8 @@ describe("LamportClock", () => {
     );
   });
 
-  it("witnesses idempotently", () => {
-    fc.assert(
+  it("witnesses idempotently", async () => {
+    await fc.assert(
       fc.property(fc.array(nearTime), nearTime, (times, time) => {
         const clock = new LamportClock();
         for (const each of times) clock.witness(each);
@@ -58,8 +58,8 @@ describe("LamportClock", () => {
     );
   });
 
-  it("matches a plain Lamport clock while no jump is rejected", () => {
-    fc.assert(
+  it("matches a plain Lamport clock while no jump is rejected", async () => {
+    await fc.assert(
       fc.property(fc.array(fc.bigInt({ min: 0n, max: 2n ** 40n })), (times) => {
         const clock = new LamportClock();
         for (const time of times) clock.witness(time);

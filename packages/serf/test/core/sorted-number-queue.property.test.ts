@@ -1,13 +1,13 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { SortedNumberQueue } from "../../src/core/sorted-number-queue.ts";
 
-it("SortedNumberQueue behaves like a sorted array", () => {
+it("SortedNumberQueue behaves like a sorted array", async () => {
   const steps = fc.array(fc.record({ isDrop: fc.boolean(), number: fc.nat(30) }), {
     maxLength: 60,
   });
 
-  fc.assert(
+  await fc.assert(
     fc.property(steps, (all) => {
       const line = new SortedNumberQueue();
       let list: number[] = [];

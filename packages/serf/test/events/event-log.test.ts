@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { EVENT_RETENTION_MS } from "../../src/core/event-retention.ts";
 import { loggedEvent, toEventMessage } from "../../src/events/event-log.ts";
@@ -141,9 +141,9 @@ describe("EventLog", () => {
     });
   });
 
-  it("round-trips any event", () => {
+  it("round-trips any event", async () => {
     const payloads = fc.option(fc.uint8Array(), { nil: undefined });
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.string({ unit: "grapheme" }),
         payloads,
@@ -161,7 +161,7 @@ describe("EventLog", () => {
     );
   });
 
-  it("never delivers duplicates or exceeds its byte limit, for any arrival order and timing", () => {
+  it("never delivers duplicates or exceeds its byte limit, for any arrival order and timing", async () => {
     const arrivals = fc.array(
       fc.tuple(fc.integer({ min: 1, max: 20 }), fc.nat(EVENT_RETENTION_MS)),
       {
@@ -169,7 +169,7 @@ describe("EventLog", () => {
       },
     );
     const limits = fc.integer({ min: 200, max: 3_000 });
-    fc.assert(
+    await fc.assert(
       fc.property(arrivals, limits, fc.boolean(), (items, eventBufferBytesLimit, hasEventIds) => {
         const parts = new SerfParts({ options: { eventBufferBytesLimit, eventBufferSlots: 4 } });
         parts.joined("bar");

@@ -1,5 +1,5 @@
 import { isFullSuite, runCount } from "@x/test-support";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { MEMBER_BYTES_PER_SECOND } from "../../src/core/response-byte-budget.ts";
 import { RESPONSE_BYTES, decodeRepairMessage } from "../../src/wire/repair-codec.ts";
@@ -148,12 +148,12 @@ describe("event anti-entropy", () => {
     expect(a.settle().reported("message-rejected")).toMatchObject([{ code: "too-large" }]);
   });
 
-  it("never throws on a message with a corrupted byte", () => {
+  it("never throws on a message with a corrupted byte", async () => {
     const [a, b] = pair();
     b.userEvents.send("deploy", "v1", true, b.nowMs);
     const messages = fc.constantFrom(...ping(a, b));
 
-    fc.assert(
+    await fc.assert(
       fc.property(messages, fc.nat(), fc.nat(255), (message, index, byte) => {
         for (const parts of [a, b]) {
           parts.dispatcher.handle(message.with(index % message.length, byte), parts.nowMs);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { Base64Error, decodeBase64, encodeBase64 } from "../../src/keys/base64.ts";
 
@@ -54,8 +54,8 @@ describe("decodeBase64", () => {
     );
   });
 
-  it("encodes like Node.js, and round-trips arbitrary bytes", () => {
-    fc.assert(
+  it("encodes like Node.js, and round-trips arbitrary bytes", async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 70 }), (bytes) => {
         const text = encodeBase64(bytes);
 
@@ -65,9 +65,9 @@ describe("decodeBase64", () => {
     );
   });
 
-  it("either decodes a string or throws Base64Error with an offset inside it", () => {
+  it("either decodes a string or throws Base64Error with an offset inside it", async () => {
     const almostBase64 = fc.string({ unit: fc.constantFrom(..."AQgw=\n\r/+-é"), maxLength: 24 });
-    fc.assert(
+    await fc.assert(
       fc.property(almostBase64, (text) => {
         const inputByte = rejectedByte(text) ?? 0;
 

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { literalPattern, NamePatterns } from "../../src/keys/name-patterns.ts";
 
@@ -24,14 +24,16 @@ describe("NamePatterns", () => {
     expect(new NamePatterns([pattern]).matches(name)).toBe(isMatch);
   });
 
-  it("matches a name's literal pattern with that name alone", () => {
+  it("matches a name's literal pattern with that name alone", async () => {
     const names = fc.string({ unit: fc.constantFrom("a", "*", "\\", ",", "\n"), maxLength: 3 });
     const isExact = (name: string, other: string): boolean => {
       const patterns = new NamePatterns([literalPattern(name)]);
       return patterns.matches(name) && patterns.matches(other) === (other === name);
     };
 
-    expect(fc.check(fc.property(names, names, isExact), { seed: 1 }).counterexample).toBeNull();
+    await expect(
+      fc.assert(fc.property(names, names, isExact), { seed: 1 }),
+    ).resolves.toBeUndefined();
   });
 
   it("does not backtrack", () => {

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { IntentBuffer } from "../../src/members/intent-buffer.ts";
 
@@ -60,8 +60,8 @@ describe("IntentBuffer, for any sequence of intents", () => {
     lamportTime: fc.bigInt({ min: 0n, max: 5n }),
   });
 
-  it("agrees with the naive model: the greatest time wins", () => {
-    fc.assert(
+  it("agrees with the naive model: the greatest time wins", async () => {
+    await fc.assert(
       fc.property(fc.array(intent), (intents) => {
         const buffer = new IntentBuffer(16_384);
         for (const [index, each] of intents.entries())
@@ -76,8 +76,8 @@ describe("IntentBuffer, for any sequence of intents", () => {
     );
   });
 
-  it("accepts each name and time at most once, even when full", () => {
-    fc.assert(
+  it("accepts each name and time at most once, even when full", async () => {
+    await fc.assert(
       fc.property(fc.array(intent), (intents) => {
         const buffer = new IntentBuffer(2);
         const accepted = new Set<string>();

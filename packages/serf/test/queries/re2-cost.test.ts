@@ -1,5 +1,5 @@
 import { runCount } from "@x/test-support";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { estimateRe2Cost } from "../../src/queries/re2-cost.ts";
 import { compileRe2, Re2Error } from "../../src/queries/re2-expression.ts";
@@ -50,7 +50,7 @@ describe("estimateRe2Cost", () => {
     expect(estimateRe2Cost("(?i)^web-[a-z0-9а-я]+$")).toBeLessThan(50);
   });
 
-  it("returns an estimate for any string, even with invalid syntax", () => {
+  it("returns an estimate for any string, even with invalid syntax", async () => {
     const text = fc.oneof(
       fc.string({ maxLength: 200 }),
       fc.string({
@@ -58,7 +58,7 @@ describe("estimateRe2Cost", () => {
         maxLength: 200,
       }),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(text, (pattern) => {
         expect(estimateRe2Cost(pattern)).toBeGreaterThanOrEqual(0);
       }),
@@ -66,7 +66,7 @@ describe("estimateRe2Cost", () => {
     );
   });
 
-  it("is never far below the size of the compiled program", () => {
+  it("is never far below the size of the compiled program", async () => {
     const atom = fc.constantFrom("a", ".", "[a-z]", "\\d", "\\pL", "(b)", "(?:c|d)", "\\Qx\\E");
     const part = fc
       .tuple(atom, fc.constantFrom("", "*", "+?", "{3}", "{2,9}", "{4,}"))
@@ -75,7 +75,7 @@ describe("estimateRe2Cost", () => {
     const pattern = fc
       .tuple(sequence, sequence, fc.constantFrom("", "{5}", "*"))
       .map(([inner, rest, repeat]) => `(?:${inner})${repeat}|${rest}`);
-    fc.assert(
+    await fc.assert(
       fc.property(pattern, (each) => {
         const size = sizeOf(each);
         fc.pre(size !== undefined);

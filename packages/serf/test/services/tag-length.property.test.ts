@@ -1,12 +1,12 @@
 import { encodedLength } from "@x/services/internal";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { encodeTags } from "../../src/wire/tag-codec.ts";
 
-it("@x/services counts the bytes of tags as the codec writes them", () => {
+it("@x/services counts the bytes of tags as the codec writes them", async () => {
   const text = fc.string({ unit: "binary", maxLength: 40, size: "max" });
 
-  fc.assert(
+  await fc.assert(
     fc.property(fc.dictionary(text, text, { maxKeys: 20, size: "max" }), (tags) => {
       expect(encodedLength(tags)).toBe(encodeTags(tags, 5).length);
     }),

@@ -1,6 +1,6 @@
 import { WireError } from "@x/swim/wire";
 import { runCount } from "@x/test-support";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { decodeFilter, encodeFilter } from "../../src/wire/filter-codec.ts";
 import {
@@ -44,16 +44,16 @@ function outcomeOf(decode: () => unknown): string {
 }
 
 describe("the message codec", () => {
-  it("round-trips every message", () => {
-    fc.assert(
+  it("round-trips every message", async () => {
+    await fc.assert(
       fc.property(message, (value) => {
         expect(decodeWhole(encodeSerfMessage(value))).toEqual(value);
       }),
     );
   });
 
-  it("ignores trailing bytes after any message except a relay", () => {
-    fc.assert(
+  it("ignores trailing bytes after any message except a relay", async () => {
+    await fc.assert(
       fc.property(simpleMessage, bytes(), (value, garbage) => {
         const encoded = new Uint8Array([...encodeSerfMessage(value), ...garbage]);
 
@@ -71,8 +71,8 @@ describe("the message codec", () => {
     ["a key-response", (encoded: Uint8Array) => decodeMessageOf("key-response", encoded)],
     ["decodeFilter", decodeFilter],
     ["decodePingPayload", decodePingPayload],
-  ] as const)("%s either decodes arbitrary bytes or throws WireError", (_name, decode) => {
-    fc.assert(
+  ] as const)("%s either decodes arbitrary bytes or throws WireError", async (_name, decode) => {
+    await fc.assert(
       fc.property(anyBytes, (encoded) => {
         expect(outcomeOf(() => decode(encoded))).toMatch(/^(understood|WireError)$/);
       }),
@@ -80,8 +80,8 @@ describe("the message codec", () => {
     );
   });
 
-  it("returns no views into the input buffer, except for the inner bytes of a relay", () => {
-    fc.assert(
+  it("returns no views into the input buffer, except for the inner bytes of a relay", async () => {
+    await fc.assert(
       fc.property(simpleMessage, (value) => {
         const encoded = encodeSerfMessage(value);
         const decoded = decodeWhole(encoded);
@@ -94,12 +94,12 @@ describe("the message codec", () => {
 });
 
 describe("the filter codec", () => {
-  it("round-trips every filter", () => {
+  it("round-trips every filter", async () => {
     const filter = fc.oneof(
       fc.record({ kind: fc.constant("node" as const), names: fc.array(name, { maxLength: 40 }) }),
       fc.record({ kind: fc.constant("tag" as const), tag: name, expression: name }),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(filter, (value) => {
         expect(decodeFilter(encodeFilter(value))).toEqual(value);
       }),
@@ -116,8 +116,8 @@ describe("the tag codec", () => {
       return record;
     });
 
-  it("round-trips every set of tags, `__proto__` included", () => {
-    fc.assert(
+  it("round-trips every set of tags, `__proto__` included", async () => {
+    await fc.assert(
       fc.property(tags, fc.integer({ min: 3, max: 5 }), (value, protocolVersion) => {
         expect(decodeTags(encodeTags(value, protocolVersion))).toEqual(value);
       }),
@@ -130,8 +130,8 @@ describe("the tag codec", () => {
     expect(Object.keys(decoded)).toEqual(["dc", "role", "zone"]);
   });
 
-  it("never throws, whatever the metadata", () => {
-    fc.assert(
+  it("never throws, whatever the metadata", async () => {
+    await fc.assert(
       fc.property(bytes(512), (meta) => {
         decodeTags(meta);
         decodeTags(new Uint8Array([0xff, ...meta]));
@@ -139,8 +139,8 @@ describe("the tag codec", () => {
     );
   });
 
-  it("decodes only intact tags from truncated metadata", () => {
-    fc.assert(
+  it("decodes only intact tags from truncated metadata", async () => {
+    await fc.assert(
       fc.property(tags, fc.nat(), (value, length) => {
         const encoded = encodeTags(value, 5);
         const read = decodeTags(encoded.subarray(0, 1 + (length % encoded.length)));
@@ -152,14 +152,14 @@ describe("the tag codec", () => {
 });
 
 describe("the ping payload", () => {
-  it("round-trips every coordinate, NaN and infinities included", () => {
+  it("round-trips every coordinate, NaN and infinities included", async () => {
     const coordinate = fc.record({
       vector: fc.array(fc.double(), { maxLength: 64 }),
       error: fc.double(),
       adjustment: fc.double(),
       height: fc.double(),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(coordinate, (value) => {
         expect(decodePingPayload(encodePingPayload(value))).toEqual(value);
       }),

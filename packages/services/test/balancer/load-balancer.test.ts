@@ -1,6 +1,6 @@
 import { type AttemptOutcome, LoadBalancer } from "../../src/balancer/load-balancer.ts";
 import { SeededRandom } from "@x/simulator";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { type Listed, webCatalogue } from "../support/listed-services.ts";
 
@@ -181,7 +181,7 @@ describe("retries", () => {
     expect(setUp(alike(10), { retries }).series(1, outcomes)).toHaveLength(retries + 1);
   });
 
-  it("reach a healthy instance in random histories, and try no instance twice", () => {
+  it("reach a healthy instance in random histories, and try no instance twice", async () => {
     const history = fc.record({
       seed: fc.nat(),
       healthy: fc.integer({ min: 1, max: 3 }),
@@ -199,6 +199,6 @@ describe("retries", () => {
           (ports) => Number(ports.at(-1)) > faults.length && new Set(ports).size === ports.length,
         );
     });
-    expect(fc.check(property, { seed: 1, numRuns: 50 }).counterexample).toBeNull();
+    await expect(fc.assert(property, { seed: 1, numRuns: 50 })).resolves.toBeUndefined();
   });
 });

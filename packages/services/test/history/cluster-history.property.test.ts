@@ -67,8 +67,8 @@ function replay(belief: Belief, record: HistoryRecord): void {
 }
 
 describe("ClusterHistory", () => {
-  it("invents, repeats and misses nothing, and dates each record when it happened", () => {
-    fc.assert(
+  it("invents, repeats and misses nothing, and dates each record when it happened", async () => {
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 60, size: "max" }), (steps) => {
         const cluster = new RecordedCatalogue();
         const beliefs = new Map<string, Belief>();

@@ -2,7 +2,7 @@ import { checksOf, type MemberChange, type MemberState, waitMsOf } from "@x/serv
 import { encodedLength } from "../../src/announcement/announcement.ts";
 import type { CheckState } from "../../src/instance/service-tags.ts";
 import { runCount, workload } from "@x/test-support";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { TestMember } from "../support/test-member.ts";
 
@@ -268,7 +268,7 @@ describe("restarting a member", () => {
     expect(member.state.registered.map(({ fields }) => fields.id)).toEqual(["web", "WEB"]);
   });
 
-  it("restores the same document and drains after any sequence of accepted changes", () => {
+  it("restores the same document and drains after any sequence of accepted changes", async () => {
     const id = fc.constantFrom("a", "b", "web", "WEB");
     const long = (most: number) => fc.nat(most).map((length) => "x".repeat(length));
     const check = fc.record(
@@ -329,7 +329,7 @@ describe("restarting a member", () => {
       fc.constant({ kind: "time" }),
     ) as fc.Arbitrary<MemberChange>;
 
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.array(change, { maxLength: 25, size: "max" }),
         fc.constantFrom("drains", "tags"),

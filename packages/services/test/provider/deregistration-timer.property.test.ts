@@ -1,7 +1,7 @@
 /** Compares `deregister_critical_service_after` with a model of the health check guide's rule. */
 import { checksOf } from "@x/services";
 import { runCount } from "@x/test-support";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { TestMember } from "../support/test-member.ts";
 
@@ -166,23 +166,26 @@ it.each<[Form, CheckId[]]>([
   ["consul", ["long"]],
   ["native", ["short", "long"]],
   ["native", ["tcp"]],
-])("deregisters a %s instance with the checks %j exactly when the model does", (form, ids) => {
-  fc.assert(
-    fc.property(histories(form, ids), (steps) => {
-      const [member, model] = [new TestMember({ services: [] }), new Model(form)];
-      const compare = (step: Step): void => {
-        play(member, form, step);
-        model.apply(step);
-        expect(isListed(member), `at ${model.now} s`).toBe(model.checks !== undefined);
-      };
+])(
+  "deregisters a %s instance with the checks %j exactly when the model does",
+  async (form, ids) => {
+    await fc.assert(
+      fc.property(histories(form, ids), (steps) => {
+        const [member, model] = [new TestMember({ services: [] }), new Model(form)];
+        const compare = (step: Step): void => {
+          play(member, form, step);
+          model.apply(step);
+          expect(isListed(member), `at ${model.now} s`).toBe(model.checks !== undefined);
+        };
 
-      steps.forEach(compare);
-      compare({ kind: "wait", seconds: Math.min(model.removalAt - model.now, 3_600) - 1 });
-      compare({ kind: "wait", seconds: 1 });
-    }),
-    { numRuns: runCount(300) },
-  );
-});
+        steps.forEach(compare);
+        compare({ kind: "wait", seconds: Math.min(model.removalAt - model.now, 3_600) - 1 });
+        compare({ kind: "wait", seconds: 1 });
+      }),
+      { numRuns: runCount(300) },
+    );
+  },
+);
 
 it("grants no second TTL to a configured instance that a restart restores", () => {
   const check = checkEntry("consul", "long", "critical");

@@ -1,11 +1,11 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { chooseRows, randomIndex } from "../../src/core/random-choice.ts";
 import { seededRandom } from "../harness/cluster.ts";
 
 describe("chooseRows (behaviour specification §5.6)", () => {
-  it("returns at most the requested number of distinct rows that pass the filter", () => {
-    fc.assert(
+  it("returns at most the requested number of distinct rows that pass the filter", async () => {
+    await fc.assert(
       fc.property(fc.nat(200), fc.nat(10), fc.integer(), (rowCount, count, seed) => {
         const passes = (row: number): boolean => row % 3 !== 0;
         const rows = chooseRows(seededRandom(seed), rowCount, count, passes);
@@ -17,8 +17,8 @@ describe("chooseRows (behaviour specification §5.6)", () => {
     );
   });
 
-  it("misses no eligible row in a small table", () => {
-    fc.assert(
+  it("misses no eligible row in a small table", async () => {
+    await fc.assert(
       fc.property(fc.integer({ min: 1, max: 8 }), fc.integer(), (rowCount, seed) => {
         const rows = chooseRows(seededRandom(seed), rowCount, 3, (row) => row !== 0);
         expect(rows.length).toBe(Math.min(3, rowCount - 1));
@@ -26,8 +26,8 @@ describe("chooseRows (behaviour specification §5.6)", () => {
     );
   });
 
-  it("uses one random draw per row when all rows are requested", () => {
-    fc.assert(
+  it("uses one random draw per row when all rows are requested", async () => {
+    await fc.assert(
       fc.property(fc.integer({ min: 1, max: 40 }), fc.integer(), (rowCount, seed) => {
         let draws = 0;
         const random = seededRandom(seed);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { MemberRecordPool, type MemberDescription } from "../../src/members/member-record.ts";
 import { MemberTable } from "../../src/members/member-table.ts";
@@ -35,8 +35,8 @@ const step = fc.oneof(
 const poolOptions = fc.constantFrom({}, { expectedMembers: 3 }, { expectedMembers: 100 });
 
 describe("MemberTable", () => {
-  it("agrees with a Map after any sequence of changes, even if another table shares its pool", () => {
-    fc.assert(
+  it("agrees with a Map after any sequence of changes, even if another table shares its pool", async () => {
+    await fc.assert(
       fc.property(
         fc.array(fc.tuple(fc.boolean(), step), { maxLength: 100 }),
         poolOptions,
@@ -148,8 +148,8 @@ describe("MemberRecordPool", () => {
     expect(record.equals(describeMember())).toBe(true);
   });
 
-  it("round-trips any member description", () => {
-    fc.assert(
+  it("round-trips any member description", async () => {
+    await fc.assert(
       fc.property(
         fc.uint8Array({ maxLength: 512 }),
         fc.constantFrom(4, 16),

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { ProbeOrder } from "../../src/members/probe-order.ts";
 import { seededRandom } from "../harness/cluster.ts";
@@ -16,8 +16,8 @@ function round(order: ProbeOrder): number[] {
 }
 
 describe("ProbeOrder", () => {
-  it("probes every member exactly once per round (SWIM §4.3)", () => {
-    fc.assert(
+  it("probes every member exactly once per round (SWIM §4.3)", async () => {
+    await fc.assert(
       fc.property(fc.integer({ min: 1, max: 60 }), fc.integer(), (size, seed) => {
         const order = orderOf(size, seed);
         const allRows = Array.from({ length: size }, (_, row) => row);
@@ -28,7 +28,7 @@ describe("ProbeOrder", () => {
     );
   });
 
-  it("contains exactly the rows 0 to n − 1 after any sequence of additions, removals and steps", () => {
+  it("contains exactly the rows 0 to n − 1 after any sequence of additions, removals and steps", async () => {
     const steps = fc.array(
       fc.oneof(
         fc.constant({ kind: "add" as const }),
@@ -37,7 +37,7 @@ describe("ProbeOrder", () => {
       ),
       { maxLength: 80 },
     );
-    fc.assert(
+    await fc.assert(
       fc.property(steps, fc.integer(), (sequence, seed) => {
         const order = orderOf(3, seed);
         for (const step of sequence) {
@@ -53,8 +53,8 @@ describe("ProbeOrder", () => {
     );
   });
 
-  it("does not probe a member again in a round because others were removed", () => {
-    fc.assert(
+  it("does not probe a member again in a round because others were removed", async () => {
+    await fc.assert(
       fc.property(fc.integer({ min: 4, max: 30 }), fc.integer(), fc.nat(), (size, seed, victim) => {
         // Removing a member renumbers the rows, so `names` maps each row to a stable member ID.
         const order = orderOf(size, seed);

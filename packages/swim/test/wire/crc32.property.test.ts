@@ -1,5 +1,5 @@
 import { crc32 } from "node:zlib";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { portableCrc32 } from "../../src/wire/crc32.ts";
 import { encodeMessage, openPacket, sealPacket, type PacketSettings } from "@x/swim/wire";
@@ -19,8 +19,8 @@ function opened(packet: Uint8Array, settings: PacketSettings): string[] {
 }
 
 describe("CRC-32", () => {
-  it("is the same in JavaScript as in zlib", () => {
-    fc.assert(
+  it("is the same in JavaScript as in zlib", async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 100 }), (bytes) => {
         expect(portableCrc32(bytes)).toBe(crc32(bytes));
       }),

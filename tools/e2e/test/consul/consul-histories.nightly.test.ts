@@ -4,7 +4,7 @@
  * docs/reference/consul-api.md lists the deliberate differences, which this test ignores.
  */
 import { waitTimeoutMs } from "@x/test-support";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { condaProgram } from "../../src/conda-programs.ts";
 import { type ApiResponse, type ConsulApi, ConsulLab } from "../../src/consul-api.ts";
@@ -271,7 +271,7 @@ describe.skipIf(consul === "")("a random history", () => {
       await Promise.all([clear(theirs), clear(ours)]);
       let before = await matchingResponses("the start");
       let requestLog = "";
-      for (const [given, body] of fc.sample(write, { seed, numRuns: 25, unbiased: true })) {
+      for (const [given, body] of await fc.sample(fc.noBias(write), { seed, numRuns: 25 })) {
         // Avoid a known difference: in our agent, `replace-existing-checks` never ends a drain.
         const isDrained = JSON.stringify(before["agent/checks"]).includes("_service_maintenance");
         const path = isDrained ? given.replace("?replace-existing-checks=true", "") : given;

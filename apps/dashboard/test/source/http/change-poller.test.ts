@@ -1,6 +1,6 @@
 /** Tests the dashboard's polling against the real HTTP server. */
 import { ClusterHistory } from "@x/services/internal";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it, vi } from "vitest";
 import { FEED_RECORD_LIMIT } from "../../../../../packages/gateway/src/records/record-feed.ts";
 import { serve } from "../../../../../packages/gateway/test/support/http-harness.ts";
@@ -56,7 +56,7 @@ describe("ChangePoller", () => {
     agent.members = async () => known.members().filter(({ name }) => !known.missing.has(name));
 
     await fc.assert(
-      fc.asyncProperty(fc.array(step, { maxLength: 3 }), async (steps) => {
+      fc.property(fc.array(step, { maxLength: 3 }), async (steps) => {
         for (const { kind, name, offers } of steps) {
           if (kind === "suspect") known.update({ suspects: [name] }, 0);
           else if (kind === "reap") known.update({ removed: [name] }, 0);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { defaultAgentConfig } from "../../../src/config/config-keys.ts";
 import { readHclEntries, rejectedEntries } from "../../../src/config/loading/hcl-definitions.ts";
@@ -26,9 +26,9 @@ function validate(services: readonly { readonly id: number; readonly port: numbe
   return { skipped, notices, readCount };
 }
 
-it("skips exactly the invalid services and the later duplicates, and names their files", () => {
+it("skips exactly the invalid services and the later duplicates, and names their files", async () => {
   const service = fc.record({ id: fc.nat(6), port: fc.constantFrom(80, 81, INVALID_PORT) });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(service), (services) => {
       const expected = services.flatMap(({ id }, index) => {
         const winner = services.findIndex((each) => each.id === id && each.port !== INVALID_PORT);

@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { isFullSuite, runCount } from "@x/test-support";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it, onTestFinished } from "vitest";
 import {
   HCL_DEPTH_LIMIT,
@@ -62,7 +62,7 @@ describe("HCL", () => {
     expect(() => parseHcl(`${text} `)).toThrow("1 MiB");
   });
 
-  it("round-trips any value, regardless of whitespace and comments", () => {
+  it("round-trips any value, regardless of whitespace and comments", async () => {
     const text = fc.string({ unit: "binary", maxLength: 6 }).filter((each) => !each.includes("${"));
     const { block } = fc.letrec((tie) => ({
       value: fc.oneof(
@@ -87,20 +87,20 @@ describe("HCL", () => {
         : JSON.stringify(value);
     };
 
-    fc.assert(
+    await fc.assert(
       fc.property(block, fc.constantFrom("", " ", "\t/* } */", " # {\r\n"), (value, gap) => {
         expect(JSON.stringify(parseHcl(pairs(value as object, gap)))).toBe(JSON.stringify(value));
       }),
     );
   });
 
-  it("either parses arbitrary input or throws an HclError with a line number", () => {
+  it("either parses arbitrary input or throws an HclError with a line number", async () => {
     const piece = fc.constantFrom(
       ...'a = { } [ ] , " \\ \n 1 . ${ <<E E /* */ # \\u12 true'.split(" "),
       " ",
     );
 
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(piece, { maxLength: 20, size: "max" }), (pieces) => {
         try {
           expect(parseHcl(pieces.join(""))).toBeTypeOf("object");

@@ -1,6 +1,6 @@
 import { WireError } from "@x/swim/wire";
 import { runCount } from "@x/test-support";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { FrameSplitter, requestLimits } from "../../../src/rpc/codec/frame-codec.ts";
 import { encodedValue, inSegments } from "../../support/msgpack-arbitraries.ts";
@@ -30,19 +30,19 @@ function outcomeOf(segments: readonly Uint8Array[]): unknown {
 }
 
 describe("FrameSplitter properties", () => {
-  it("returns the original values for any segmentation", () => {
+  it("returns the original values for any segmentation", async () => {
     const stream = fc.array(encodedValue, { maxLength: 6 }).chain((values) => {
       const bytes = new Uint8Array(Buffer.concat(values));
       return fc.record({ values: fc.constant(values), segments: inSegments(bytes) });
     });
-    fc.assert(
+    await fc.assert(
       fc.property(stream, ({ values, segments }) => {
         expect(splitAll(segments)).toEqual(values.map((value) => new Uint8Array(value)));
       }),
     );
   });
 
-  it("splits arbitrary bytes or throws WireError, regardless of segmentation", () => {
+  it("splits arbitrary bytes or throws WireError, regardless of segmentation", async () => {
     const garbage = fc
       .uint8Array({ maxLength: 200 })
       .chain((bytes) => fc.record({ bytes: fc.constant(bytes), segments: inSegments(bytes) }));
@@ -51,7 +51,7 @@ describe("FrameSplitter properties", () => {
       bytes: Uint8Array.of(...hugeMap, 0xc1),
       segments: [hugeMap, Uint8Array.of(0xc1)],
     };
-    fc.assert(
+    await fc.assert(
       fc.property(garbage, ({ bytes, segments }) => {
         // A value that is too large is rejected before a later segment shows a second error.
         const isRejectedEarly = segments.some(
@@ -64,10 +64,10 @@ describe("FrameSplitter properties", () => {
     );
   });
 
-  it("never buffers more than the size limit plus one segment", () => {
+  it("never buffers more than the size limit plus one segment", async () => {
     const limits = { valueBytesLimit: 64 };
     const segments = fc.array(fc.uint8Array({ maxLength: 100 }), { maxLength: 20 });
-    fc.assert(
+    await fc.assert(
       fc.property(segments, (all) => {
         const splitter = new FrameSplitter(limits);
         try {

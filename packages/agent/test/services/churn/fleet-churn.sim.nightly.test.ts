@@ -5,7 +5,7 @@
  * operations in a random order.
  */
 import { type RunningSerf, startSerf } from "@x/serf/node";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { assert, expect, it } from "vitest";
 import { Fleet, type Machine, SLOW_PROBES } from "./fleet.ts";
 
@@ -139,10 +139,13 @@ it("a fleet in constant churn heals, never merges with another cluster, and has 
   const elders: Machine[] = [];
   await churn.begin();
   for (let count = 0; count < 2; count += 1) await churn.add(elders);
-  const orders = fc.sample(fc.shuffledSubarray([...operations], { minLength: operations.length }), {
-    seed: SEED,
-    numRuns: DAY_COUNT * ROUNDS_PER_DAY,
-  });
+  const orders = await fc.sample(
+    fc.shuffledSubarray([...operations], { minLength: operations.length }),
+    {
+      seed: SEED,
+      numRuns: DAY_COUNT * ROUNDS_PER_DAY,
+    },
+  );
   const stepMs = DAY_MS / ROUNDS_PER_DAY / operations.length;
   const days: Record<string, number>[] = [];
   await fleet.converge(SETTLE_MS);

@@ -1,5 +1,5 @@
 import { runCount } from "@x/test-support";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { jsonResponse } from "../../../src/http/request-response.ts";
 import { serialiseArray } from "../../../src/http/routes/json-array.ts";
@@ -8,14 +8,11 @@ import { hostileTexts } from "../../support/members.ts";
 describe("serialiseArray", () => {
   it("returns the same body as jsonResponse", async () => {
     const item = fc.record({ texts: fc.subarray([...hostileTexts, "\ud800", "\n]"]) });
-    const property = fc.asyncProperty(
-      fc.array(item, { maxLength: 160, size: "max" }),
-      async (items) => {
-        const body = await serialiseArray(() => items.map((each) => () => each));
+    const property = fc.property(fc.array(item, { maxLength: 160, size: "max" }), async (items) => {
+      const body = await serialiseArray(() => items.map((each) => () => each));
 
-        expect(body.toString()).toBe(jsonResponse(items).body);
-      },
-    );
+      expect(body.toString()).toBe(jsonResponse(items).body);
+    });
     await fc.assert(property, { numRuns: runCount(30), examples: [[[]]] });
   });
 

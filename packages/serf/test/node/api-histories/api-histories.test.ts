@@ -7,7 +7,7 @@ import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { freePort, runCount, until, workload } from "@x/test-support";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
 import { libraries, simulatedLibraries } from "../../support/libraries.ts";
 import { Application, type Host, type Platform } from "./application.ts";
@@ -125,7 +125,7 @@ it.each([
       maxCommands: 24,
       size: "max",
     });
-    const property = fc.asyncProperty(LATENCIES, histories, async (latencyMs, all) => {
+    const property = fc.property(LATENCIES, histories, async (latencyMs, all) => {
       await runHistory(simulatedPlatform(library, latencyMs), { names: NAMES, hasSnapshots }, all);
     });
 
@@ -150,7 +150,7 @@ it.each(simulatedLibraries)(
   { timeout: 600_000 },
   async (library) => {
     const situations = scaleDownSituations(5, 6, 8);
-    const property = fc.asyncProperty(situations, async ({ latencyMs, names, scaleDown, seed }) => {
+    const property = fc.property(situations, async ({ latencyMs, names, scaleDown, seed }) => {
       const platform = simulatedPlatform(library, latencyMs, seed);
       await runHistory(platform, { names, hasSnapshots: false }, [advance(SETTLE_MS), scaleDown]);
     });
@@ -164,7 +164,7 @@ it(
   { timeout: 600_000 },
   async () => {
     const numRuns = workload({ local: 25, full: 60 });
-    const situations = fc.sample(scaleDownSituations(2, 2, 3), { seed: SEED, numRuns });
+    const situations = await fc.sample(scaleDownSituations(2, 2, 3), { seed: SEED, numRuns });
     const outcomes: boolean[] = [];
 
     for (const { latencyMs, names, scaleDown, seed } of situations) {
@@ -189,7 +189,7 @@ it.each(libraries.filter(({ title }) => title.endsWith("Thread")))(
     const hasSnapshots = title === "startSerfThread";
     const commands = [...hostCommands(names.length), fc.constant(recover)];
     const histories = fc.commands(commands, { maxCommands: 10, size: "max" });
-    const property = fc.asyncProperty(histories, async (all) => {
+    const property = fc.property(histories, async (all) => {
       const ports = new Map<string, number>();
       for (const name of names) ports.set(name, await freePort());
       // Without probes, a busy machine cannot cause a false failure.

@@ -2,7 +2,7 @@
  * The model and the commands of a history. A command starts its calls without awaiting them, so calls
  * overlap until a later command lets time pass.
  */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect } from "vitest";
 import type { Application, Platform } from "./application.ts";
 

@@ -31,8 +31,8 @@ function hopsToAll(memberCount: number, distances: readonly number[]): number {
 }
 
 describe("ringDistances", () => {
-  it("reaches every member in log2(n) hops given enough transmissions", () => {
-    fc.assert(
+  it("reaches every member in log2(n) hops given enough transmissions", async () => {
+    await fc.assert(
       fc.property(fc.integer({ min: 2, max: 3_000 }), (memberCount) => {
         const distances = ringDistances(memberCount, 64);
 
@@ -43,8 +43,8 @@ describe("ringDistances", () => {
     );
   });
 
-  it("reaches every member with any number of transmissions", () => {
-    fc.assert(
+  it("reaches every member with any number of transmissions", async () => {
+    await fc.assert(
       fc.property(
         fc.integer({ min: 2, max: 500 }),
         fc.integer({ min: 1, max: 12 }),
@@ -165,7 +165,7 @@ describe("BroadcastTree", () => {
     expect(tree.targets(8, 1_000)).not.toContain(first);
   });
 
-  it("matches a freshly built tree after any membership changes", () => {
+  it("matches a freshly built tree after any membership changes", async () => {
     const change = fc.record({
       number: fc.nat(60),
       kind: fc.constantFrom(
@@ -175,7 +175,7 @@ describe("BroadcastTree", () => {
         "remove" as const,
       ),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(fc.array(change, { maxLength: 30 }), { maxLength: 8 }), (rounds) => {
         const table = tableOf(names);
         const tree = treeOf(table, "m3");
@@ -244,8 +244,8 @@ describe("BroadcastTree", () => {
     expect([...recipients, ...wrapped].toSorted()).toEqual(others.toSorted());
   });
 
-  it("reaches every member with few duplicates for any set of standard-gossip peers", () => {
-    fc.assert(
+  it("reaches every member with few duplicates for any set of standard-gossip peers", async () => {
+    await fc.assert(
       fc.property(
         fc.integer({ min: 4, max: 120 }),
         fc.uniqueArray(fc.nat(119), { maxLength: 120, size: "max" }),

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { EventBuffer, type Overflow } from "../../../src/node/driver/event-buffer.ts";
 
@@ -111,7 +111,7 @@ describe("EventBuffer", () => {
 
   it("keeps the order and counts every lost event, in any order of reads and writes", async () => {
     await fc.assert(
-      fc.asyncProperty(
+      fc.property(
         fc.integer({ min: 1, max: 5 }),
         fc.array(fc.constantFrom("push", "read"), { maxLength: 200 }),
         async (bufferLimit, steps) => {

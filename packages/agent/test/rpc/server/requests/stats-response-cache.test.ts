@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { commandCodecs } from "../../../../src/rpc/commands/command.ts";
 import { encodeValue } from "../../../../src/rpc/codec/rpc-values.ts";
@@ -11,11 +11,11 @@ describe("StatsResponseCache", () => {
     expect(body.encoded({ serf: { members: "2" } })).toBe(body.encoded({ serf: { members: "2" } }));
   });
 
-  it("re-encodes after any change", () => {
+  it("re-encodes after any change", async () => {
     const tags = fc.dictionary(fc.constantFrom("a", "b", "constructor"), fc.constantFrom("", "1"));
     const body = new StatsResponseCache();
 
-    fc.assert(
+    await fc.assert(
       fc.property(fc.dictionary(fc.constantFrom("serf", "tags"), tags), (stats) => {
         expect(body.encoded(stats)).toEqual(encodeValue(commandCodecs.stats.response, stats));
       }),

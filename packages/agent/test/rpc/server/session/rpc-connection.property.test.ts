@@ -1,6 +1,6 @@
 import { encode } from "@msgpack/msgpack";
 import { runCount } from "@x/test-support";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { commandCodecs } from "../../../../src/rpc/commands/command.ts";
 import { PublishedEvent } from "../../../../src/rpc/server/streams/event-stream.ts";
@@ -39,13 +39,13 @@ function toRequest([Command, Seq, body]: [string, number, object]): Uint8Array {
 }
 
 describe("RpcConnection properties", () => {
-  it("never throws, sends nothing after closing, and stays within its limits, for any input", () => {
+  it("never throws, sends nothing after closing, and stays within its limits, for any input", async () => {
     const limits = { inFlightLimit: 3, streamLimit: 3, queryLimit: 3, recordLimit: 4 };
     const sessions = fc.record({
       authKey: fc.constantFrom("", "key"),
       segments: fc.array(fc.tuple(segment, fc.boolean()), { maxLength: 30 }),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(sessions, ({ authKey, segments }) => {
         const bench = new ConnectionHarness({ authKey, limits }).shake();
         let inFlight = 0;
@@ -74,13 +74,13 @@ describe("RpcConnection properties", () => {
     );
   });
 
-  it("sends the same responses however the input is segmented", () => {
+  it("sends the same responses however the input is segmented", async () => {
     const sessions = fc.array(segment, { maxLength: 10 }).chain((segments) => {
       const bytes = new Uint8Array(Buffer.concat(segments));
       const cuts = fc.array(fc.nat({ max: bytes.length }), { maxLength: 10 });
       return fc.record({ bytes: fc.constant(bytes), cuts });
     });
-    fc.assert(
+    await fc.assert(
       fc.property(sessions, ({ bytes, cuts }) => {
         const borders = [0, ...cuts.toSorted((left, right) => left - right), bytes.length];
         const segments = borders.slice(1).map((end, index) => bytes.subarray(borders[index], end));
