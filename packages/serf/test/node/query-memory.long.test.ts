@@ -14,7 +14,7 @@ const kept = [];
 const onEvent = (event) => event.kind === "query" && kept.push(event.respond);
 const [asker] = await network.startCluster(["asker", "asked"], { onEvent, swim: { compress: false } });
 const usedBytes = async () => {
-  for (let count = 0; count < 3; count += 1) await new Promise((resolve) => setTimeout(resolve, 20)).then(gc);
+  for (let count = 0; count < 3; count += 1) await new Promise((resolve) => setTimeout(resolve, 20)).then(() => gc());
   return process.memoryUsage().heapUsed + process.memoryUsage().arrayBuffers;
 };
 const before = await usedBytes();

@@ -8,7 +8,7 @@ import { connectRpc } from "@x/agent/rpc-client";
 import { until } from "@x/test-support";
 import { expect, it } from "vitest";
 import { AgentGroup } from "../../src/agent-process.ts";
-import { ourProgram } from "../../src/programs.ts";
+import { ourBinary, ourProgram, type Program } from "../../src/programs.ts";
 
 const clientCount = 200;
 const eventCount = 10_000;
@@ -79,6 +79,17 @@ class CountingClient {
   }
 }
 
+/**
+ * On Node, collects garbage regularly. How much garbage V8 would otherwise let accumulate depends
+ * on its version and on the machine's memory, and can alone exceed the limits.
+ */
+function measuredProgram(): Program {
+  const program = ourProgram();
+  if (ourBinary() !== undefined) return program;
+  const collector = "data:text/javascript,setInterval(() => gc(), 50).unref()";
+  return { ...program, words: ["--expose-gc", "--import", collector, ...program.words] };
+}
+
 /** Reads a process's resident set size from `/proc`. */
 function residentBytes(pid: number): number {
   const found = /^VmRSS:\s+(\d+) kB$/m.exec(readFileSync(`/proc/${pid}/status`, "utf8"));
@@ -91,7 +102,7 @@ it.skipIf(process.platform !== "linux")(
     const group = new AgentGroup();
     const clients: CountingClient[] = [];
     try {
-      const agent = await group.start(ourProgram(), { node: "served" });
+      const agent = await group.start(measuredProgram(), { node: "served" });
       for (let index = 0; index < clientCount; index += 1) {
         clients.push(new CountingClient(agent.rpcPort, index % 2 === 1));
       }
