@@ -82,6 +82,7 @@ describe.skipIf(reference === undefined || programOnPath("dig", "bind9-dnsutils"
       // A bridge whose only port is down has no carrier, like Docker's without containers. The
       // agent cannot run `ip`, as in our image. `dig` ignores a response from another address.
       // An idle address that nobody has queried must not hide a new active one.
+      // A client at a loopback address must also reach a new idle address.
       // At the end, hundreds of idle addresses must not take the socket of an active one.
       const script = `
       idle() {
@@ -98,12 +99,13 @@ describe.skipIf(reference === undefined || programOnPath("dig", "bind9-dnsutils"
       ask 10.99.1.1
       idle late 10.99.2.1 && ask 10.99.2.1
       idle unused 10.99.4.1 && ip address add 10.99.5.1/32 dev lo && ask 10.99.5.1
+      idle last 10.99.6.1 && dig +short +tries=1 +time=5 -p 8600 -b 127.0.0.1 @10.99.6.1 db-1.node.serf
       seq 300 | awk '{ print "address add 10.96." int($1 / 250) "." $1 % 250 "/32 dev late" }' | ip -batch -
       ip address add 10.99.3.1/32 dev lo && dig +short +tries=8 +time=1 -p 8600 -b 10.99.0.1 @10.99.3.1 db-1.node.serf | tail -n 1
       kill -9 $agent`;
       const words = ["--net", "sh", "-c", script, "sh", ours.executable, ...ours.words];
 
-      expect(await outputOf("unshare", words)).toBe("127.0.0.1\n".repeat(4));
+      expect(await outputOf("unshare", words)).toBe("127.0.0.1\n".repeat(5));
     });
 
     it.runIf(canCreateNamespaces())("answers the system's resolver", async () => {
