@@ -34,23 +34,20 @@ async function drainAcross(context: TestContext, flags: readonly string[], resta
   return { exitCode: await exitCode, output: terminal.stdout + terminal.stderr };
 }
 
-it.concurrent("a confirmed drain succeeds if it survives the restart", async (context) => {
-  const outcome = await drainAcross(context, ["-confirm-node=a"], {});
+it.concurrent.for(["-reason=plain", "-strict", "-confirm-node=a"])(
+  "%s succeeds without a warning if the drain survives the restart",
+  async (flag, context) => {
+    const outcome = await drainAcross(context, [flag], {});
 
-  context.expect(outcome).toEqual({ exitCode: 0, output: "" });
-});
-
-it.concurrent.for([
-  { keepsDrain: true, exitCode: 0 },
-  { keepsDrain: false, exitCode: 1 },
-])(
-  "a plain drain exits with $exitCode after a restart (drain kept: $keepsDrain)",
-  async ({ exitCode, keepsDrain }, context) => {
-    const outcome = await drainAcross(context, [], { keepsDrain });
-
-    context.expect(outcome.exitCode, outcome.output).toBe(exitCode);
+    context.expect(outcome).toEqual({ exitCode: 0, output: "" });
   },
 );
+
+it.concurrent("a plain drain fails if the restart loses it", async (context) => {
+  const outcome = await drainAcross(context, [], { keepsDrain: false });
+
+  context.expect(outcome.exitCode, outcome.output).toBe(1);
+});
 
 it.concurrent.for(["-reason=plain", "-strict", "-confirm-node=a"])(
   "%s fails if the agent returns without the drain just before the wait ends",
@@ -117,6 +114,30 @@ it.concurrent.for<[number, string, string[], (agent: Agent) => Promise<unknown>]
 
   context.expect(await running, terminal.stdout + terminal.stderr).toBe(exitCode);
 });
+
+it.concurrent.for([
+  { flag: "-reason=plain", exitCode: 0 },
+  { flag: "-strict", exitCode: 1 },
+])(
+  "$flag reports that the last other instance has gone during the wait",
+  async ({ flag, exitCode }, context) => {
+    const agents = new RunningAgents();
+    context.onTestFinished(() => agents.close());
+    const rpcAddress = `127.0.0.1:${await freePort()}`;
+    const { agent } = await agents.start("a", { rpcAddress });
+    await agent.services.register(["blue", "green"].map((id) => ({ name: "web", id, port: 80 })));
+    await agent.startRpc("");
+    const terminal = new FakeTerminal({ environment: { SERF_RPC_ADDR: rpcAddress } });
+    const running = runCli(["drain", "-id=blue", flag, "-wait=10s"], terminal);
+    await until("it waits", () => terminal.stdout.includes("Waiting"));
+    terminal.stderr = "";
+
+    await agent.services.drain({ id: "green" });
+
+    context.expect(await running).toBe(exitCode);
+    context.expect(terminal.stderr).toBe("Warning: the service web has no usable instance left.\n");
+  },
+);
 
 it.concurrent("a plain drain warns if the agent rejects its token", async (context) => {
   const { exitCode, output } = await drainAcross(context, [], { token: "second" });
