@@ -15,7 +15,8 @@ const execute = promisify(execFile);
 
 const DEBOOTSTRAP_ARGUMENTS = [
   "--variant=minbase",
-  "--include=systemd,systemd-sysv,systemd-resolved,dbus,haproxy,procps,openssl,curl,iproute2,sudo",
+  // The containers run the host's `node`, and Node 26 needs libatomic1.
+  "--include=systemd,systemd-sysv,systemd-resolved,dbus,haproxy,procps,openssl,curl,iproute2,sudo,libatomic1",
   "bookworm",
 ];
 /**
