@@ -90,6 +90,21 @@ describe("an owner query", () => {
     expect([...distinct]).toEqual(['{"value":"done"}']);
   });
 
+  it("names the owner of a foreign key, however many such requests it has held before", async () => {
+    await using network = createTestNetwork({ latencyMs: 1 });
+    const [member, caller] = await network.startCluster(["a", "b"]);
+    const shards = followShards(member, { where: ({ name }) => name === "b" });
+    void shards.query("work").answer(() => "done");
+    await network.advance(5_000);
+    const ask = () =>
+      defineQuery("work").askMember(caller, "a", ["user:1", null], { timeoutMs: 20_000 });
+
+    for (let burst = 0; burst < 4; burst += 1)
+      await network.until(Promise.all(Array.from({ length: 300 }, ask)));
+
+    expect(await network.until(ask())).toEqual({ owner: "b" });
+  });
+
   it("still responds after its handler has thrown more errors than it has room for calls", async () => {
     await using network = createTestNetwork({ latencyMs: 1 });
     const query = followShards(await network.start({ name: "a" })).query<boolean, string>("work");

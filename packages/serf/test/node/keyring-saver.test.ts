@@ -1,4 +1,4 @@
-import { mkdtemp, rm, stat, utimes, writeFile } from "node:fs/promises";
+import { mkdir, mkdtemp, rm, stat, utimes, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { beforeEach, describe, expect, it } from "vitest";
@@ -34,6 +34,18 @@ describe("keyringSaver", () => {
     await writeFile(path, keyringFileText(keys));
 
     expect(await writes(() => keyringSaver(path)(keys))).toBe(true);
+  });
+
+  it("trusts no earlier write after a write has failed", async () => {
+    const save = keyringSaver(path);
+    await save(keys);
+    await rm(path);
+    await mkdir(path);
+    await expect(save(keys)).rejects.toThrow(path);
+    await rm(path, { recursive: true });
+    await writeFile(path, keyringFileText(keys));
+
+    expect(await writes(() => save(keys))).toBe(true);
   });
 
   it.each([

@@ -25,6 +25,15 @@ describe.each([
     expect(serf.localMember.tags).toEqual({ load: "4" });
   });
 
+  it("replaces a drain's reason if it is given that tag", async () => {
+    await using serf = await start(options);
+    await serf.updateTags(startDrain({ reason: "new disk" }));
+
+    await serf.setTags({ "serf.drain": "new kernel" });
+
+    expect(serf.localMember.tags).toEqual({ "serf.drain": "new kernel" });
+  });
+
   it("follows a change of the drain that has not been awaited", async () => {
     await using serf = await start(options);
 
