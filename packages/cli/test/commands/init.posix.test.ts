@@ -2,7 +2,7 @@
 import * as fs from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { freePort } from "@x/test-support";
+import { freePort, isPrivilegedRoot } from "@x/test-support";
 import { afterEach, beforeEach, describe, expect, it, onTestFinished } from "vitest";
 import { RunningAgents } from "../../../agent/test/support/running-agents.ts";
 import { runCli } from "../../src/main.ts";
@@ -199,7 +199,7 @@ describe("serf init", () => {
     expect(await init()).toEqual({ exitCode: 0, stdout: "Already configured.\n", stderr: "" });
   });
 
-  it.runIf(process.geteuid?.() === 0)("lets the directory's owner run the agent", async () => {
+  it.runIf(isPrivilegedRoot())("lets the directory's owner run the agent", async () => {
     fs.mkdirSync(directory);
     fs.chownSync(directory, 999, 998);
 

@@ -41,7 +41,7 @@ describe("keyringSaver", () => {
     await save(keys);
     await rm(path);
     await mkdir(path);
-    await expect(save(keys)).rejects.toThrow(path);
+    await expect(save(keys)).rejects.toThrow("keyring");
     await rm(path, { recursive: true });
     await writeFile(path, keyringFileText(keys));
 

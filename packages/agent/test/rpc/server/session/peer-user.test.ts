@@ -1,13 +1,11 @@
-import { spawn, spawnSync } from "node:child_process";
+import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { type AddressInfo, createServer, Socket } from "node:net";
-import { hasIpv6 } from "@x/test-support";
+import { hasIpv6, isPrivilegedRoot } from "@x/test-support";
 import { afterEach, describe, expect, it, onTestFinished, vi } from "vitest";
 import { isOwnerOrRoot } from "../../../../src/rpc/server/session/peer-user.ts";
 
 const [ROOT, SERF, NOBODY] = [0, 999, 65_534];
-/** In a container, even root may lack the capability to switch users. */
-const canSwitchUser = spawnSync(process.execPath, ["-e", `process.setuid(${SERF})`]).status === 0;
 
 afterEach(() => vi.restoreAllMocks());
 
@@ -43,7 +41,7 @@ describe.runIf(process.platform === "linux")("isOwnerOrRoot", () => {
     expect(await isOwnerOrRoot(socket)).toBe(true);
   });
 
-  it.runIf(process.getuid?.() === ROOT && canSwitchUser).each([
+  it.runIf(isPrivilegedRoot()).each([
     [ROOT, true],
     [SERF, true],
     [NOBODY, false],
