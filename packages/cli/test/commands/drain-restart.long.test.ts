@@ -139,6 +139,33 @@ it.concurrent.for([
   },
 );
 
+it.concurrent.for(["-strict", "-confirm-node=a"])(
+  "%s fails if the agent returns just before the wait ends, with no usable instance left",
+  async (flag, context) => {
+    const agents = new RunningAgents();
+    context.onTestFinished(() => agents.close());
+    const rpcAddress = `127.0.0.1:${await freePort()}`;
+    const start = async (ids: readonly string[]) => {
+      const { agent } = await agents.start("a", { rpcAddress });
+      await agent.services.register(ids.map((id) => ({ name: "web", id, port: 80 })));
+      await agent.services.drain({ id: "blue" });
+      await agent.startRpc("");
+    };
+    await start(["blue", "green"]);
+    const terminal = new FakeTerminal({ environment: { SERF_RPC_ADDR: rpcAddress } });
+    const running = runCli(["drain", "-id=blue", flag, "-wait=15s"], terminal);
+    await until("it waits", () => terminal.stdout.includes("Waiting"));
+
+    await agents.close();
+    // The command's catalogue is then still in its backoff.
+    await delay(12_500);
+    await start(["blue"]);
+
+    context.expect(await running).toBe(1);
+    context.expect(terminal.stdout + terminal.stderr).toContain("web has no usable instance left");
+  },
+);
+
 it.concurrent("a plain drain warns if the agent rejects its token", async (context) => {
   const { exitCode, output } = await drainAcross(context, [], { token: "second" });
 
