@@ -1,8 +1,9 @@
 /** The screen of `serf top` and `serf members -watch`, on which old data never looks live. */
+import { stripVTControlCharacters } from "node:util";
 import type { RpcClient } from "@x/agent/rpc-client";
 import { watchAgent } from "./agent-watch.ts";
 import type { Terminal } from "../terminal.ts";
-import { LiveDisplay, paint, withoutColours } from "../format/live-display.ts";
+import { LiveDisplay, paint } from "../format/live-display.ts";
 
 /** Renders a view. The last line says how to exit. */
 export type Render = (view: { readonly isOutdated: boolean }) => readonly string[];
@@ -40,7 +41,7 @@ export class LiveView implements Disposable {
     this.#display.show([
       paint(this.#terminal, "bad", notice),
       ...render({ isOutdated: true }).map((line) =>
-        paint(this.#terminal, "faint", withoutColours(line)),
+        paint(this.#terminal, "faint", stripVTControlCharacters(line)),
       ),
     ]);
   }

@@ -1,11 +1,11 @@
 /** Makes the agent hang at every request that a command sends. */
+import { stripVTControlCharacters } from "node:util";
 import { createServer } from "node:net";
 import { setTimeout as delay } from "node:timers/promises";
 import { isDeepStrictEqual } from "node:util";
 import { freePort, until } from "@x/test-support";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { RunningAgents } from "../../../agent/test/support/running-agents.ts";
-import { withoutColours } from "../../src/format/live-display.ts";
 import { runCli } from "../../src/main.ts";
 import { FakeTerminal, type FakeTerminalOptions } from "../support/fake-terminal.ts";
 import { StallingProxy } from "../support/stalling-proxy.ts";
@@ -212,7 +212,7 @@ describe.concurrent("a live view", () => {
       const { terminal, exitCode } = serf(line, proxy, { isInteractive: true });
       const screen = (): string => terminal.stdout.split("\u001b[J").at(-1) ?? "";
       const showsLive = (): boolean =>
-        withoutColours(screen()).includes(live) && screen().includes("\u001b[32m");
+        stripVTControlCharacters(screen()).includes(live) && screen().includes("\u001b[32m");
       await until("the view is live", showsLive);
 
       proxy.stall();

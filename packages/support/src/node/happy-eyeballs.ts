@@ -2,7 +2,7 @@
  * Connects to a host that has several addresses, with overlapping attempts (Happy Eyeballs).
  *
  * Node's `autoSelectFamily` abandons an attempt when it starts the next. Every address but the last
- * therefore gets only 250 ms, which is less than the kernel takes to retransmit a lost SYN.
+ * therefore gets only 500 ms, which is less than the kernel takes to retransmit a lost SYN.
  *
  * Source: RFC 8305 §4, §5.
  */
