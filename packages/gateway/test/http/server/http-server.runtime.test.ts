@@ -102,6 +102,19 @@ describe("the HTTP server", () => {
     await expect.poll(strange.text, soon).toMatch(/^HTTP\/1\.1 400 [\s\S]*problem\+json/);
   });
 
+  it("accepts the number of headers that its 431 names, and rejects one more", async () => {
+    const { talk } = await serve();
+    const send = (count: number) =>
+      talk(`GET /healthz HTTP/1.1\r\n${"X: y\r\n".repeat(count)}\r\n`).text;
+
+    const rejected = send(300);
+    await expect.poll(rejected, soon).toMatch(/^HTTP\/1\.1 431 [\s\S]*at most \d+ headers/);
+    const limit = Number(/at most (\d+) headers/.exec(rejected())?.[1]);
+
+    await expect.poll(send(limit), soon).toMatch(/^HTTP\/1\.1 200 /);
+    await expect.poll(send(limit + 1), soon).toMatch(/^HTTP\/1\.1 431 /);
+  });
+
   it("rejects an oversized body early, and disconnects if the body never ends", async () => {
     const { talk } = await serve({ limits: { bodyBytes: 10 } });
 
