@@ -2,6 +2,7 @@
 import { once } from "node:events";
 import { type AddressInfo, createServer, type Socket } from "node:net";
 import { setImmediate as nextTurn } from "node:timers/promises";
+import { unshareBytes } from "@x/support";
 import { dnsLimits } from "./dns-limits.ts";
 import type { DeferredResponse } from "./dns-responder.ts";
 import { MESSAGE_BYTE_LIMIT } from "./dns-response-writer.ts";
@@ -74,7 +75,9 @@ async function serveConnection(connection: Socket, answerOf: TcpOptions["answer"
       const length = waiting.readUInt16BE(0);
       if (length > dnsLimits.questionBytes) return void connection.destroy();
       if (waiting.length < LENGTH_BYTES + length) break;
-      const answer = await answerOf(waiting.subarray(LENGTH_BYTES, LENGTH_BYTES + length), client);
+      // A deferred response keeps its query in memory.
+      const query = unshareBytes(waiting.subarray(LENGTH_BYTES, LENGTH_BYTES + length));
+      const answer = await answerOf(query, client);
       if (answer === undefined || connection.destroyed) return void connection.destroy();
       waiting = waiting.subarray(LENGTH_BYTES + length);
       idle.refresh();
@@ -82,13 +85,16 @@ async function serveConnection(connection: Socket, answerOf: TcpOptions["answer"
       else send(connection, answer);
       await waitUntilWritable(connection);
     }
+    waiting = unshareBytes(waiting);
   }
   await Promise.all(late);
   connection.end();
 }
 
 function send(connection: Socket, answer: Buffer): void {
-  connection.write(Buffer.concat([Uint8Array.of(answer.length >> 8, answer.length), answer]));
+  const length = Uint8Array.of(answer.length >> 8, answer.length);
+  // Thousands of small responses can be queued for a slow client.
+  connection.write(unshareBytes(Buffer.concat([length, answer])));
 }
 
 /** Yields to the event loop, and then waits until the write buffer can take another response. */

@@ -1,6 +1,6 @@
 import { once } from "node:events";
 import { type AddressInfo, connect, createServer, Socket } from "node:net";
-import { describe, expect, it, onTestFinished } from "vitest";
+import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { CALL_LIMIT, RpcSession } from "../../../src/rpc/client/rpc-session.ts";
 
 /** A fake socket that accepts all data and counts the writes. */
@@ -35,6 +35,19 @@ describe("RpcSession", () => {
     const settled = Promise.allSettled(calls);
     await session.close();
     expect(new Set((await settled).map(({ status }) => status))).toEqual(new Set(["rejected"]));
+  });
+
+  it("keeps no block of the buffer pool in memory for a queued request", async () => {
+    const socket = new CountingSocket();
+    const write = vi.spyOn(socket, "write");
+    const session = new RpcSession(socket, { writeTimeoutMs: 1_000 });
+
+    const settled = Promise.allSettled([session.call("auth", { AuthKey: "token" }, {})]);
+
+    const request = write.mock.lastCall?.[0] as Uint8Array;
+    expect(request.buffer.byteLength).toBeLessThanOrEqual(8_192);
+    await session.close();
+    await settled;
   });
 
   it("rejects a call beyond the limit of pending calls", async () => {

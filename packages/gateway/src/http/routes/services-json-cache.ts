@@ -7,6 +7,7 @@
 import { jsonText } from "@x/agent/formats";
 import { type CatalogueService, serviceJson } from "@x/services";
 import { instanceJson } from "@x/services/internal";
+import { unshareBytes } from "@x/support";
 import { TimeSlicer } from "../time-slicer.ts";
 
 /** How many instances are serialised before yielding. One such chunk takes about a millisecond. */
@@ -18,19 +19,16 @@ const timeSlicer = new TimeSlicer();
 
 /** Returns the response body. An unchanged list yields the same buffer, which clients share. */
 export function serialiseServices(services: readonly CatalogueService[]): Promise<Buffer> {
-  const text = responseCache.get(services) ?? joinedText(services);
-  responseCache.set(services, text);
-  return text;
+  return responseCache.getOrInsertComputed(services, joinedText);
 }
 
 async function joinedText(services: readonly CatalogueService[]): Promise<Buffer> {
   const pieces: Buffer[] = [];
-  for (const service of services) {
-    const text = serviceCache.get(service) ?? serialiseService(service);
-    serviceCache.set(service, text);
-    pieces.push(await text);
-  }
-  return Buffer.concat([...withItems({ services: [] }, pieces, ""), Buffer.from("\n")]);
+  for (const service of services)
+    pieces.push(await serviceCache.getOrInsertComputed(service, serialiseService));
+  return unshareBytes(
+    Buffer.concat([...withItems({ services: [] }, pieces, ""), Buffer.from("\n")]),
+  );
 }
 
 async function serialiseService(service: CatalogueService): Promise<Buffer> {
@@ -45,7 +43,7 @@ async function serialiseService(service: CatalogueService): Promise<Buffer> {
     pieces.push(indented(piece.join(",\n"), "        "));
   }
   const head = { ...serviceJson({ ...service, instances: [] }), total: instances.length };
-  return Buffer.concat(withItems(head, pieces, "    "));
+  return unshareBytes(Buffer.concat(withItems(head, pieces, "    ")));
 }
 
 /** Serialises an object whose last field is an empty array, and splices `items` into that array. */

@@ -1,5 +1,6 @@
 /** Writes HTTP responses with backpressure and timeouts. */
 import type { ServerResponse } from "node:http";
+import { unshareBytes } from "@x/support";
 import type { Connection } from "./connections.ts";
 import { type HttpResponse, problemResponse } from "../request-response.ts";
 import type { HttpLimits } from "../http-limits.ts";
@@ -52,7 +53,7 @@ export function sendResponse(
   const length = status === 204 ? {} : { "content-length": Buffer.byteLength(body) };
   response.writeHead(status, { ...COMMON_HEADERS, ...headers, ...length });
   if (body.length > CHUNK_LENGTH) {
-    const bytes = typeof body === "string" ? Buffer.from(body) : body;
+    const bytes = typeof body === "string" ? unshareBytes(Buffer.from(body)) : body;
     return sendChunks(connection.retainBody(bytes), response, connection, limits.idleMs).then(end);
   }
   response.end(body);

@@ -1,5 +1,6 @@
 /** Serves the dashboard's static files, which are embedded in the application bundle. */
 import { extname } from "node:path";
+import { unshareBytes } from "@x/support";
 import { bundledUi } from "./bundled-ui.ts";
 import type { HttpResponse } from "../request-response.ts";
 
@@ -56,5 +57,5 @@ function fileResponse(path: string, text: string): HttpResponse {
     "content-security-policy": uiPolicy,
     "cache-control": "no-cache",
   };
-  return { status: 200, headers, body: Buffer.from(text) };
+  return { status: 200, headers, body: unshareBytes(Buffer.from(text)) };
 }
