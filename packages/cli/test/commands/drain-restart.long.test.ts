@@ -172,3 +172,27 @@ it.concurrent("a plain drain warns if the agent rejects its token", async (conte
   context.expect(output).toMatch(/^Warning: .*agent rejects this client/);
   context.expect(exitCode).toBe(0);
 });
+
+it.concurrent("a confirmed drain fails if the agent returns without its peers", async (context) => {
+  const agents = new RunningAgents();
+  context.onTestFinished(() => agents.close());
+  const rpcAddress = `127.0.0.1:${await freePort()}`;
+  const peer = await agents.start("b");
+  await peer.agent.services.register([{ name: "web", port: 80 }]);
+  const start = async (joining: { startJoin: string[] } | { retryJoin: string[] }) => {
+    const { agent } = await agents.start("a", { rpcAddress, ...joining });
+    await agent.services.register([{ name: "web", port: 80 }]);
+    await agent.services.drain({});
+    await agent.startRpc("");
+  };
+  await start({ startJoin: [peer.address] });
+  const terminal = new FakeTerminal({ environment: { SERF_RPC_ADDR: rpcAddress } });
+  const running = runCli(["drain", "-confirm-node=b", "-wait=15s"], terminal);
+  await until("it waits", () => terminal.stdout.includes("Waiting"));
+
+  await agents.close();
+  await start({ retryJoin: [peer.address] });
+
+  context.expect(await running).toBe(1);
+  context.expect(terminal.stdout + terminal.stderr).toContain("Error: cannot verify the drain: ");
+});

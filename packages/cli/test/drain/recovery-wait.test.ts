@@ -1,7 +1,7 @@
 import { type RpcClient, RpcError } from "@x/agent/rpc-client";
 import { DOCUMENT_TAG } from "@x/services/internal";
 import { describe, expect, it, vi } from "vitest";
-import { RecoveryWait } from "../../src/confirmation/recovery-wait.ts";
+import { RecoveryWait } from "../../src/drain/recovery-wait.ts";
 
 const WEB = { id: "web", service: "web", checks: [] };
 

@@ -1,6 +1,6 @@
 import { Catalogue, type DrainTarget, startDrain } from "@x/services";
 import { describe, expect, it } from "vitest";
-import { watchDrain } from "../../src/confirmation/drain-watch.ts";
+import { watchDrain } from "../../src/drain/drain-watch.ts";
 
 const WEB = { "service.web": "80:passing" };
 
