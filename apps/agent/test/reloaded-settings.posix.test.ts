@@ -13,7 +13,7 @@ import { connectRpc } from "@x/agent/rpc-client";
 import { freePort, waitTimeoutMs } from "@x/test-support";
 import { afterAll, expect, it, onTestFinished } from "vitest";
 import { configKeys } from "../../../packages/agent/src/config/config-keys.ts";
-import { writeCertificate } from "../../../packages/gateway/test/support/certificates.ts";
+import { writeCertificate } from "@x/test-support/certificates";
 import { runAgentProgram } from "../src/agent-program.ts";
 import { FakeWorld } from "./support/fake-world.ts";
 

@@ -2,7 +2,7 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { freePort, until } from "@x/test-support";
 import { describe, expect, it, onTestFinished } from "vitest";
-import { ourProgram } from "../../../tools/e2e/src/programs.ts";
+import { ourProgram } from "@x/test-support/programs";
 
 function startWithoutReader(...words: string[]): ReturnType<typeof spawn> {
   const ours = ourProgram();

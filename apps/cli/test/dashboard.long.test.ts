@@ -1,7 +1,7 @@
 import { freePort } from "@x/test-support";
 import { expect, it } from "vitest";
-import { AgentProcess } from "../../../tools/e2e/src/agent-process.ts";
-import { ourProgram } from "../../../tools/e2e/src/programs.ts";
+import { AgentProcess } from "@x/test-support/agent-process";
+import { ourProgram } from "@x/test-support/programs";
 
 it("the built program includes the dashboard, even as a standalone binary", async () => {
   const httpPort = await freePort();

@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { readFileSync } from "node:fs";
 import { type AddressInfo, createServer } from "node:net";
 import { afterEach, describe, expect, it, vi } from "vitest";
-import { ourProgram } from "../../../tools/e2e/src/programs.ts";
+import { ourProgram } from "@x/test-support/programs";
 
 const secret = "MDEyMzQ1Njc4OWFiY2RlZg==";
 

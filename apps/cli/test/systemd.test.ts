@@ -12,7 +12,7 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
-import { ourProgram } from "../../../tools/e2e/src/programs.ts";
+import { ourProgram } from "@x/test-support/programs";
 
 const AGENT = ["agent", "-node=a", "-bind=127.0.0.1:", "-rpc-addr=unix:rpc"];
 

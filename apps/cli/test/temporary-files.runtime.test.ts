@@ -3,7 +3,7 @@ import { mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, it } from "vitest";
-import { ourProgram } from "../../../tools/e2e/src/programs.ts";
+import { ourProgram } from "@x/test-support/programs";
 
 /**
  * Serf must not keep files, such as a compile cache, in the system's temporary directory, because

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { freePort, until } from "@x/test-support";
 import { expect, it, onTestFinished } from "vitest";
-import { ourProgram } from "../../../tools/e2e/src/programs.ts";
+import { ourProgram } from "@x/test-support/programs";
 
 it.skipIf(process.platform !== "linux")(
   "a sidecar on a terminal survives SIGHUP, but stops when the terminal closes",

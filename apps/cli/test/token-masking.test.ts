@@ -2,8 +2,8 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
-import { AgentGroup } from "../../../tools/e2e/src/agent-process.ts";
-import { ourProgram } from "../../../tools/e2e/src/programs.ts";
+import { AgentGroup } from "@x/test-support/agent-process";
+import { ourProgram } from "@x/test-support/programs";
 
 const TOKEN_FLAGS = ["rpc-auth-file", "services-token-file", "http-read-token-file"];
 

@@ -1,7 +1,7 @@
 /** Browser tests of the actions: repeated presses, names and keys, against a fake gateway. */
 import type { Locator, Page, Route } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
-import { chromiumPath, closePanel, TestBrowser } from "./support/browser.ts";
+import { chromiumPath, closePanel, TestBrowser } from "@x/test-support/browser";
 import { crowd, FakeGateway } from "./support/fake-gateway.ts";
 
 const FORMS = [

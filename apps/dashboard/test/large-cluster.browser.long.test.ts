@@ -2,9 +2,9 @@
 import type { Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { PANEL, violations } from "./support/accessibility.ts";
-import { chromiumPath, closePanel, headline, TestBrowser } from "./support/browser.ts";
+import { chromiumPath, closePanel, headline, TestBrowser } from "@x/test-support/browser";
 import { crowd, FakeGateway } from "./support/fake-gateway.ts";
-import { takeScreenshot } from "./support/screenshots.ts";
+import { takeScreenshot } from "@x/test-support/screenshots";
 import { watchFrames } from "./support/frame-timing.ts";
 
 const HOSTILE = [

@@ -5,10 +5,10 @@ import { join } from "node:path";
 import { freePort } from "@x/test-support";
 import type { Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
-import { AgentGroup, type AgentProcess } from "../../../tools/e2e/src/agent-process.ts";
-import { ourProgram, referenceProgram } from "../../../tools/e2e/src/programs.ts";
-import { RunningProgram } from "../../../tools/e2e/src/running-program.ts";
-import { chromiumPath, closePanel, headline, TestBrowser } from "./support/browser.ts";
+import { AgentGroup, type AgentProcess } from "@x/test-support/agent-process";
+import { ourProgram, referenceProgram } from "@x/test-support/programs";
+import { RunningProgram } from "@x/test-support/running-program";
+import { chromiumPath, closePanel, headline, TestBrowser } from "@x/test-support/browser";
 
 const reference = referenceProgram();
 const timelineOf = (page: Page) => page.getByRole("region", { name: "Timeline, newest" });

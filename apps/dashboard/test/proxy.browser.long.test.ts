@@ -5,10 +5,10 @@ import { join } from "node:path";
 import { freePort, until } from "@x/test-support";
 import { type Browser, chromium } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { AgentGroup, type AgentProcess } from "../../../tools/e2e/src/agent-process.ts";
-import { ourProgram, programOnPath } from "../../../tools/e2e/src/programs.ts";
-import { curl, RunningProgram } from "../../../tools/e2e/src/running-program.ts";
-import { chromiumPath } from "./support/browser.ts";
+import { AgentGroup, type AgentProcess } from "@x/test-support/agent-process";
+import { ourProgram, programOnPath } from "@x/test-support/programs";
+import { curl, RunningProgram } from "@x/test-support/running-program";
+import { chromiumPath } from "@x/test-support/browser";
 
 const NAME = "IP-10-0-1-185.a-rather-long-subdomain.eu-west-1.compute.internal";
 /** The member's name as the dashboard's table shows it, without the domain. */

@@ -2,13 +2,8 @@
 import { pathToFileURL } from "node:url";
 import type { Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
-import {
-  chromiumPath,
-  closePanel,
-  headline,
-  TestBrowser,
-} from "../../dashboard/test/support/browser.ts";
-import { takeScreenshot } from "../../dashboard/test/support/screenshots.ts";
+import { chromiumPath, closePanel, headline, TestBrowser } from "@x/test-support/browser";
+import { takeScreenshot } from "@x/test-support/screenshots";
 import { buildLab } from "../build.mjs";
 
 /** An upper bound on the number of tab stops on the page. */

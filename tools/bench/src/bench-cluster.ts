@@ -2,8 +2,8 @@
 import { setMaxListeners } from "node:events";
 import { connectRpc, type RpcClient, type RpcEvent } from "@x/agent/rpc-client";
 import { until } from "@x/test-support";
-import { AgentGroup, type AgentProcess } from "../../e2e/src/agent-process.ts";
-import type { Program } from "../../e2e/src/programs.ts";
+import { AgentGroup, type AgentProcess } from "@x/test-support/agent-process";
+import type { Program } from "@x/test-support/programs";
 
 /** An agent process and an RPC client that is connected to it. */
 interface BenchMember {

@@ -8,9 +8,9 @@
  *     npm run bench catalogue -- --against COMMIT  # beside an earlier commit, instead of the peers
  */
 import { parseArgs } from "node:util";
-import { condaProgram } from "../../e2e/src/conda-programs.ts";
-import { ourProgram, referenceProgram } from "../../e2e/src/programs.ts";
-import { releasedProgram } from "../../e2e/src/released-program.ts";
+import { condaProgram } from "@x/test-support/conda-programs";
+import { ourProgram, referenceProgram } from "@x/test-support/programs";
+import { releasedProgram } from "@x/test-support/released-program";
 import { useNodeDefaults } from "./install-package.ts";
 import { consulVersion, currentConditions, requireIdleMachine } from "./run-conditions.ts";
 import { conditionsText } from "./report.ts";

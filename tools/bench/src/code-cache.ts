@@ -1,8 +1,8 @@
 /** Prepares the V8 code cache with which the measured agents start. */
 import { readdirSync } from "node:fs";
 import { until } from "@x/test-support";
-import { AgentGroup } from "../../e2e/src/agent-process.ts";
-import type { Program } from "../../e2e/src/programs.ts";
+import { AgentGroup } from "@x/test-support/agent-process";
+import type { Program } from "@x/test-support/programs";
 
 /**
  * Lets an agent that joins a cluster write the code cache, as the first start on a real machine

@@ -8,8 +8,8 @@
  */
 import { setTimeout as delay } from "node:timers/promises";
 import { parseArgs } from "node:util";
-import { type ApiResponse, type ConsulApi, ConsulLab, idsIn } from "../../e2e/src/consul-api.ts";
-import { condaProgram } from "../../e2e/src/conda-programs.ts";
+import { type ApiResponse, type ConsulApi, ConsulLab, idsIn } from "@x/test-support/consul-api";
+import { condaProgram } from "@x/test-support/conda-programs";
 import { machine, formatNumber, table, today, writeBlocks } from "./update-docs.ts";
 import { requireIdleMachine } from "./run-conditions.ts";
 import { summarize } from "./statistics.ts";

@@ -8,7 +8,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout } from "node:timers/promises";
-import { ourProgram } from "../../e2e/src/programs.ts";
+import { ourProgram } from "@x/test-support/programs";
 import { BenchCluster } from "./bench-cluster.ts";
 import { cpuMs, networkCounters } from "./resource-usage.ts";
 import { summarize } from "./statistics.ts";

@@ -3,7 +3,7 @@ import { execFileSync } from "node:child_process";
 import { mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import type { Program } from "../../e2e/src/programs.ts";
+import type { Program } from "@x/test-support/programs";
 import { root } from "./update-docs.ts";
 
 /** Packs the CLI and installs it with npm into a temporary directory. */
@@ -24,12 +24,10 @@ export function standaloneProgram(): Program {
 }
 
 /**
- * Unsets environment variables that affect Node's startup. For example, `NODE_EXTRA_CA_CERTS` makes
- * Node 20 load hundreds of certificates. Call this only after `installedProgram`, because npm may
- * need the variables.
+ * Unsets environment variables that affect Node's startup. Call this only after
+ * `installedProgram`, because npm may need the variables.
  */
 export function useNodeDefaults(): void {
-  delete process.env["NODE_EXTRA_CA_CERTS"];
   delete process.env["NODE_OPTIONS"];
   delete process.env["NODE_DISABLE_COMPILE_CACHE"];
 }

@@ -15,7 +15,7 @@ import { spawnSync } from "node:child_process";
 import { resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
-import { type Program, referenceProgram } from "../../e2e/src/programs.ts";
+import { type Program, referenceProgram } from "@x/test-support/programs";
 import type { Programs } from "./run-interleaved.ts";
 import { currentConditions, requireIdleMachine } from "./run-conditions.ts";
 import { writeCodeCache } from "./code-cache.ts";

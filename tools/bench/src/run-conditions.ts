@@ -4,8 +4,8 @@
  */
 import { execFileSync, spawnSync } from "node:child_process";
 import { realpathSync } from "node:fs";
-import { condaProgram } from "../../e2e/src/conda-programs.ts";
-import type { Program } from "../../e2e/src/programs.ts";
+import { condaProgram } from "@x/test-support/conda-programs";
+import type { Program } from "@x/test-support/programs";
 import { machine, root, today } from "./update-docs.ts";
 import { busyPercent } from "./resource-usage.ts";
 import type { Results } from "./results.ts";

@@ -1,5 +1,5 @@
 /** Runs a measurement, alternating between the programs under comparison. */
-import type { Program } from "../../e2e/src/programs.ts";
+import type { Program } from "@x/test-support/programs";
 import type { FigureName } from "./metric-definitions.ts";
 import { type Measurement, subjectsOf } from "./measure/measurement.ts";
 import type { Subject, Values } from "./results.ts";

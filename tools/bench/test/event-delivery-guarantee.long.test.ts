@@ -6,7 +6,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, it, onTestFinished } from "vitest";
-import { ourProgram, type Program, referenceProgram } from "../../e2e/src/programs.ts";
+import { ourProgram, type Program, referenceProgram } from "@x/test-support/programs";
 import { BenchCluster } from "../src/bench-cluster.ts";
 import { streamEvents } from "../src/measure/event-delivery.ts";
 

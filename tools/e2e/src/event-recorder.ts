@@ -1,7 +1,7 @@
 /** Records the RPC event stream of our agent or a HashiCorp Serf agent. */
 import { connectRpc, type RpcClient, type RpcEvent } from "@x/agent/rpc-client";
 import { until } from "@x/test-support";
-import { type AgentProcess } from "./agent-process.ts";
+import { type AgentProcess } from "@x/test-support/agent-process";
 
 /** A received user event. The payload is decoded as Latin-1 to preserve arbitrary bytes. */
 export interface RecordedEvent {

@@ -6,7 +6,7 @@ import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { parseAllDocuments } from "yaml";
 import type { Pod, PodNetwork, PodProcess } from "./pod-network.ts";
-import { ourProgram } from "./programs.ts";
+import { ourProgram } from "@x/test-support/programs";
 
 interface Probe {
   readonly httpGet: { readonly path: string };

@@ -3,7 +3,7 @@
  *
  * Removes variation in addresses, timings, tag order and the wording of usage messages.
  */
-import type { CommandResult } from "./agent-process.ts";
+import type { CommandResult } from "@x/test-support/agent-process";
 
 export interface OutputForm {
   readonly exitCode: number;

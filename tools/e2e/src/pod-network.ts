@@ -11,7 +11,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { reportMissing } from "@x/test-support";
-import type { Program } from "./programs.ts";
+import type { Program } from "@x/test-support/programs";
 
 /** The IP version. IPv6 pods get global addresses from the documentation range. */
 export type Family = "IPv4" | "IPv6";

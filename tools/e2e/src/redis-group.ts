@@ -13,8 +13,8 @@ import {
   type Program,
   programOnPath,
   referenceProgram,
-} from "./programs.ts";
-import { commandsOf, recipes, root } from "./recipe-cluster.ts";
+} from "@x/test-support/programs";
+import { commandsOf, recipes, root } from "@x/test-support/recipe-cluster";
 
 const PASSWORD = "choose-a-long-one";
 const TOKEN = "a-token";

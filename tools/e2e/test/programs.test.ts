@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { delimiter, join } from "node:path";
 import { afterEach, describe, expect, it, onTestFinished, vi } from "vitest";
-import { ourProgram, referenceProgram } from "../src/programs.ts";
+import { ourProgram, referenceProgram } from "@x/test-support/programs";
 
 /** Returns a new directory in which `serf` runs a shell command. */
 function directoryWithSerf(command: string): string {

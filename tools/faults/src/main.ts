@@ -24,17 +24,13 @@ import { mkdirSync, mkdtempSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
-import {
-  consulVersion,
-  currentConditions,
-  requireIdleMachine,
-} from "../../bench/src/run-conditions.ts";
-import { DETECTION_RUNS_MIN, sectionRows } from "../../bench/src/metric-definitions.ts";
-import { machine, today, writeBlocks } from "../../bench/src/update-docs.ts";
-import { serviceDetectionTable, writePages } from "../../bench/src/report.ts";
-import { writeResults as writeBenchResults } from "../../bench/src/results.ts";
-import { ourProgram, type Program, referenceProgram } from "../../e2e/src/programs.ts";
-import { SeededRandom } from "../../simulator/src/seeded-random.ts";
+import { consulVersion, currentConditions, requireIdleMachine } from "@x/bench/run-conditions";
+import { DETECTION_RUNS_MIN, sectionRows } from "@x/bench/metric-definitions";
+import { machine, today, writeBlocks } from "@x/bench/update-docs";
+import { serviceDetectionTable, writePages } from "@x/bench/report";
+import { writeResults as writeBenchResults } from "@x/bench/results";
+import { ourProgram, type Program, referenceProgram } from "@x/test-support/programs";
+import { SeededRandom } from "@x/simulator";
 import { FaultCluster, pause } from "./cluster.ts";
 import { disturbances } from "./fault-injection/injected-faults.ts";
 import {

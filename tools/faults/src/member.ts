@@ -2,8 +2,8 @@
 import type { ChildProcess } from "node:child_process";
 import { closeSync, openSync } from "node:fs";
 import { connectRpc, type RpcClient } from "@x/agent/rpc-client";
-import { cpuMs } from "../../bench/src/resource-usage.ts";
-import type { Program } from "../../e2e/src/programs.ts";
+import { cpuMs } from "@x/bench/resource-usage";
+import type { Program } from "@x/test-support/programs";
 import { commandPort, type TestHost } from "./namespace-network.ts";
 
 /** A cluster member whose agent can be paused, killed and restarted. */

@@ -5,8 +5,8 @@ import { join } from "node:path";
 import { connectRpc } from "@x/agent/rpc-client";
 import { until } from "@x/test-support";
 import { afterAll, expect, it } from "vitest";
-import { AgentGroup, waitForMemberLists } from "../../e2e/src/agent-process.ts";
-import { ourProgram } from "../../e2e/src/programs.ts";
+import { AgentGroup, waitForMemberLists } from "@x/test-support/agent-process";
+import { ourProgram } from "@x/test-support/programs";
 
 const directory = mkdtempSync(join(tmpdir(), "partition-event-"));
 afterAll(() => rmSync(directory, { recursive: true, force: true }));

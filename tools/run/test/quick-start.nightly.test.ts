@@ -7,7 +7,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
-import type { RunningProgram } from "../../e2e/src/running-program.ts";
+import type { RunningProgram } from "@x/test-support/running-program";
 import { container, type HostProfile, laptop, MinimalHost } from "./support/minimal-host.ts";
 import { pastedIntoZsh, quickStart } from "./support/quick-start.ts";
 

@@ -7,9 +7,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { programOnPath, until } from "@x/test-support";
 import { expect, it, onTestFinished } from "vitest";
-import { canCreateNamespaces } from "../../e2e/src/network-namespace.ts";
-import { root } from "../../e2e/src/recipe-cluster.ts";
-import { outputOf, RunningProgram } from "../../e2e/src/running-program.ts";
+import { canCreateNamespaces } from "@x/test-support/network-namespace";
+import { root } from "@x/test-support/recipe-cluster";
+import { outputOf, RunningProgram } from "@x/test-support/running-program";
 import { pastedIntoZsh, quickStart } from "./support/quick-start.ts";
 
 /** Variables that the user has exported for another agent. */

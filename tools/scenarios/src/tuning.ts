@@ -4,8 +4,8 @@
  * which also describes the method.
  */
 import { stdout } from "node:process";
-import { table } from "../../bench/src/update-docs.ts";
-import { summarize } from "../../bench/src/statistics.ts";
+import { table } from "@x/bench/update-docs";
+import { summarize } from "@x/bench/statistics";
 import type { Cluster } from "./cluster.ts";
 import { formAtOnce } from "./formed-at-once.ts";
 

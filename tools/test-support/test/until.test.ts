@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { until } from "../src/index.mjs";
+import { until } from "../src/index.ts";
 
 it("returns when the condition holds", async () => {
   let pollCount = 0;

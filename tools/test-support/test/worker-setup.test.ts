@@ -16,13 +16,13 @@ it("the configuration turns off Node's proxy mode for the workers", async () => 
   expect(process.env["NODE_OPTIONS"]?.trim()).toBe("--no-warnings");
 });
 
-it.skipIf(process.platform === "win32")("reset-stat.mjs repairs the module loader", () => {
+it.skipIf(process.platform === "win32")("reset-stat.ts repairs the module loader", () => {
   const cwd = realpathSync(mkdtempSync(join(tmpdir(), "reset-stat-")));
   onTestFinished(() => rmSync(cwd, { recursive: true }));
   mkdirSync(join(cwd, "real"));
   symlinkSync("real", join(cwd, "link"));
   writeFileSync(join(cwd, "real/later.js"), "");
-  const setup = JSON.stringify(new URL("../src/reset-stat.mjs", import.meta.url));
+  const setup = JSON.stringify(new URL("../src/reset-stat.ts", import.meta.url));
   // The standard input of the child process is a socket.
   const script = `require("node:fs").fstatSync(0);
     import(${setup}).then(() => console.log(require.resolve("./link/later.js")));`;

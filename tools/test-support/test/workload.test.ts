@@ -1,5 +1,5 @@
 import { afterEach, expect, it, vi } from "vitest";
-import { runCount, workload } from "../src/index.mjs";
+import { runCount, workload } from "../src/index.ts";
 
 afterEach(() => void vi.unstubAllEnvs());
 

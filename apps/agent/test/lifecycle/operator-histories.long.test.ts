@@ -10,7 +10,7 @@ import { ServiceError } from "@x/agent/services";
 import { until } from "@x/test-support";
 import * as fc from "fast-check";
 import { expect, it } from "vitest";
-import { writeCertificate } from "../../../../packages/gateway/test/support/certificates.ts";
+import { writeCertificate } from "@x/test-support/certificates";
 import { type AgentProcess, Machine } from "../support/agent-process.ts";
 
 type Outcome = "saved" | "unsaved" | "refused" | "unknown";

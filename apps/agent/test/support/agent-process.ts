@@ -8,11 +8,7 @@ import { fileURLToPath } from "node:url";
 import { connectRpc } from "@x/agent/rpc-client";
 import { until } from "@x/test-support";
 import { onTestFinished } from "vitest";
-import {
-  ourBinary,
-  ourProgram,
-  ourProgramWithPreload,
-} from "../../../../tools/e2e/src/programs.ts";
+import { ourBinary, ourProgram, ourProgramWithPreload } from "@x/test-support/programs";
 
 const PROGRAM = fileURLToPath(new URL("../../bin/serf-agent.cjs", import.meta.url));
 const FAULTS = new URL("disk-faults.mjs", import.meta.url);

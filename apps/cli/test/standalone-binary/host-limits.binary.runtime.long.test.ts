@@ -6,8 +6,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { describe, expect, it, onTestFinished } from "vitest";
-import { AgentProcess } from "../../../../tools/e2e/src/agent-process.ts";
-import { ourCommand, ourProgram, type Program } from "../../../../tools/e2e/src/programs.ts";
+import { AgentProcess } from "@x/test-support/agent-process";
+import { ourCommand, ourProgram, type Program } from "@x/test-support/programs";
 import { RESERVATION_LIMITS } from "../../src/standalone-binary/strict-overcommit.ts";
 
 const KEY = "MDEyMzQ1Njc4OWFiY2RlZg==";

@@ -9,7 +9,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { programOnPath, waitTimeoutMs } from "@x/test-support";
 import { onTestFinished } from "vitest";
-import { RunningProgram } from "../../../../tools/e2e/src/running-program.ts";
+import { RunningProgram } from "@x/test-support/running-program";
 
 /** The path of the Firefox executable, if it is installed. */
 export const firefoxPath: string | undefined = programOnPath("firefox-esr");

@@ -15,7 +15,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import { connect } from "node:tls";
 import { afterAll, describe, expect, it } from "vitest";
 import { type HttpSecretSources, readHttpSecrets } from "../../src/http/http-secrets.ts";
-import { writeCertificate } from "../support/certificates.ts";
+import { writeCertificate } from "@x/test-support/certificates";
 import { type RawClient, rawClient, serve, soon } from "../support/http-harness.ts";
 
 const directory = mkdtempSync(join(tmpdir(), "serf-secrets-"));

@@ -6,9 +6,9 @@ import { connectRpc, type RpcClient } from "@x/agent/rpc-client";
 import { type RunningSerf, startSerf } from "@x/serf/node";
 import { defineQuery } from "@x/serf/typed";
 import { freePort, until } from "@x/test-support";
-import { AgentProcess } from "../../../e2e/src/agent-process.ts";
-import { ourProgram } from "../../../e2e/src/programs.ts";
-import { RunningProgram } from "../../../e2e/src/running-program.ts";
+import { AgentProcess } from "@x/test-support/agent-process";
+import { ourProgram } from "@x/test-support/programs";
+import { RunningProgram } from "@x/test-support/running-program";
 import { indexesBelow, nameOf } from "../scale/cluster-shape.ts";
 import { EmulatedMembers } from "../scale/emulated-members.ts";
 

@@ -1,7 +1,7 @@
 /** Measures the time from starting a command until the event handler runs on every member. */
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { AgentProcess } from "../../../e2e/src/agent-process.ts";
+import { AgentProcess } from "@x/test-support/agent-process";
 import { BenchCluster } from "../bench-cluster.ts";
 import { temporaryFolder } from "../install-package.ts";
 import { PROPAGATION_TIMEOUT_MS, TUNED_DELAY } from "../metric-definitions.ts";

@@ -1,5 +1,5 @@
 /** The interface that each cluster benchmark (a `Measurement`) implements. */
-import type { Program } from "../../../e2e/src/programs.ts";
+import type { Program } from "@x/test-support/programs";
 import type { FigureName } from "../metric-definitions.ts";
 import type { Subject } from "../results.ts";
 

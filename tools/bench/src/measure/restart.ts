@@ -7,8 +7,8 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { until } from "@x/test-support";
-import type { Program } from "../../../e2e/src/programs.ts";
-import { AgentGroup, type AgentProcess } from "../../../e2e/src/agent-process.ts";
+import type { Program } from "@x/test-support/programs";
+import { AgentGroup, type AgentProcess } from "@x/test-support/agent-process";
 import { RESTART_LIMIT_MS } from "../metric-definitions.ts";
 import { wait, type Measurement } from "./measurement.ts";
 

@@ -2,7 +2,7 @@
 import { connect } from "node:net";
 import { connectRpc } from "@x/agent/rpc-client";
 import { freePort } from "@x/test-support";
-import { AgentProcess } from "../../../e2e/src/agent-process.ts";
+import { AgentProcess } from "@x/test-support/agent-process";
 import { privateMib, residentMib } from "../resource-usage.ts";
 import { type Figures, type Measurement, waitTimeoutMs, type Turn, wait } from "./measurement.ts";
 

@@ -3,8 +3,8 @@ import { Resolver } from "node:dns/promises";
 import { setTimeout as delay } from "node:timers/promises";
 import { connectRpc } from "@x/agent/rpc-client";
 import { freePort } from "@x/test-support";
-import { AgentGroup, type AgentProcess } from "../../../e2e/src/agent-process.ts";
-import type { Program } from "../../../e2e/src/programs.ts";
+import { AgentGroup, type AgentProcess } from "@x/test-support/agent-process";
+import type { Program } from "@x/test-support/programs";
 import { summarize } from "../statistics.ts";
 
 const SMALL_CLUSTER = 16;

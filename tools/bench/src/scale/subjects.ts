@@ -2,10 +2,10 @@
 import { setTimeout as delay } from "node:timers/promises";
 import { connectRpc } from "@x/agent/rpc-client";
 import { freePort, until } from "@x/test-support";
-import { AgentProcess } from "../../../e2e/src/agent-process.ts";
-import { ConsulApi } from "../../../e2e/src/consul-api.ts";
-import type { Program } from "../../../e2e/src/programs.ts";
-import { RunningProgram } from "../../../e2e/src/running-program.ts";
+import { AgentProcess } from "@x/test-support/agent-process";
+import { ConsulApi } from "@x/test-support/consul-api";
+import type { Program } from "@x/test-support/programs";
+import { RunningProgram } from "@x/test-support/running-program";
 import { addressOf, indexesBelow, nameOf, servicesOf } from "./cluster-shape.ts";
 import { type Condition, EmulatedMembers } from "./emulated-members.ts";
 

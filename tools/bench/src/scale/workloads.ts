@@ -8,7 +8,7 @@ import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { until } from "@x/test-support";
-import { RunningProgram } from "../../../e2e/src/running-program.ts";
+import { RunningProgram } from "@x/test-support/running-program";
 import { temporaryFolder } from "../install-package.ts";
 import { cpuMs } from "../resource-usage.ts";
 import { root } from "../update-docs.ts";

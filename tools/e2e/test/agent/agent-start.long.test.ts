@@ -4,9 +4,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { freePort, until } from "@x/test-support";
 import { afterAll, afterEach, describe, expect, it } from "vitest";
-import { AgentGroup, runCommand } from "../../src/agent-process.ts";
+import { AgentGroup, runCommand } from "@x/test-support/agent-process";
 import { type OutputForm, normaliseOutput } from "../../src/normalise-output.ts";
-import { ourProgram, type Program, referenceProgram } from "../../src/programs.ts";
+import { ourProgram, type Program, referenceProgram } from "@x/test-support/programs";
 
 const ours = ourProgram();
 const reference = referenceProgram();

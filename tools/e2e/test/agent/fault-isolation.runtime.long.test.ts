@@ -11,9 +11,14 @@ import { fileURLToPath } from "node:url";
 import { connectRpc, type RpcClient } from "@x/agent/rpc-client";
 import { until } from "@x/test-support";
 import { afterEach, beforeEach, describe, expect, it, onTestFinished } from "vitest";
-import { AgentGroup } from "../../src/agent-process.ts";
-import { ourBinary, ourProgram, ourProgramWithPreload, type Program } from "../../src/programs.ts";
-import { RunningProgram } from "../../src/running-program.ts";
+import { AgentGroup } from "@x/test-support/agent-process";
+import {
+  ourBinary,
+  ourProgram,
+  ourProgramWithPreload,
+  type Program,
+} from "@x/test-support/programs";
+import { RunningProgram } from "@x/test-support/running-program";
 
 const cliDirectory = fileURLToPath(new URL("../../../../apps/cli", import.meta.url));
 const KEY = "T9jncgl9mbLus+baTTa7q7nPSUrXwbDi2dhbtqir37s=";

@@ -7,8 +7,8 @@ import { join } from "node:path";
 import { connectRpc } from "@x/agent/rpc-client";
 import { freePort, until } from "@x/test-support";
 import { describe, expect, it, onTestFinished } from "vitest";
-import { ourCommand, programOnPath } from "../../src/programs.ts";
-import { cleanEnvironment } from "../../src/running-program.ts";
+import { ourCommand, programOnPath } from "@x/test-support/programs";
+import { cleanEnvironment } from "@x/test-support/running-program";
 
 const keyOf = (byte: number): string => Buffer.alloc(16, byte).toString("base64");
 

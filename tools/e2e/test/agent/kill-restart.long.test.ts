@@ -10,9 +10,9 @@ import { join } from "node:path";
 import { connectRpc, type RpcClient } from "@x/agent/rpc-client";
 import { freePort, until } from "@x/test-support";
 import { afterAll, expect, it } from "vitest";
-import { AgentGroup, AgentProcess } from "../../src/agent-process.ts";
-import { waitForMemberLists } from "../../src/agent-process.ts";
-import { ourProgram } from "../../src/programs.ts";
+import { AgentGroup, AgentProcess } from "@x/test-support/agent-process";
+import { waitForMemberLists } from "@x/test-support/agent-process";
+import { ourProgram } from "@x/test-support/programs";
 
 const ours = ourProgram();
 const victimNames = ["victim-1", "victim-2", "victim-3", "victim-4"] as const;

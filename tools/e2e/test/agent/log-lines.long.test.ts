@@ -8,8 +8,8 @@ import { tmpdir } from "node:os";
 import { join as joinPath } from "node:path";
 import { freePort, until } from "@x/test-support";
 import { afterAll, describe, expect, it } from "vitest";
-import { AgentGroup, type AgentProcess, runCommand } from "../../src/agent-process.ts";
-import { ourProgram, type Program, referenceProgram } from "../../src/programs.ts";
+import { AgentGroup, type AgentProcess, runCommand } from "@x/test-support/agent-process";
+import { ourProgram, type Program, referenceProgram } from "@x/test-support/programs";
 
 const programs = [ourProgram(), referenceProgram()].filter((program) => program !== undefined);
 const directory = mkdtempSync(joinPath(tmpdir(), "log-lines-"));

@@ -8,9 +8,9 @@ import { text } from "node:stream/consumers";
 import { connectRpc } from "@x/agent/rpc-client";
 import { freePort, until } from "@x/test-support";
 import { describe, expect, it, onTestFinished } from "vitest";
-import { runCommand } from "../../src/agent-process.ts";
-import { ourCommand, ourProgram, programOnPath } from "../../src/programs.ts";
-import { cleanEnvironment } from "../../src/running-program.ts";
+import { runCommand } from "@x/test-support/agent-process";
+import { ourCommand, ourProgram, programOnPath } from "@x/test-support/programs";
+import { cleanEnvironment } from "@x/test-support/running-program";
 
 /** Each run of the handler logs 8 KiB, so these events overfill a pipe or a socket. */
 const EVENT_COUNT = 70;

@@ -4,8 +4,8 @@
  */
 import { waitTimeoutMs, until } from "@x/test-support";
 import { expect, it, onTestFinished } from "vitest";
-import { AgentGroup, type AgentProcess } from "../../src/agent-process.ts";
-import { ourProgram, type Program, referenceProgram } from "../../src/programs.ts";
+import { AgentGroup, type AgentProcess } from "@x/test-support/agent-process";
+import { ourProgram, type Program, referenceProgram } from "@x/test-support/programs";
 
 const ours = ourProgram();
 const reference = referenceProgram();

@@ -4,9 +4,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { freePort } from "@x/test-support";
 import { expect, it, onTestFinished } from "vitest";
-import { AgentGroup } from "../../src/agent-process.ts";
-import { ourProgram } from "../../src/programs.ts";
-import { RunningProgram } from "../../src/running-program.ts";
+import { AgentGroup } from "@x/test-support/agent-process";
+import { ourProgram } from "@x/test-support/programs";
+import { RunningProgram } from "@x/test-support/running-program";
 
 /** Matches a process warning as Node prints it, and as the agent logs it. */
 const PROCESS_WARNING = /^.*(\(node:\d+\)|\[[A-Z_]+\] \w*Warning: ).*$/gm;

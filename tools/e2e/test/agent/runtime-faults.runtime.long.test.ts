@@ -9,10 +9,10 @@ import { join } from "node:path";
 import { connectRpc } from "@x/agent/rpc-client";
 import { until } from "@x/test-support";
 import { afterEach, beforeEach, describe, expect, it, onTestFinished } from "vitest";
-import { writeCertificate } from "../../../../packages/gateway/test/support/certificates.ts";
-import { canCreateNamespaces, NetworkNamespace } from "../../src/network-namespace.ts";
-import { ourProgram, programOnPath } from "../../src/programs.ts";
-import { outputOf, type RunningProgram } from "../../src/running-program.ts";
+import { writeCertificate } from "@x/test-support/certificates";
+import { canCreateNamespaces, NetworkNamespace } from "@x/test-support/network-namespace";
+import { ourProgram, programOnPath } from "@x/test-support/programs";
+import { outputOf, type RunningProgram } from "@x/test-support/running-program";
 
 const { executable, words } = ourProgram();
 let network: NetworkNamespace;

@@ -5,9 +5,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { freePort, until } from "@x/test-support";
 import { expect, it, onTestFinished } from "vitest";
-import { runCommand } from "../../src/agent-process.ts";
-import { ourCommand, ourProgram, programOnPath } from "../../src/programs.ts";
-import { cleanEnvironment } from "../../src/running-program.ts";
+import { runCommand } from "@x/test-support/agent-process";
+import { ourCommand, ourProgram, programOnPath } from "@x/test-support/programs";
+import { cleanEnvironment } from "@x/test-support/running-program";
 
 it.runIf(programOnPath("strace"))(
   "the agent syncs its snapshot before it starts a user event's handler, and only then",

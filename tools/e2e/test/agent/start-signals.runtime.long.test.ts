@@ -5,9 +5,9 @@ import { tmpdir } from "node:os";
 import { delimiter, join } from "node:path";
 import { freePort, waitTimeoutMs } from "@x/test-support";
 import { afterAll, afterEach, expect, it, onTestFinished } from "vitest";
-import { AgentGroup } from "../../src/agent-process.ts";
-import { ourProgram } from "../../src/programs.ts";
-import { cleanEnvironment, RunningProgram } from "../../src/running-program.ts";
+import { AgentGroup } from "@x/test-support/agent-process";
+import { ourProgram } from "@x/test-support/programs";
+import { cleanEnvironment, RunningProgram } from "@x/test-support/running-program";
 
 const ours = ourProgram();
 const directory = mkdtempSync(join(tmpdir(), "serf-start-"));

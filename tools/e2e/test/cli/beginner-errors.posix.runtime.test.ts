@@ -6,7 +6,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { freePort } from "@x/test-support";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { ourProgram } from "../../src/programs.ts";
+import { ourProgram } from "@x/test-support/programs";
 
 describe("the last line after a mistake", () => {
   const directory = mkdtempSync(join(tmpdir(), "mistakes-"));

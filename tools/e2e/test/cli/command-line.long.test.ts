@@ -3,10 +3,10 @@
  * and HashiCorp's agent. All four combinations must produce the same output and exit code.
  */
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { AgentGroup, type AgentProcess, runCommand } from "../../src/agent-process.ts";
+import { AgentGroup, type AgentProcess, runCommand } from "@x/test-support/agent-process";
 import { encryptKey as key, type Line, lines } from "../../src/cli-cases.ts";
 import { type OutputForm, normaliseOutput, sortLines } from "../../src/normalise-output.ts";
-import { ourProgram, type Program, referenceProgram } from "../../src/programs.ts";
+import { ourProgram, type Program, referenceProgram } from "@x/test-support/programs";
 
 const ours = ourProgram();
 const reference = referenceProgram();

@@ -1,9 +1,9 @@
 /** Suspends a real agent, or the command itself, while a command waits. */
 import { setTimeout as delay } from "node:timers/promises";
 import { afterAll, describe, it } from "vitest";
-import { AgentGroup } from "../../src/agent-process.ts";
-import { ourProgram, referenceProgram } from "../../src/programs.ts";
-import { RunningProgram } from "../../src/running-program.ts";
+import { AgentGroup } from "@x/test-support/agent-process";
+import { ourProgram, referenceProgram } from "@x/test-support/programs";
+import { RunningProgram } from "@x/test-support/running-program";
 
 const ours = ourProgram();
 const group = new AgentGroup();

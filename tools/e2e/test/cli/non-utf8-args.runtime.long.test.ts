@@ -8,8 +8,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { waitTimeoutMs, until } from "@x/test-support";
 import { afterAll, describe, expect, it } from "vitest";
-import { AgentGroup } from "../../src/agent-process.ts";
-import { ourProgram, type Program, referenceProgram } from "../../src/programs.ts";
+import { AgentGroup } from "@x/test-support/agent-process";
+import { ourProgram, type Program, referenceProgram } from "@x/test-support/programs";
 
 const ours = ourProgram();
 const reference = referenceProgram() ?? ours;

@@ -3,9 +3,9 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, afterEach, describe, expect, it, onTestFinished } from "vitest";
-import { AgentGroup, runCommand } from "../../src/agent-process.ts";
-import { ourBinary, ourProgram, referenceProgram } from "../../src/programs.ts";
-import { RunningProgram } from "../../src/running-program.ts";
+import { AgentGroup, runCommand } from "@x/test-support/agent-process";
+import { ourBinary, ourProgram, referenceProgram } from "@x/test-support/programs";
+import { RunningProgram } from "@x/test-support/running-program";
 import { WebService } from "../../src/fake-web-service.ts";
 
 const ours = ourProgram();

@@ -2,8 +2,8 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
-import { runCommand } from "../../src/agent-process.ts";
-import { ourProgram } from "../../src/programs.ts";
+import { runCommand } from "@x/test-support/agent-process";
+import { ourProgram } from "@x/test-support/programs";
 
 it.each([
   ["web.hcl", 'service { name = "web" }', "must not exceed 1 MiB"],

@@ -2,10 +2,10 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, it, type TestContext } from "vitest";
-import { canCreateNamespaces, NetworkNamespace } from "../../src/network-namespace.ts";
-import { ourProgram } from "../../src/programs.ts";
-import { root } from "../../src/recipe-cluster.ts";
-import type { RunningProgram } from "../../src/running-program.ts";
+import { canCreateNamespaces, NetworkNamespace } from "@x/test-support/network-namespace";
+import { ourProgram } from "@x/test-support/programs";
+import { root } from "@x/test-support/recipe-cluster";
+import type { RunningProgram } from "@x/test-support/running-program";
 
 const readme = readFileSync(join(root, "README.md"), "utf8");
 const section = readme.slice(readme.indexOf("### A full node")).split("\n## ")[0] ?? "";

@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { delimiter, join } from "node:path";
 import { until } from "@x/test-support";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { ourProgram, programOnPath } from "../../src/programs.ts";
+import { ourProgram, programOnPath } from "@x/test-support/programs";
 
 const ours = ourProgram();
 const home = mkdtempSync(join(tmpdir(), "shell-completion-"));

@@ -7,8 +7,8 @@ import type { Readable, Writable } from "node:stream";
 import { fileURLToPath } from "node:url";
 import { freePort, until } from "@x/test-support";
 import { afterAll, describe, expect, it } from "vitest";
-import { condaProgram } from "../../src/conda-programs.ts";
-import { ourProgram, programOnPath } from "../../src/programs.ts";
+import { condaProgram } from "@x/test-support/conda-programs";
+import { ourProgram, programOnPath } from "@x/test-support/programs";
 
 const root = fileURLToPath(new URL("../../../../", import.meta.url));
 const traefik = condaProgram("traefik");

@@ -2,7 +2,7 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import { canRunPods, type PodProcess, PodNetwork } from "../../src/pod-network.ts";
-import { ourProgram } from "../../src/programs.ts";
+import { ourProgram } from "@x/test-support/programs";
 
 const KEY = "-encrypt=5K9OtfP7efFrNKe5WCQvXvnaXJ5cWP0SvXiwe0kkjM4=";
 

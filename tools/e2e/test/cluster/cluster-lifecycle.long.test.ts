@@ -7,8 +7,8 @@ import { tmpdir } from "node:os";
 import { join as joinPath } from "node:path";
 import { until } from "@x/test-support";
 import { afterAll, describe, expect, it } from "vitest";
-import { AgentGroup, type AgentProcess } from "../../src/agent-process.ts";
-import { ourProgram, type Program, referenceProgram } from "../../src/programs.ts";
+import { AgentGroup, type AgentProcess } from "@x/test-support/agent-process";
+import { ourProgram, type Program, referenceProgram } from "@x/test-support/programs";
 
 const ours = ourProgram();
 const reference = referenceProgram();

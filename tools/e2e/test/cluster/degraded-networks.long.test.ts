@@ -4,9 +4,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { until } from "@x/test-support";
 import { afterAll, describe, it } from "vitest";
-import { canCreateNamespaces, NetworkNamespace } from "../../src/network-namespace.ts";
-import { ourProgram, type Program, referenceProgram } from "../../src/programs.ts";
-import type { RunningProgram } from "../../src/running-program.ts";
+import { canCreateNamespaces, NetworkNamespace } from "@x/test-support/network-namespace";
+import { ourProgram, type Program, referenceProgram } from "@x/test-support/programs";
+import type { RunningProgram } from "@x/test-support/running-program";
 
 const KEY = "-encrypt=5K9OtfP7efFrNKe5WCQvXvnaXJ5cWP0SvXiwe0kkjM4=";
 const TIME_LIMIT = { timeout: 180_000 };

@@ -3,8 +3,8 @@
  */
 import { until } from "@x/test-support";
 import { expect, it, onTestFinished } from "vitest";
-import { type AgentProcess, waitForMemberLists } from "../../src/agent-process.ts";
-import { ourProgram, referenceProgram } from "../../src/programs.ts";
+import { type AgentProcess, waitForMemberLists } from "@x/test-support/agent-process";
+import { ourProgram, referenceProgram } from "@x/test-support/programs";
 import { ScenarioHarness } from "../feature-coverage/scenario-harness.ts";
 
 const reference = referenceProgram();

@@ -8,11 +8,11 @@ import { join } from "node:path";
 import { text as readText } from "node:stream/consumers";
 import { freePort, waitTimeoutMs } from "@x/test-support";
 import { afterEach, beforeEach, describe, expect, it, onTestFinished } from "vitest";
-import { writeCertificate } from "../../../../packages/gateway/test/support/certificates.ts";
-import { type AgentProcess, runCommand } from "../../src/agent-process.ts";
-import { ConsulApi, ConsulLab, idsIn, type OurMember } from "../../src/consul-api.ts";
-import { ourProgram, programOnPath, referenceProgram } from "../../src/programs.ts";
-import { curl, type RunningProgram } from "../../src/running-program.ts";
+import { writeCertificate } from "@x/test-support/certificates";
+import { type AgentProcess, runCommand } from "@x/test-support/agent-process";
+import { ConsulApi, ConsulLab, idsIn, type OurMember } from "@x/test-support/consul-api";
+import { ourProgram, programOnPath, referenceProgram } from "@x/test-support/programs";
+import { curl, type RunningProgram } from "@x/test-support/running-program";
 
 const ours = ourProgram();
 const reference = referenceProgram();

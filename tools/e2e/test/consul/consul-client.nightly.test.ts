@@ -11,9 +11,9 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { reportMissing } from "@x/test-support";
 import { expect, it, onTestFinished } from "vitest";
-import { ConsulLab } from "../../src/consul-api.ts";
-import { canCreateNamespaces, NetworkNamespace } from "../../src/network-namespace.ts";
-import { ourProgram } from "../../src/programs.ts";
+import { ConsulLab } from "@x/test-support/consul-api";
+import { canCreateNamespaces, NetworkNamespace } from "@x/test-support/network-namespace";
+import { ourProgram } from "@x/test-support/programs";
 
 const checkout = fileURLToPath(new URL("../../../../.cache/node-consul", import.meta.url));
 const hooks = fileURLToPath(new URL("../../src/consul-client-hooks.mjs", import.meta.url));

@@ -6,9 +6,9 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { waitTimeoutMs } from "@x/test-support";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { type ApiResponse, type ConsulApi, ConsulLab } from "../../src/consul-api.ts";
-import { condaProgram } from "../../src/conda-programs.ts";
-import { outputOf } from "../../src/running-program.ts";
+import { type ApiResponse, type ConsulApi, ConsulLab } from "@x/test-support/consul-api";
+import { condaProgram } from "@x/test-support/conda-programs";
+import { outputOf } from "@x/test-support/running-program";
 
 const consul = condaProgram("consul") ?? "";
 const [BALANCER, WEB] = ["balancer", "ip-10-0-1-185.eu-west-1.compute.internal"];

@@ -6,8 +6,8 @@
 import { waitTimeoutMs } from "@x/test-support";
 import * as fc from "fast-check";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { condaProgram } from "../../src/conda-programs.ts";
-import { type ApiResponse, type ConsulApi, ConsulLab } from "../../src/consul-api.ts";
+import { condaProgram } from "@x/test-support/conda-programs";
+import { type ApiResponse, type ConsulApi, ConsulLab } from "@x/test-support/consul-api";
 
 const consul = condaProgram("consul") ?? "";
 const NODE = "ip-10-0-1-185.eu-west-1.compute.internal";

@@ -4,7 +4,7 @@
  */
 import { waitTimeoutMs } from "@x/test-support";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { type ConsulApi, ConsulLab, idsIn, type OurMember } from "../../src/consul-api.ts";
+import { type ConsulApi, ConsulLab, idsIn, type OurMember } from "@x/test-support/consul-api";
 import { WebService } from "../../src/fake-web-service.ts";
 
 const HOST = "ip-10-0-1-185.eu-west-1.compute.internal";

@@ -7,9 +7,9 @@ import { text } from "node:stream/consumers";
 import { freePort, waitTimeoutMs } from "@x/test-support";
 import Consul from "consul";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
-import { ConsulLab, type OurMember, type ServiceEntry } from "../../src/consul-api.ts";
-import { condaProgram, quietTraefik } from "../../src/conda-programs.ts";
-import { ourProgram } from "../../src/programs.ts";
+import { ConsulLab, type OurMember, type ServiceEntry } from "@x/test-support/consul-api";
+import { condaProgram, quietTraefik } from "@x/test-support/conda-programs";
+import { ourProgram } from "@x/test-support/programs";
 import { WebService } from "../../src/fake-web-service.ts";
 
 const NODES = ["balancer", "ip-10-0-1-185.eu-west-1.compute.internal", "Web-2.Example.COM"];

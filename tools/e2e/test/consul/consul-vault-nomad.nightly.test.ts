@@ -4,9 +4,9 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { freePort, waitTimeoutMs } from "@x/test-support";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { condaProgram } from "../../src/conda-programs.ts";
-import { ConsulApi, ConsulLab, type OurMember } from "../../src/consul-api.ts";
-import type { RunningProgram } from "../../src/running-program.ts";
+import { condaProgram } from "@x/test-support/conda-programs";
+import { ConsulApi, ConsulLab, type OurMember } from "@x/test-support/consul-api";
+import type { RunningProgram } from "@x/test-support/running-program";
 
 const [consul = "", nomad = "", vault = ""] = [
   condaProgram("consul"),

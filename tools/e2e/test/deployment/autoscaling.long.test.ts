@@ -1,5 +1,5 @@
 import { afterAll, describe, it } from "vitest";
-import { programOnPath } from "../../src/programs.ts";
+import { programOnPath } from "@x/test-support/programs";
 import { closeGroup, runChurn } from "./autoscaling/scaling-group.ts";
 
 afterAll(closeGroup);

@@ -1,5 +1,5 @@
 /** Reads the manual's commands, for the tests that run them on simulated machines. */
-import { commandsOf } from "../../src/recipe-cluster.ts";
+import { commandsOf } from "@x/test-support/recipe-cluster";
 
 /** Returns the first code block that contains `text`. */
 export function step(text: string, page = "docs/operations/production.md"): string {

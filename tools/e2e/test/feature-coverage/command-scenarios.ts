@@ -1,6 +1,6 @@
 /** Scenarios for the commands and flags that `../../src/cli-cases.ts` cannot cover. */
 import { until } from "@x/test-support";
-import { runCommand } from "../../src/agent-process.ts";
+import { runCommand } from "@x/test-support/agent-process";
 import type { Scenario } from "./scenario.ts";
 
 const plain: Scenario = {

@@ -7,8 +7,8 @@ import { connectRpc, type RpcClient } from "@x/agent/rpc-client";
 import { freePort } from "@x/test-support";
 import { configKeys } from "../../../../packages/agent/src/config/config-keys.ts";
 import { flagName } from "../../../../packages/agent/src/config/settings/setting.ts";
-import { AgentGroup, type AgentProcess } from "../../src/agent-process.ts";
-import type { Program } from "../../src/programs.ts";
+import { AgentGroup, type AgentProcess } from "@x/test-support/agent-process";
+import type { Program } from "@x/test-support/programs";
 
 /**
  * Whether settings are passed to the agent in a configuration file or as flags. Settings that have

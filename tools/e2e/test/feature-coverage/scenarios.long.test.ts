@@ -1,6 +1,6 @@
 /** Runs the feature scenarios against our agent and HashiCorp Serf, expecting equal results. */
 import { describe, expect, it } from "vitest";
-import { ourProgram, type Program, referenceProgram } from "../../src/programs.ts";
+import { ourProgram, type Program, referenceProgram } from "@x/test-support/programs";
 import { bothForms, scenarios } from "./all-scenarios.ts";
 import type { Scenario } from "./scenario.ts";
 import { type Form, ScenarioHarness } from "./scenario-harness.ts";

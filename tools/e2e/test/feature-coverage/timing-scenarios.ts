@@ -1,6 +1,6 @@
 /** Scenarios that verify the timeout and interval settings of `serf agent`. */
 import { until } from "@x/test-support";
-import { type AgentProcess } from "../../src/agent-process.ts";
+import { type AgentProcess } from "@x/test-support/agent-process";
 import { listen, worked } from "./scenario-helpers.ts";
 import type { Scenario } from "./scenario.ts";
 

@@ -4,10 +4,10 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { freePort } from "@x/test-support";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { AgentGroup, type AgentProcess } from "../../src/agent-process.ts";
-import { canCreateNamespaces } from "../../src/network-namespace.ts";
-import { outputOf, RunningProgram } from "../../src/running-program.ts";
-import { ourProgram, programOnPath, referenceProgram } from "../../src/programs.ts";
+import { AgentGroup, type AgentProcess } from "@x/test-support/agent-process";
+import { canCreateNamespaces } from "@x/test-support/network-namespace";
+import { outputOf, RunningProgram } from "@x/test-support/running-program";
+import { ourProgram, programOnPath, referenceProgram } from "@x/test-support/programs";
 
 const ours = ourProgram();
 const reference = referenceProgram();

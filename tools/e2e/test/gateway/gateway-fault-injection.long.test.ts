@@ -7,9 +7,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { freePort, until } from "@x/test-support";
 import { afterAll, afterEach, describe, expect, it } from "vitest";
-import { AgentGroup, type AgentProcess } from "../../src/agent-process.ts";
-import { ourProgram, type Program, referenceProgram } from "../../src/programs.ts";
-import { RunningProgram } from "../../src/running-program.ts";
+import { AgentGroup, type AgentProcess } from "@x/test-support/agent-process";
+import { ourProgram, type Program, referenceProgram } from "@x/test-support/programs";
+import { RunningProgram } from "@x/test-support/running-program";
 
 const ours = ourProgram();
 const reference = referenceProgram();

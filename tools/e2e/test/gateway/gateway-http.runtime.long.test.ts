@@ -4,9 +4,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { freePort, until } from "@x/test-support";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
-import { AgentGroup, type AgentProcess } from "../../src/agent-process.ts";
-import { curl, type CurlResponse, RunningProgram } from "../../src/running-program.ts";
-import { ourProgram, programOnPath, referenceProgram } from "../../src/programs.ts";
+import { AgentGroup, type AgentProcess } from "@x/test-support/agent-process";
+import { curl, type CurlResponse, RunningProgram } from "@x/test-support/running-program";
+import { ourProgram, programOnPath, referenceProgram } from "@x/test-support/programs";
 
 const ours = ourProgram();
 const reference = referenceProgram();

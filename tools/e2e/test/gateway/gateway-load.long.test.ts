@@ -6,8 +6,8 @@ import { readFileSync } from "node:fs";
 import { connect, type Socket } from "node:net";
 import { freePort, until } from "@x/test-support";
 import { afterAll, expect, it } from "vitest";
-import { AgentGroup } from "../../src/agent-process.ts";
-import { ourProgram } from "../../src/programs.ts";
+import { AgentGroup } from "@x/test-support/agent-process";
+import { ourProgram } from "@x/test-support/programs";
 
 const streamCount = 200;
 const eventCount = 2_000;

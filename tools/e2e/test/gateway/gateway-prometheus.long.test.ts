@@ -6,9 +6,9 @@ import { join } from "node:path";
 import { freePort, waitTimeoutMs, until } from "@x/test-support";
 import { afterAll, describe, expect, it } from "vitest";
 import { UNKNOWN_METRIC_HELP } from "../../../../packages/gateway/src/metrics/metric-help.ts";
-import { AgentGroup, type AgentProcess } from "../../src/agent-process.ts";
-import { curl, outputOf, RunningProgram } from "../../src/running-program.ts";
-import { ourProgram, programOnPath } from "../../src/programs.ts";
+import { AgentGroup, type AgentProcess } from "@x/test-support/agent-process";
+import { curl, outputOf, RunningProgram } from "@x/test-support/running-program";
+import { ourProgram, programOnPath } from "@x/test-support/programs";
 import { examples, manual, panels } from "./monitoring-examples.ts";
 
 const ours = ourProgram();

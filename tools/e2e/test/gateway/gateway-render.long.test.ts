@@ -14,10 +14,10 @@ import { join } from "node:path";
 import { startSerf } from "@x/serf/node";
 import { until } from "@x/test-support";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { AgentGroup, type AgentProcess, runCommand } from "../../src/agent-process.ts";
-import { canCreateNamespaces, NetworkNamespace } from "../../src/network-namespace.ts";
-import { RunningProgram } from "../../src/running-program.ts";
-import { ourProgram } from "../../src/programs.ts";
+import { AgentGroup, type AgentProcess, runCommand } from "@x/test-support/agent-process";
+import { canCreateNamespaces, NetworkNamespace } from "@x/test-support/network-namespace";
+import { RunningProgram } from "@x/test-support/running-program";
+import { ourProgram } from "@x/test-support/programs";
 
 const ours = ourProgram();
 const group = new AgentGroup();

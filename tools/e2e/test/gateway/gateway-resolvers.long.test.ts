@@ -13,9 +13,9 @@ import {
   member,
   ScriptedBackend,
 } from "../../../../packages/agent/test/support/scripted-backend.ts";
-import { canCreateNamespaces, NetworkNamespace } from "../../src/network-namespace.ts";
-import { ourProgram, programOnPath } from "../../src/programs.ts";
-import { type RunningProgram } from "../../src/running-program.ts";
+import { canCreateNamespaces, NetworkNamespace } from "@x/test-support/network-namespace";
+import { ourProgram, programOnPath } from "@x/test-support/programs";
+import { type RunningProgram } from "@x/test-support/running-program";
 
 const ours = ourProgram();
 const hasPrograms = ["dig", "haproxy", "prometheus", "curl", "perl"].every(

@@ -4,10 +4,10 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { freePort, waitTimeoutMs } from "@x/test-support";
 import { describe, expect, it, onTestFinished } from "vitest";
-import { writeCertificate } from "../../../../packages/gateway/test/support/certificates.ts";
-import { AgentGroup } from "../../src/agent-process.ts";
-import { ourProgram, type Program, programOnPath } from "../../src/programs.ts";
-import { curl } from "../../src/running-program.ts";
+import { writeCertificate } from "@x/test-support/certificates";
+import { AgentGroup } from "@x/test-support/agent-process";
+import { ourProgram, type Program, programOnPath } from "@x/test-support/programs";
+import { curl } from "@x/test-support/running-program";
 import { metricsIn, panels, rules } from "./monitoring-examples.ts";
 
 const ours = ourProgram();

@@ -4,10 +4,10 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { reportMissing } from "@x/test-support";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { canCreateNamespaces, NetworkNamespace } from "../../src/network-namespace.ts";
-import { ourProgram } from "../../src/programs.ts";
-import { root } from "../../src/recipe-cluster.ts";
-import type { RunningProgram } from "../../src/running-program.ts";
+import { canCreateNamespaces, NetworkNamespace } from "@x/test-support/network-namespace";
+import { ourProgram } from "@x/test-support/programs";
+import { root } from "@x/test-support/recipe-cluster";
+import type { RunningProgram } from "@x/test-support/running-program";
 
 const ours = ourProgram();
 const ADDRESSES = { first: "192.0.2.11", second: "192.0.2.12" };

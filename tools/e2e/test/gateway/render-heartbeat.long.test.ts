@@ -7,9 +7,9 @@ import { join } from "node:path";
 import { pipeline } from "node:stream";
 import { until } from "@x/test-support";
 import { expect, it, onTestFinished } from "vitest";
-import { AgentGroup } from "../../src/agent-process.ts";
-import { ourProgram } from "../../src/programs.ts";
-import { RunningProgram } from "../../src/running-program.ts";
+import { AgentGroup } from "@x/test-support/agent-process";
+import { ourProgram } from "@x/test-support/programs";
+import { RunningProgram } from "@x/test-support/running-program";
 
 it("serf render -heartbeat repeats its heartbeat over the same RPC connection", async () => {
   const [ours, group] = [ourProgram(), new AgentGroup()];

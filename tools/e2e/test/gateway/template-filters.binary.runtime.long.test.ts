@@ -5,8 +5,8 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { Liquid } from "liquidjs";
 import { expect, it, onTestFinished } from "vitest";
-import { AgentProcess } from "../../src/agent-process.ts";
-import { ourProgram, type Program } from "../../src/programs.ts";
+import { AgentProcess } from "@x/test-support/agent-process";
+import { ourProgram, type Program } from "@x/test-support/programs";
 
 const script = fileURLToPath(new URL("../../../../apps/cli/bin/serf.js", import.meta.url));
 const onNode: Program = { name: "ours", executable: process.execPath, words: [script] };

@@ -4,8 +4,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { until } from "@x/test-support";
 import { describe, it, type TestContext } from "vitest";
-import { AgentGroup } from "../../src/agent-process.ts";
-import { ourProgram, type Program, referenceProgram } from "../../src/programs.ts";
+import { AgentGroup } from "@x/test-support/agent-process";
+import { ourProgram, type Program, referenceProgram } from "@x/test-support/programs";
 
 const ours = ourProgram();
 const programs = [ours, referenceProgram()].filter((program) => program !== undefined);

@@ -4,9 +4,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { freePort, until } from "@x/test-support";
 import { describe, it, type TestContext } from "vitest";
-import { AgentGroup, type AgentProcess } from "../../src/agent-process.ts";
+import { AgentGroup, type AgentProcess } from "@x/test-support/agent-process";
 import { EventRecorder } from "../../src/event-recorder.ts";
-import { ourProgram, type Program, referenceProgram } from "../../src/programs.ts";
+import { ourProgram, type Program, referenceProgram } from "@x/test-support/programs";
 
 const ours = ourProgram();
 const NAMES = ["a", "b", "c", "d", "e"];

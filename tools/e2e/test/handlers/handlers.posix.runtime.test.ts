@@ -8,10 +8,10 @@ import { join } from "node:path";
 import type { RpcClient } from "@x/agent/rpc-client";
 import { waitTimeoutMs, until } from "@x/test-support";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { AgentGroup } from "../../src/agent-process.ts";
+import { AgentGroup } from "@x/test-support/agent-process";
 import { EventRecorder } from "../../src/event-recorder.ts";
-import { waitForMemberLists } from "../../src/agent-process.ts";
-import { ourProgram, type Program, referenceProgram } from "../../src/programs.ts";
+import { waitForMemberLists } from "@x/test-support/agent-process";
+import { ourProgram, type Program, referenceProgram } from "@x/test-support/programs";
 
 const ours = ourProgram();
 const reference = referenceProgram();

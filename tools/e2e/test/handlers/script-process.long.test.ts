@@ -3,9 +3,9 @@ import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { freePort, until } from "@x/test-support";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { condaProgram, quietConsul } from "../../src/conda-programs.ts";
-import { ConsulLab } from "../../src/consul-api.ts";
-import { ourProgram, type Program, referenceProgram } from "../../src/programs.ts";
+import { condaProgram, quietConsul } from "@x/test-support/conda-programs";
+import { ConsulLab } from "@x/test-support/consul-api";
+import { ourProgram, type Program, referenceProgram } from "@x/test-support/programs";
 
 const ours = ourProgram();
 const reference = referenceProgram();

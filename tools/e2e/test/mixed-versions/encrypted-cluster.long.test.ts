@@ -4,9 +4,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { recordedCommits } from "@x/test-support";
 import { afterAll, expect, it } from "vitest";
-import { AgentGroup, type AgentProcess, waitForMemberLists } from "../../src/agent-process.ts";
-import { ourProgram, type Program, referenceProgram } from "../../src/programs.ts";
-import { releasedProgram } from "../../src/released-program.ts";
+import { AgentGroup, type AgentProcess, waitForMemberLists } from "@x/test-support/agent-process";
+import { ourProgram, type Program, referenceProgram } from "@x/test-support/programs";
+import { releasedProgram } from "@x/test-support/released-program";
 
 const ours = ourProgram();
 const reference = referenceProgram();

@@ -3,8 +3,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { until } from "@x/test-support";
 import { onTestFinished } from "vitest";
-import { AgentGroup, type AgentProcess } from "../../src/agent-process.ts";
-import { ourProgram, type Program } from "../../src/programs.ts";
+import { AgentGroup, type AgentProcess } from "@x/test-support/agent-process";
+import { ourProgram, type Program } from "@x/test-support/programs";
 
 const ours = ourProgram();
 

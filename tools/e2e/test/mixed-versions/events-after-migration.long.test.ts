@@ -2,8 +2,8 @@
 import { readFileSync } from "node:fs";
 import { until } from "@x/test-support";
 import { describe, expect, it } from "vitest";
-import { type AgentProcess, waitForMemberLists } from "../../src/agent-process.ts";
-import { ourProgram, type Program, referenceProgram } from "../../src/programs.ts";
+import { type AgentProcess, waitForMemberLists } from "@x/test-support/agent-process";
+import { ourProgram, type Program, referenceProgram } from "@x/test-support/programs";
 import { EventFleet } from "./event-fleet.ts";
 
 const ours = ourProgram();

@@ -5,10 +5,10 @@
 import type { RpcAnswer, RpcQuery } from "@x/agent/rpc-client";
 import { until, waitTimeoutMs, workload } from "@x/test-support";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { AgentGroup, type AgentProcess } from "../../src/agent-process.ts";
+import { AgentGroup, type AgentProcess } from "@x/test-support/agent-process";
 import { EventRecorder, type RecordedEvent } from "../../src/event-recorder.ts";
-import { waitForMemberLists } from "../../src/agent-process.ts";
-import { ourProgram, type Program, referenceProgram } from "../../src/programs.ts";
+import { waitForMemberLists } from "@x/test-support/agent-process";
+import { ourProgram, type Program, referenceProgram } from "@x/test-support/programs";
 
 const ours = ourProgram();
 const reference = referenceProgram();

@@ -3,8 +3,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { freePort } from "@x/test-support";
 import { expect, it, onTestFinished } from "vitest";
-import { adapted, root } from "../../src/recipe-cluster.ts";
-import { curl, RunningProgram } from "../../src/running-program.ts";
+import { adapted, root } from "@x/test-support/recipe-cluster";
+import { curl, RunningProgram } from "@x/test-support/running-program";
 
 it("cache.mjs expires a value whose writer crashed before it sent the invalidation", async () => {
   const directory = mkdtempSync(join(tmpdir(), "cache-example-"));

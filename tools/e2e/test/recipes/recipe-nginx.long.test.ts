@@ -6,10 +6,10 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { freePort, until } from "@x/test-support";
 import { expect, it, onTestFinished } from "vitest";
-import { AgentProcess } from "../../src/agent-process.ts";
-import { ourProgram, programOnPath } from "../../src/programs.ts";
-import { adapted, recipes, root } from "../../src/recipe-cluster.ts";
-import { curl, RunningProgram } from "../../src/running-program.ts";
+import { AgentProcess } from "@x/test-support/agent-process";
+import { ourProgram, programOnPath } from "@x/test-support/programs";
+import { adapted, recipes, root } from "@x/test-support/recipe-cluster";
+import { curl, RunningProgram } from "@x/test-support/running-program";
 
 const ours = ourProgram();
 const nginx = programOnPath("nginx", "nginx-light");

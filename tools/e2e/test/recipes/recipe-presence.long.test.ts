@@ -3,7 +3,7 @@ import { get, type IncomingMessage } from "node:http";
 import { text } from "node:stream/consumers";
 import { freePort, waitTimeoutMs } from "@x/test-support";
 import { expect, it, onTestFinished } from "vitest";
-import { recipes, ServerGroup } from "../../src/recipe-cluster.ts";
+import { recipes, ServerGroup } from "@x/test-support/recipe-cluster";
 
 const soon = { timeout: waitTimeoutMs, interval: 100 };
 

@@ -7,8 +7,8 @@ import { connect, type Socket } from "node:net";
 import { connectRpc } from "@x/agent/rpc-client";
 import { until } from "@x/test-support";
 import { expect, it } from "vitest";
-import { AgentGroup } from "../../src/agent-process.ts";
-import { ourBinary, ourProgram, type Program } from "../../src/programs.ts";
+import { AgentGroup } from "@x/test-support/agent-process";
+import { ourBinary, ourProgram, type Program } from "@x/test-support/programs";
 
 const clientCount = 200;
 const eventCount = 10_000;

@@ -4,10 +4,10 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { freePort } from "@x/test-support";
 import { afterAll, afterEach, describe, expect, it } from "vitest";
-import { writeCertificate } from "../../../../packages/gateway/test/support/certificates.ts";
-import { AgentGroup, runCommand } from "../../src/agent-process.ts";
-import { ourProgram, programOnPath, referenceProgram } from "../../src/programs.ts";
-import { curl, RunningProgram } from "../../src/running-program.ts";
+import { writeCertificate } from "@x/test-support/certificates";
+import { AgentGroup, runCommand } from "@x/test-support/agent-process";
+import { ourProgram, programOnPath, referenceProgram } from "@x/test-support/programs";
+import { curl, RunningProgram } from "@x/test-support/running-program";
 
 const ours = ourProgram();
 const reference = referenceProgram();

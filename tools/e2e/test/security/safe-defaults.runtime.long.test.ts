@@ -7,11 +7,11 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { until } from "@x/test-support";
 import { afterAll, describe, expect, it, onTestFinished } from "vitest";
-import { canCreateNamespaces, NetworkNamespace } from "../../src/network-namespace.ts";
-import { ourProgram, type Program, referenceProgram } from "../../src/programs.ts";
-import { root } from "../../src/recipe-cluster.ts";
-import { releasedProgram } from "../../src/released-program.ts";
-import type { RunningProgram } from "../../src/running-program.ts";
+import { canCreateNamespaces, NetworkNamespace } from "@x/test-support/network-namespace";
+import { ourProgram, type Program, referenceProgram } from "@x/test-support/programs";
+import { root } from "@x/test-support/recipe-cluster";
+import { releasedProgram } from "@x/test-support/released-program";
+import type { RunningProgram } from "@x/test-support/running-program";
 
 const KEY = "5K9OtfP7efFrNKe5WCQvXvnaXJ5cWP0SvXiwe0kkjM4=";
 const CAUSE_AND_CURE = /no encryption key.*public address.*encrypt_verify_incoming/s;

@@ -9,9 +9,9 @@ import { diagnose } from "@x/agent/doctor";
 import { connectRpc } from "@x/agent/rpc-client";
 import { freePort, waitTimeoutMs, until } from "@x/test-support";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { AgentGroup, runCommand } from "../../src/agent-process.ts";
-import { ourProgram } from "../../src/programs.ts";
-import { RunningProgram } from "../../src/running-program.ts";
+import { AgentGroup, runCommand } from "@x/test-support/agent-process";
+import { ourProgram } from "@x/test-support/programs";
+import { RunningProgram } from "@x/test-support/running-program";
 
 /**
  * The prefix of every canary secret. It contains only letters, so that it is valid inside a base64

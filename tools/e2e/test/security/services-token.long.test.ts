@@ -9,9 +9,9 @@ import { connectRpc } from "@x/agent/rpc-client";
 import { startSerf } from "@x/serf/node";
 import { freePort, until } from "@x/test-support";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
-import { AgentGroup, type AgentProcess, runCommand } from "../../src/agent-process.ts";
-import { ourProgram, type Program, referenceProgram } from "../../src/programs.ts";
-import { RunningProgram } from "../../src/running-program.ts";
+import { AgentGroup, type AgentProcess, runCommand } from "@x/test-support/agent-process";
+import { ourProgram, type Program, referenceProgram } from "@x/test-support/programs";
+import { RunningProgram } from "@x/test-support/running-program";
 
 const [FULL, READ, SERVICES] = ["the-full-token", "only-reads", "für-dienste"];
 const KEY = Buffer.alloc(32, 7).toString("base64");

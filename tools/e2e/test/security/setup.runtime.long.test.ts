@@ -4,10 +4,10 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { freePort, loopback } from "@x/test-support";
 import { afterAll, afterEach, describe, expect, it, onTestFinished } from "vitest";
-import { AgentGroup, type CommandResult, runCommand } from "../../src/agent-process.ts";
-import { canCreateNamespaces, NetworkNamespace } from "../../src/network-namespace.ts";
-import { ourCommand, ourProgram, type Program, referenceProgram } from "../../src/programs.ts";
-import { outputOf } from "../../src/running-program.ts";
+import { AgentGroup, type CommandResult, runCommand } from "@x/test-support/agent-process";
+import { canCreateNamespaces, NetworkNamespace } from "@x/test-support/network-namespace";
+import { ourCommand, ourProgram, type Program, referenceProgram } from "@x/test-support/programs";
+import { outputOf } from "@x/test-support/running-program";
 
 const KEY = "5K9OtfP7efFrNKe5WCQvXvnaXJ5cWP0SvXiwe0kkjM4=";
 const [ours, reference] = [ourProgram(), referenceProgram()];

@@ -4,8 +4,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { freePort } from "@x/test-support";
 import { afterEach, beforeEach, expect, it } from "vitest";
-import { AgentGroup, type AgentProcess } from "../../src/agent-process.ts";
-import { ourProgram } from "../../src/programs.ts";
+import { AgentGroup, type AgentProcess } from "@x/test-support/agent-process";
+import { ourProgram } from "@x/test-support/programs";
 
 const ours = ourProgram();
 const group = new AgentGroup();

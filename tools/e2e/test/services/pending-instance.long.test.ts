@@ -5,8 +5,8 @@ import { type AddressInfo, createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
-import { AgentGroup } from "../../src/agent-process.ts";
-import { ourProgram } from "../../src/programs.ts";
+import { AgentGroup } from "@x/test-support/agent-process";
+import { ourProgram } from "@x/test-support/programs";
 
 it("reports an instance without a first result as neither passing nor critical", async () => {
   const [ours, group] = [ourProgram(), new AgentGroup()];

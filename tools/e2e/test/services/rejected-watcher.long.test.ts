@@ -6,8 +6,8 @@ import { connectRpc } from "@x/agent/rpc-client";
 import { followServices } from "@x/agent/services";
 import { freePort } from "@x/test-support";
 import { expect, it, onTestFinished, vi } from "vitest";
-import { AgentGroup } from "../../src/agent-process.ts";
-import { ourProgram } from "../../src/programs.ts";
+import { AgentGroup } from "@x/test-support/agent-process";
+import { ourProgram } from "@x/test-support/programs";
 
 it("followServices warns once per rejection, and keeps its last list", async () => {
   const directory = mkdtempSync(join(tmpdir(), "rejected-watcher-"));

@@ -10,10 +10,10 @@ import { connectRpc } from "@x/agent/rpc-client";
 import { followServices } from "@x/agent/services";
 import { acceptsConnections, freePort, until } from "@x/test-support";
 import { expect, it, onTestFinished } from "vitest";
-import { AgentGroup } from "../../src/agent-process.ts";
+import { AgentGroup } from "@x/test-support/agent-process";
 import { WebService } from "../../src/fake-web-service.ts";
-import { ourProgram } from "../../src/programs.ts";
-import { RunningProgram } from "../../src/running-program.ts";
+import { ourProgram } from "@x/test-support/programs";
+import { RunningProgram } from "@x/test-support/running-program";
 
 const TOKEN = "s3cret-token";
 const POLL_INTERVAL_MS = 50;

@@ -2,7 +2,7 @@
 import { connectRpc } from "@x/agent/rpc-client";
 import { until } from "@x/test-support";
 import { expect } from "vitest";
-import type { AgentProcess } from "../../src/agent-process.ts";
+import type { AgentProcess } from "@x/test-support/agent-process";
 import type { Deployment } from "./deployment.ts";
 import { OPERATIONS } from "./operations.ts";
 

@@ -10,8 +10,8 @@ import { join } from "node:path";
 import { pipeline } from "node:stream";
 import { connectRpc, type RpcClient } from "@x/agent/rpc-client";
 import { freePort, until } from "@x/test-support";
-import { AgentGroup, type AgentProcess } from "../../src/agent-process.ts";
-import { ourProgram, type Program } from "../../src/programs.ts";
+import { AgentGroup, type AgentProcess } from "@x/test-support/agent-process";
+import { ourProgram, type Program } from "@x/test-support/programs";
 import { MeasuredProcess } from "./measured-process.ts";
 
 /**

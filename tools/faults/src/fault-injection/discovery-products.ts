@@ -8,7 +8,7 @@
  */
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { ourProgram, type Program } from "../../../e2e/src/programs.ts";
+import { ourProgram, type Program } from "@x/test-support/programs";
 import type { CommandLine, Machine } from "./machine.ts";
 import { traefik } from "./traefik.ts";
 

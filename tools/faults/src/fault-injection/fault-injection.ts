@@ -4,10 +4,10 @@
  * times.
  */
 import { join } from "node:path";
-import { figureNames } from "../../../bench/src/metric-definitions.ts";
-import type { Values } from "../../../bench/src/results.ts";
-import { condaProgram } from "../../../e2e/src/conda-programs.ts";
-import { ourProgram, referenceProgram } from "../../../e2e/src/programs.ts";
+import { figureNames } from "@x/bench/metric-definitions";
+import type { Values } from "@x/bench/results";
+import { condaProgram } from "@x/test-support/conda-programs";
+import { ourProgram, referenceProgram } from "@x/test-support/programs";
 import { pause } from "../cluster.ts";
 import type { TestHost } from "../namespace-network.ts";
 import type { FaultScenario, Extras } from "./injected-faults.ts";

@@ -2,7 +2,7 @@
  * The faults that the benchmark injects into a load-balanced site, in the order of the results
  * table. Each `run` function repairs its fault before returning.
  */
-import { type FigureName, GONE_LIMIT_MS } from "../../../bench/src/metric-definitions.ts";
+import { type FigureName, GONE_LIMIT_MS } from "@x/bench/metric-definitions";
 import { pause, timeUntil } from "../cluster.ts";
 import { switchAddress } from "../namespace-network.ts";
 import type { Machine } from "./machine.ts";

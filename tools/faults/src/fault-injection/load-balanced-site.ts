@@ -2,7 +2,7 @@
 import { Resolver } from "node:dns/promises";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { recipes } from "../../../e2e/src/recipe-cluster.ts";
+import { recipes } from "@x/test-support/recipe-cluster";
 import { timeUntil } from "../cluster.ts";
 import type { Machine } from "./machine.ts";
 import { DNS_PORT, type Machines, type Product, serf } from "./discovery-products.ts";

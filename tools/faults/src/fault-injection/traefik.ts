@@ -1,8 +1,8 @@
 /** Runs Traefik on the load balancer. Traefik discovers services through the local Consul API. */
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { condaProgram } from "../../../e2e/src/conda-programs.ts";
-import { adapted } from "../../../e2e/src/recipe-cluster.ts";
+import { condaProgram } from "@x/test-support/conda-programs";
+import { adapted } from "@x/test-support/recipe-cluster";
 import type { Machine } from "./machine.ts";
 import type { Target } from "./load-generator.ts";
 

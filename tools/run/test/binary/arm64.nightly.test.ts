@@ -8,8 +8,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { freePort } from "@x/test-support";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
-import { ourProgram, type Program } from "../../../e2e/src/programs.ts";
-import { outputOf, RunningProgram } from "../../../e2e/src/running-program.ts";
+import { ourProgram, type Program } from "@x/test-support/programs";
+import { outputOf, RunningProgram } from "@x/test-support/running-program";
 import { root } from "../../bundle/workspace.mjs";
 
 const directory = mkdtempSync(join(tmpdir(), "serf-arm64-"));

@@ -5,7 +5,6 @@ import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { promisify } from "node:util";
-import { downloadEnv } from "@x/test-support";
 import { expect, it, onTestFinished } from "vitest";
 import { root } from "../../bundle/workspace.mjs";
 
@@ -17,7 +16,7 @@ async function checksumOfBuild(path: string, variables: Record<string, string>):
   onTestFinished(() => rmSync(directory, { recursive: true }));
   const clone = join(directory, path);
   await run("git", ["clone", "--quiet", root, clone]);
-  const env = { ...downloadEnv(), ...variables };
+  const env = { ...process.env, ...variables };
   const { stdout } = await run(process.execPath, ["tools/run/executable.mjs"], { cwd: clone, env });
   expect(stdout).toContain("(AOT)");
   return createHash("sha256")

@@ -2,8 +2,8 @@
 import { execFileSync } from "node:child_process";
 import { mkdirSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { programOnPath } from "../../../e2e/src/programs.ts";
-import { RunningProgram } from "../../../e2e/src/running-program.ts";
+import { programOnPath } from "@x/test-support/programs";
+import { RunningProgram } from "@x/test-support/running-program";
 import { root } from "../../bundle/workspace.mjs";
 
 /** Utilities that macOS, slim container images and BusyBox all provide. */

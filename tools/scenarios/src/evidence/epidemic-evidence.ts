@@ -7,7 +7,7 @@
  * Source: Demers et al., *Epidemic Algorithms for Replicated Database Maintenance*, 1987.
  */
 import { SeededRandom, VirtualClock } from "@x/simulator";
-import { table } from "../../../bench/src/update-docs.ts";
+import { table } from "@x/bench/update-docs";
 import type { SwimKnobs } from "../cluster.ts";
 import { formedCluster, mean, runUntilQuiet } from "./evidence.ts";
 

@@ -1,6 +1,6 @@
 /** `pnpm sim evidence`: reproduces published experiments with this implementation. */
 import { stdout } from "node:process";
-import { writeBlocks } from "../../../bench/src/update-docs.ts";
+import { writeBlocks } from "@x/bench/update-docs";
 import { readArguments } from "../arguments.ts";
 import { UsageError } from "../scenario.ts";
 import { epidemicEvidence } from "./epidemic-evidence.ts";

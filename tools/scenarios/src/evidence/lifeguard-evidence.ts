@@ -8,7 +8,7 @@
  * members are blocked just before sending and just after receiving messages. They are unblocked
  * briefly and then blocked again.
  */
-import { formatNumber, table } from "../../../bench/src/update-docs.ts";
+import { formatNumber, table } from "@x/bench/update-docs";
 import type { CoreEvent, SwimKnobs } from "../cluster.ts";
 import { quantile } from "../measurements.ts";
 import { crash, formedCluster, secondsText } from "./evidence.ts";

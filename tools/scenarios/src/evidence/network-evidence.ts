@@ -2,7 +2,7 @@
  * Compares our defaults with standard gossip on every test network, and measures the benefit and
  * cost of individual options.
  */
-import { table } from "../../../bench/src/update-docs.ts";
+import { table } from "@x/bench/update-docs";
 import { compare, type Difference } from "../networks/comparison.ts";
 import type { FigureName } from "../networks/trial-metrics.ts";
 import { NETWORKS } from "../networks/networks.ts";

@@ -6,7 +6,7 @@
  * §7.
  */
 import { injectFaults, type Fault } from "@x/simulator";
-import { table } from "../../../bench/src/update-docs.ts";
+import { table } from "@x/bench/update-docs";
 import type { CoreEvent, SerfKnobs } from "../cluster.ts";
 import { formedCluster, mean, secondsText } from "./evidence.ts";
 

@@ -1,5 +1,5 @@
 /** Compares our defaults with standard gossip in thundering-herd scenarios on large clusters. */
-import { formatNumber, table } from "../../../bench/src/update-docs.ts";
+import { formatNumber, table } from "@x/bench/update-docs";
 import { measureStorms, STORM_MEMBERS, type Storms } from "../storms/all-storms.ts";
 
 /** The largest cluster size that we recommend. It is measured only with the defaults. */

@@ -4,7 +4,7 @@
  *
  * Source: Das, Gupta, Motivala, *SWIM*, DSN 2002, §3.1 and §5.
  */
-import { table } from "../../../bench/src/update-docs.ts";
+import { table } from "@x/bench/update-docs";
 import { crash, formedCluster, mean, runUntilQuiet } from "./evidence.ts";
 
 const SIZES = [25, 50, 100, 200, 400] as const;

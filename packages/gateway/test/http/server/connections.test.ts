@@ -9,7 +9,7 @@ import { connect as connectTls } from "node:tls";
 import { until } from "@x/test-support";
 import { afterAll, describe, expect, it, onTestFinished, vi } from "vitest";
 import { Connections } from "../../../src/http/server/connections.ts";
-import { writeCertificate } from "../../support/certificates.ts";
+import { writeCertificate } from "@x/test-support/certificates";
 import { freezeTime } from "../../support/freeze-time.ts";
 import { type RawClient, rawClient, serve } from "../../support/http-harness.ts";
 

@@ -9,7 +9,7 @@ import { basename, dirname, join } from "node:path";
 import { promisify } from "node:util";
 import { until } from "@x/test-support";
 import type { Pod, PodNetwork, PodProcess } from "../../../src/pod-network.ts";
-import { root } from "../../../src/recipe-cluster.ts";
+import { root } from "@x/test-support/recipe-cluster";
 
 const execute = promisify(execFile);
 

@@ -8,9 +8,9 @@ import { copyFileSync, mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, beforeEach } from "vitest";
 import { canRunPods, PodNetwork } from "../../../src/pod-network.ts";
-import { programOnPath } from "../../../src/programs.ts";
-import { root } from "../../../src/recipe-cluster.ts";
-import { outputOf } from "../../../src/running-program.ts";
+import { programOnPath } from "@x/test-support/programs";
+import { root } from "@x/test-support/recipe-cluster";
+import { outputOf } from "@x/test-support/running-program";
 import { Container } from "../systemd/container.ts";
 
 export const canBootHosts: boolean =

@@ -1,6 +1,6 @@
 /** Drives the system's Chromium with Playwright. */
 import { existsSync } from "node:fs";
-import { reportMissing } from "@x/test-support";
+import { reportMissing } from "./index.ts";
 import { chromium, type Browser, type Page } from "playwright-core";
 
 const places = ["/usr/bin/chromium", "/usr/bin/chromium-browser", "/usr/bin/google-chrome"];

@@ -1,7 +1,7 @@
 /** Starts, controls and stops real `serf` processes on the loopback interface. */
 import { execFile } from "node:child_process";
 import { connectRpc } from "@x/agent/rpc-client";
-import { freePort, waitTimeoutMs, until } from "@x/test-support";
+import { freePort, waitTimeoutMs, until } from "./index.ts";
 import type { Program } from "./programs.ts";
 import { cleanEnvironment, RunningProgram } from "./running-program.ts";
 

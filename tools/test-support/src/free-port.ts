@@ -6,7 +6,7 @@
  * until the process exits.
  */
 import { createSocket } from "node:dgram";
-import { connect, createServer } from "node:net";
+import { connect, createServer, type Server } from "node:net";
 
 /**
  * The start of the first block of ports. All blocks lie below the ephemeral port range (from 32,768
@@ -22,13 +22,14 @@ const BLOCK_COUNT = 120;
  */
 const ports = ownPorts();
 
-export async function freePort() {
+/** Returns a free TCP and UDP port on 127.0.0.1, reserved until this process exits. */
+export async function freePort(): Promise<number> {
   const next = await ports.next();
   if (next.done === true) throw new Error(`all ports from ${FIRST_PORT} on are taken on 127.0.0.1`);
   return next.value;
 }
 
-async function* ownPorts() {
+async function* ownPorts(): AsyncGenerator<number, void> {
   // Start at a random block. Otherwise this process would reuse the ports of the previous test
   // process, and could receive packets that were meant for that test.
   const firstBlock = Math.floor(Math.random() * BLOCK_COUNT);
@@ -43,7 +44,7 @@ async function* ownPorts() {
   }
 }
 
-function listenIfFree(port) {
+function listenIfFree(port: number): Promise<Server | undefined> {
   return new Promise((resolve) => {
     const server = createServer();
     server.once("error", () => resolve(undefined));
@@ -51,7 +52,8 @@ function listenIfFree(port) {
   });
 }
 
-export function acceptsConnections(port) {
+/** Whether a TCP port on 127.0.0.1 accepts connections. */
+export function acceptsConnections(port: number): Promise<boolean> {
   return new Promise((resolve) => {
     const socket = connect(port, "127.0.0.1");
     socket.on("error", () => resolve(false));
@@ -62,7 +64,7 @@ export function acceptsConnections(port) {
   });
 }
 
-export async function isFreePort(port) {
+export async function isFreePort(port: number): Promise<boolean> {
   const server = await listenIfFree(port);
   if (server === undefined) return false;
   await new Promise((resolve) => server.close(resolve));

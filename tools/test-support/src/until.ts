@@ -1,12 +1,22 @@
 /** Polling helper for tests that use real sockets or processes. */
 
+type Condition = () => boolean | Promise<boolean>;
+type Wait = [holds: Condition, withinMs?: number | undefined];
+
+/** Default timeout for waits in tests. It is generous because the machine may be busy. */
 export const waitTimeoutMs = 45_000;
 
 const MAX_POLL_INTERVAL_MS = 50;
 
-export async function until(...args) {
-  const [description, predicate, withinMs = waitTimeoutMs] =
-    typeof args[0] === "string" ? args : [String(args[0]), ...args];
+/**
+ * Polls until the condition holds.
+ *
+ * @throws {Error} on timeout. The message includes `what`, or else the condition's source code.
+ */
+export async function until(...args: Wait | [what: string, ...Wait]): Promise<void> {
+  const [description, predicate, withinMs = waitTimeoutMs] = (
+    typeof args[0] === "string" ? args : [String(args[0]), ...args]
+  ) as [string, ...Wait];
   const startMs = performance.now();
   while (!(await predicate())) {
     const waitedMs = performance.now() - startMs;

@@ -1,6 +1,6 @@
 /** Helpers for spawning child processes and waiting for their output. */
 import { type ChildProcess, execFile, spawn } from "node:child_process";
-import { waitTimeoutMs, until } from "@x/test-support";
+import { waitTimeoutMs, until } from "./index.ts";
 import type { Program } from "./programs.ts";
 
 /** Copies the environment but clears the RPC settings, so tests never reach the user's agent. */

@@ -2,7 +2,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { freePort, until } from "@x/test-support";
+import { freePort, until } from "./index.ts";
 import { AgentGroup, type AgentProcess } from "./agent-process.ts";
 import { quietConsul } from "./conda-programs.ts";
 import { ourProgram } from "./programs.ts";

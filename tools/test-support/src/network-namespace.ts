@@ -1,6 +1,6 @@
 /** Network and mount namespaces that let a test use any address. Requires Linux, and usually root. */
 import { spawnSync } from "node:child_process";
-import { reportMissing } from "@x/test-support";
+import { reportMissing } from "./index.ts";
 import { outputOf, RunningProgram } from "./running-program.ts";
 
 interface NamespaceOptions {

@@ -3,9 +3,9 @@ import { execFileSync } from "node:child_process";
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
-import { hashicorpSerf } from "@x/test-support";
+import { hashicorpSerf } from "./index.ts";
 
-export { programOnPath } from "@x/test-support";
+export { programOnPath } from "./index.ts";
 
 /** A Serf implementation: an executable and the arguments that precede the subcommand. */
 export interface Program {

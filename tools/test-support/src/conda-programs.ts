@@ -1,7 +1,7 @@
 /** Locates test dependencies from conda-forge. See `../conda-forge*.yml` for installation. */
 import { existsSync } from "node:fs";
 import { fileURLToPath } from "node:url";
-import { reportMissing } from "@x/test-support";
+import { reportMissing } from "./index.ts";
 
 /**
  * Returns the path of a binary from conda-forge. These binaries are kept off `PATH`, where their

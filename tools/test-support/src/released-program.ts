@@ -1,6 +1,6 @@
 /** Builds earlier releases of our CLI from this repository's git history. */
 import { join } from "node:path";
-import { releasedCheckout } from "@x/test-support";
+import { releasedCheckout } from "./index.ts";
 import type { Program } from "./programs.ts";
 
 /** Returns our `serf` CLI as it was in the given release, building it if necessary. */

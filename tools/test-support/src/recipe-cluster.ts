@@ -5,7 +5,7 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { freePort } from "@x/test-support";
+import { freePort } from "./index.ts";
 import { type AgentGroup, type AgentProcess, waitForMemberLists } from "./agent-process.ts";
 import { ourCommand, ourProgram, type Program } from "./programs.ts";
 import { RunningProgram } from "./running-program.ts";
