@@ -10,7 +10,12 @@ const step = fc.record({
   status: fc.constantFrom("alive", "alive", "alive", "suspect", "failed", "left", "reaped"),
   build: fc.constantFrom("1", "2"),
   web: fc.constantFrom("passing", "passing", "critical", "absent"),
-  pauseMs: fc.constantFrom(0, 40, 7_000),
+  /** For how long the recorder is paused before the step. */
+  pauseMs: fc.oneof(
+    { weight: 9, arbitrary: fc.constant(0) },
+    { weight: 1, arbitrary: fc.constantFrom(4_000, 15_000, 3_600_000) },
+  ),
+  waitMs: fc.constantFrom(0, 40, 7_000, 120_000, 590_000),
 });
 type Step = typeof step extends fc.Arbitrary<infer Value> ? Value : never;
 
@@ -34,8 +39,8 @@ const TRANSITIONS: Readonly<Record<string, readonly [readonly string[], string]>
   removed: [["alive", "failed", "left"], "reaped"],
 };
 
-function perform(cluster: RecordedCatalogue, { name, status, build, web, pauseMs }: Step): void {
-  cluster.nowMs += pauseMs;
+function perform(cluster: RecordedCatalogue, { name, status, build, web, waitMs }: Step): void {
+  cluster.nowMs += waitMs;
   const tags = { build, ...(web !== "absent" && { "service.web": `80:${web}` }) };
   const suspicions = [[name, status === "suspect"] as const];
   if (status === "reaped") cluster.update({ removed: [name], suspicions });
@@ -67,13 +72,26 @@ function replay(belief: Belief, record: HistoryRecord): void {
 }
 
 describe("ClusterHistory", () => {
-  it("invents, repeats and misses nothing, and dates each record when it happened", async () => {
+  it("invents, repeats and misses nothing, and claims an exact time only when it knows one", async () => {
     await fc.assert(
       fc.property(fc.array(step, { maxLength: 60, size: "max" }), (steps) => {
         const cluster = new RecordedCatalogue();
         const beliefs = new Map<string, Belief>();
         const read = [...cluster.take()];
+        const pauses: { readonly lengthMs: number; readonly endMs: number }[] = [];
         for (const each of steps) {
+          if (each.pauseMs > 0) {
+            const fromMs = cluster.nowMs;
+            cluster.nowMs += each.pauseMs;
+            cluster.history.addPause(fromMs, cluster.nowMs);
+            pauses.push({ lengthMs: each.pauseMs, endMs: cluster.nowMs });
+            read.push(...cluster.take());
+            expect(read.at(-1)).toMatchObject({ kind: "paused", fromMs, atMs: cluster.nowMs });
+          }
+          const [wasListed, before] = [
+            beliefs.has(each.name),
+            cluster.history.conditionOf(each.name),
+          ];
           // The first sight of a tag, or of a healthy list of instances, is no change.
           const belief = beliefs.get(each.name) ?? {
             status: "reaped",
@@ -85,13 +103,28 @@ describe("ClusterHistory", () => {
 
           perform(cluster, each);
 
+          const { nowMs } = cluster;
+          const isCatchingUp = pauses.some(
+            ({ lengthMs, endMs }) => nowMs - endMs < 30 * lengthMs && nowMs - endMs < 600_000,
+          );
           for (const record of cluster.take()) {
-            expect(record).toMatchObject({ atMs: cluster.nowMs, names: [each.name] });
+            expect(record).toMatchObject({ atMs: nowMs, names: [each.name] });
+            const isSighting = /^first-seen|^removed/.test(record.kind);
+            expect("mayBeLate" in record).toBe(isCatchingUp && !isSighting);
             replay(belief, record);
             read.push(record);
           }
           expect(belief.status).toBe(isUp ? "alive" : each.status);
           if (isUp) expect(belief).toMatchObject({ build: each.build, web: each.web });
+          if (each.status !== "reaped") {
+            const changed = {
+              condition: each.status,
+              sinceMs: nowMs,
+              isSinceExact: wasListed && !isCatchingUp,
+            };
+            const isSame = wasListed && before.condition === each.status;
+            expect(cluster.history.conditionOf(each.name)).toEqual(isSame ? before : changed);
+          }
           if (each.status === "reaped") beliefs.delete(each.name);
           else beliefs.set(each.name, belief);
         }
