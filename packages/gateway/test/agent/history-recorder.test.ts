@@ -40,6 +40,16 @@ describe("HistoryRecorder", () => {
     ]);
   });
 
+  it("marks a user event of the feed that coalescing may have delayed", () => {
+    const { events, records } = start();
+    const event = { kind: "user", name: "deploy", lamportTime: 1n, payload: Buffer.of() } as const;
+
+    events.push(eventRecord({ ...event, coalesce: true }));
+    events.push(eventRecord({ ...event, coalesce: false }));
+
+    expect(records()).toMatchObject([{ kind: "coalesced" }, { kind: "user" }]);
+  });
+
   it("records a pause once, before the changes that the waking process finds", () => {
     const { catalogue, events, clock, records } = start();
 

@@ -8,7 +8,7 @@ import { onTestFinished } from "vitest";
  */
 export async function pausable(
   port: number,
-): Promise<{ port: number; pause(): void; resume(): void }> {
+): Promise<{ port: number; pause(): void; resume(): void; disconnect(): void }> {
   const sockets: Socket[] = [];
   let isPaused = false;
   const server = createServer((client) => {
@@ -19,12 +19,16 @@ export async function pausable(
     sockets.push(client);
   });
   await once(server.listen(0, "127.0.0.1"), "listening");
+  const disconnect = (): void => {
+    for (const socket of sockets.splice(0)) socket.destroy();
+  };
   onTestFinished(() => {
     server.close();
-    for (const socket of sockets) socket.destroy();
+    disconnect();
   });
   return {
     port: (server.address() as AddressInfo).port,
+    disconnect,
     pause() {
       isPaused = true;
       for (const socket of sockets) socket.pause();
