@@ -6,12 +6,23 @@ import { describe, expect, it } from "vitest";
 import { Timeline } from "../../src/model/timeline.ts";
 
 const step = fc.record({
-  kind: fc.constantFrom("alive", "alive", "failed", "failed", "user", "user", "flood", "restart"),
+  kind: fc.constantFrom(
+    "alive",
+    "alive",
+    "failed",
+    "failed",
+    "user",
+    "user",
+    "flood",
+    "load",
+    "pause",
+    "restart",
+  ),
   name: fc.constantFrom("a", "b", "c"),
-  pauseMs: fc.constantFrom(1, 900, 9_000, 40_000),
+  waitMs: fc.constantFrom(1, 900, 9_000, 40_000),
   isPolled: fc.boolean(),
 });
-/** Two floods overflow the queue of messages. */
+/** Two floods overflow the queue of messages, and a few runs of `load` that of tag changes. */
 const FLOOD = { count: 150, text: "x".repeat(500) };
 
 class Tab {
@@ -34,11 +45,17 @@ describe("Timeline", () => {
         let nowMs = 0;
         let history = new ClusterHistory(catalogue, "agent", nowMs);
         catalogue.subscribe(({ members }) => history.observe(members, nowMs));
-        for (const { kind, name, pauseMs, isPolled } of steps) {
-          nowMs += pauseMs;
+        for (const { kind, name, waitMs, isPolled } of steps) {
+          nowMs += waitMs;
           if (kind === "restart") history = new ClusterHistory(catalogue, "agent", nowMs);
           else if (kind === "user") history.addMessage({ kind, name, payload: "" }, nowMs);
-          else if (kind === "flood") {
+          else if (kind === "pause") history.addPause(nowMs - waitMs, nowMs);
+          else if (kind === "load") {
+            for (let count = 0; count < FLOOD.count; count += 1) {
+              const tags = { [FLOOD.text]: String(count) };
+              catalogue.update({ members: [{ name, status: "alive", tags }] }, nowMs);
+            }
+          } else if (kind === "flood") {
             for (let count = 0; count < FLOOD.count; count += 1)
               history.addMessage({ kind: "query", name: FLOOD.text, payload: FLOOD.text }, nowMs);
           } else catalogue.update({ members: [{ name, status: kind, tags: {} }] }, nowMs);
@@ -47,8 +64,8 @@ describe("Timeline", () => {
         }
 
         const [fresh, ...others] = [new Tab(), open, suspended].map((tab) => {
-          const { entries, extent } = tab.poll(history).timeline;
-          return { entries, extent };
+          const { entries, extent, watchedSinceMs } = tab.poll(history).timeline;
+          return { entries, extent, watchedSinceMs };
         });
 
         expect(others).toEqual([fresh, fresh]);

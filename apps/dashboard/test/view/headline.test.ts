@@ -3,6 +3,7 @@ import { render } from "preact-render-to-string";
 import { describe, expect, it } from "vitest";
 import { ClusterModel } from "../../src/model/cluster-model.ts";
 import { titleOf } from "../../src/model/cluster-summary.ts";
+import { shortClockText } from "../../src/model/format-time.ts";
 import type { SourceMember } from "../../src/source/cluster-source.ts";
 import { Headline } from "../../src/view/headline.tsx";
 import { firstPage } from "../support/history-pages.ts";
@@ -22,6 +23,8 @@ function textOf(model: ClusterModel): string {
   return html.replaceAll(/<[^>]+>/g, "");
 }
 
+const clock = (atMs: number): string => shortClockText(atMs, 60_000);
+
 describe("Headline", () => {
   it("says since when it has been watching, before, during and after a failure", () => {
     const failure = [1_000, { kind: "failed", names: ["db"] }] as const;
@@ -37,6 +40,40 @@ describe("Headline", () => {
       false,
       true,
     ]);
+  });
+
+  it("gives the span of the last failure, and the age of its end", () => {
+    const model = modelOf(
+      [record("a"), record("b")],
+      [1_000, { kind: "failed", names: ["a"] }],
+      [20_000, { kind: "failed", names: ["b"] }],
+    );
+
+    expect(textOf(model)).toContain(
+      `Last failure: a, b, noticed from ${clock(1_000)} to ${clock(20_000)} (40 s ago). `,
+    );
+  });
+
+  it("claims neither to have watched during a pause, nor the time of a failure after it", () => {
+    const model = modelOf(
+      [record("a")],
+      [30_000, { kind: "paused", recorder: "agent", fromMs: 0 }],
+      [31_000, { kind: "failed", names: ["a"], mayBeLate: true }],
+    );
+
+    expect(textOf(model)).toContain(
+      `noticed at ${clock(31_000)} (29 s ago), but it may have happened earlier. ` +
+        `Watching since ${clock(30_000)}.`,
+    );
+  });
+
+  it("does not lend one member's exact time to a member that has none", () => {
+    const model = modelOf([
+      record("a", { status: "failed", sinceMs: 48_000, isSinceExact: true }),
+      record("b", { status: "failed", sinceMs: 55_000 }),
+    ]);
+
+    expect(textOf(model)).toContain("have failed: a (12 s ago), b (for more than 5 s)");
   });
 
   it("counts and names failed and missing members together", () => {
