@@ -1,4 +1,5 @@
 /** The errors with which a key rotation stops. Each gives the next step, and contains no key. */
+import { truncatedList } from "@x/support";
 import { type RotationDoubts, SerfError } from "../errors.ts";
 
 /** How a rotation's errors spell the remedies that differ between a library, HTTP and a command. */
@@ -24,6 +25,5 @@ export function stopForUnreachable(list: string, wording: RotationWording): neve
 
 /** Lists the first few names or messages in alphabetical order. */
 export function listOf(texts: readonly string[]): string {
-  const more = texts.length > NAME_LIMIT ? ` and ${texts.length - NAME_LIMIT} more` : "";
-  return `${texts.toSorted().slice(0, NAME_LIMIT).join(", ")}${more}`;
+  return truncatedList(texts.toSorted(), NAME_LIMIT);
 }
