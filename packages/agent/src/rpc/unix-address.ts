@@ -40,7 +40,7 @@ const PREFIX = "unix:";
 const PIPE = /^[\\/]{2}[.?][\\/]pipe[\\/]./i;
 
 /**
- * The maximum path length in bytes. Node would truncate a longer path and use the wrong file.
+ * The maximum path length in bytes. Node rejects a longer path with a bare `EINVAL`.
  * Source: `sun_path` in Linux's unix(7) and the BSDs' unix(4), excluding the final NUL.
  */
 const PATH_BYTES_LIMIT = process.platform === "linux" ? 107 : 103;

@@ -1,5 +1,4 @@
 import * as fc from "fast-check";
-import { setMaxListeners } from "node:events";
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { QueryIndexes } from "../../src/consul/query-indexes.ts";
@@ -40,10 +39,6 @@ class Store {
   readonly reads = new BlockingQueries<string>(() => Promise.resolve());
   readonly ending = new AbortController();
   answerCount = 0;
-
-  constructor() {
-    setMaxListeners(0, this.ending.signal);
-  }
 
   set(name: string, value: string): void {
     this.values.set(name, value);

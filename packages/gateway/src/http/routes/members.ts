@@ -82,12 +82,8 @@ const byName = new WeakMap<readonly ClusterMember[], ReadonlyMap<string, Cluster
 
 /** Finds a member through an index that is cached for as long as the array is unchanged. */
 function memberNamed(members: readonly ClusterMember[], name: string): ClusterMember | undefined {
-  let index = byName.get(members);
-  if (index === undefined) {
-    index = new Map(members.map((member) => [member.name, member]));
-    byName.set(members, index);
-  }
-  return index.get(name);
+  const buildIndex = () => new Map(members.map((member) => [member.name, member]));
+  return byName.getOrInsertComputed(members, buildIndex).get(name);
 }
 
 const rttRoute = route({

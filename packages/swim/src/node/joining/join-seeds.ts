@@ -3,7 +3,7 @@ import type { JoinOutcome, JoinTarget } from "../../exchange/join.ts";
 import type { PendingCalls } from "../driver/pending-calls.ts";
 import type { JoinResolver } from "../lookup/join-resolver.ts";
 import type { LookUp } from "./attempt-lookups.ts";
-import { lookupController, type ResolvedSeeds, resolveSeeds } from "./resolve-seeds.ts";
+import { type ResolvedSeeds, resolveSeeds } from "./resolve-seeds.ts";
 import { groupedTargets, type SeedListInfo } from "./seed-groups.ts";
 
 export interface SeedJoin {
@@ -30,7 +30,7 @@ export async function joinSeeds(
   texts: readonly string[],
   { canJoin, contact, listed, pending, resolve, signal }: SeedJoin,
 ): Promise<ResolvedSeeds & { readonly outcome: JoinOutcome }> {
-  const lookups = lookupController();
+  const lookups = new AbortController();
   const lookUp: LookUp = listed?.lookUp ?? ((_, start) => start());
   let resolving!: Promise<ResolvedSeeds>;
   /** Lets the core finish an incomplete join with the targets that it already has. */

@@ -4,7 +4,6 @@
  */
 import { AttemptLookups, LOOKUP_GRACE_MS } from "./attempt-lookups.ts";
 import type { RetryTiming } from "./join-backoff.ts";
-import { lookupController } from "./resolve-seeds.ts";
 
 /** After this delay, the seeds that have resolved no longer wait for a round's other lookups. */
 const SLOW_LOOKUP_MS = 1_000;
@@ -25,7 +24,7 @@ export class SeedRound {
   /** The lookups of the seeds in that list. */
   readonly hosts: AttemptLookups;
   readonly #options: SeedRoundOptions;
-  readonly #retrying = lookupController();
+  readonly #retrying = new AbortController();
   #sleeping = new AbortController();
   #isSlow = false;
 
