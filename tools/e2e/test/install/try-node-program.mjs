@@ -19,7 +19,7 @@ import { packInto, withOurs } from "../../../run/release/pack.mjs";
 import { root } from "../../../run/prepare.mjs";
 
 const JEST = "jest@30.5.2";
-const HTTP_CLIENTS = ["undici@7.30.4", "ky@1.14.3", "axios@1.23.0", "openapi-fetch@0.17.0"];
+const HTTP_CLIENTS = ["undici@8.14.1", "ky@2.3.0", "axios@1.23.0", "openapi-fetch@0.17.0"];
 
 const [checkout = root] = process.argv.slice(2);
 const { packageManager } = JSON.parse(readFileSync(join(root, "package.json"), "utf8"));

@@ -2,7 +2,6 @@ import { spawnSync } from "node:child_process";
 import { existsSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { fileURLToPath } from "node:url";
 import { expect, it } from "vitest";
 import { publishedPackages, withDependencies } from "../../release/pack.mjs";
 
@@ -19,7 +18,7 @@ it("selects a package and its transitive dependencies, each once", () => {
 });
 
 it.each(["vivald", "@x/simulator", "@y/swim"])("rejects %s, and lists the valid names", (name) => {
-  const script = fileURLToPath(new URL("../../release/pack.mjs", import.meta.url));
+  const script = join(import.meta.dirname, "../../release/pack.mjs");
   const directory = join(tmpdir(), `serf-pack-rejected-${process.pid}`);
 
   const { status, stderr } = spawnSync(process.execPath, [script, directory, "swim", name], {
