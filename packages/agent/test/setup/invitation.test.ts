@@ -8,6 +8,10 @@ const FIELDS = { retry_join: ["10.0.0.1"], keyring: [KEY], http_read_token: TOKE
 
 const changed = (fields: object): string => JSON.stringify({ ...FIELDS, ...fields });
 
+/** Returns an invitation as Python prints it. The label is a Python literal. */
+const inPython = (label: string): string =>
+  `{'retry_join': ['10.0.0.1'], 'keyring': ['${KEY}'], 'http_read_token': '${TOKEN}', 'label': ${label}}\n`;
+
 function errorOf(text: string): string {
   try {
     parseInvitation(text);
@@ -27,9 +31,19 @@ describe("an invitation", () => {
     {
       retry_join: ["lb-1.example.com", "lb-2/[fd00::2]:7000", "fd00::3", "_serf._tcp.example.com"],
     },
+    { retry_join: ["[fe80::1%eth0]:7946", "bücher.example.", "exec:echo $SEED"] },
+    { label: "o'hare", http_read_token: "{'0123456789':'abcdef'}" },
     { retry_join: ["file:/etc/serf/seeds", "exec:find-seeds --tag a,b"] },
   ])("round-trips with %j", (fields) => {
     expect(formatInvitation(parseInvitation(changed(fields)))).toBe(`${changed(fields)}\n`);
+  });
+
+  it("may have the single quotes in which Ansible passes it on", () => {
+    const label = "é, {a: [b]}";
+
+    expect(formatInvitation(parseInvitation(inPython(`'${label}'`)))).toBe(
+      `${changed({ label })}\n`,
+    );
   });
 
   it("may span several lines, repeat a seed and have an empty label", () => {
@@ -54,6 +68,16 @@ describe("an invitation", () => {
     [changed({ retry_join: [""] }), "seed 1 of"],
     [changed({ retry_join: ["10.0.0.1:0"] }), "the port must not be 0"],
     [changed({ retry_join: ["10.0.01"] }), "four decimal numbers"],
+    [changed({ retry_join: ["provider=aws"] }), "use an exec: entry"],
+    ...["${seed}", "$SEED:7946", "{{seed}}", "<seed>", "lb-1/%s", "'10.0.0.1'"].map((seed) => [
+      changed({ retry_join: [seed] }),
+      "unexpanded variable",
+    ]),
+    // Python prints a value that has a quote or a backslash in one of these ways.
+    [inPython(`"o'hare"`), "not valid JSON"],
+    [inPython(`'a", "label": "b'`), "not valid JSON"],
+    [inPython(String.raw`'o\'hare'`), "not valid JSON"],
+    [inPython(String.raw`'a\\b'`), "not valid JSON"],
     [changed({ keyring: [] }), "keyring must be an array"],
     [changed({ keyring: KEY }), "keyring must be an array"],
     [changed({ keyring: [KEY.slice(0, 20)] }), "key size must be"],

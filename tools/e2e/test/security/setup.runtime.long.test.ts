@@ -130,6 +130,22 @@ describe.runIf(canCreateNamespaces())("the system's directories", () => {
     ]);
   });
 
+  it("get a services token that serf-drain@ can read if the agent runs as root", async () => {
+    const { machine, serf } = await openMachine();
+    await machine.shell("mkdir /var/lib/serf; chgrp 998 /etc/serf");
+
+    await serf(INIT);
+
+    const listing = await machine.shell("stat -c '%n %u:%g %a' /etc/serf/* /var/lib/serf/*");
+    expect(listing.trim().split("\n")).toEqual([
+      "/etc/serf/00-init.json 0:0 600",
+      "/etc/serf/read-token 0:0 600",
+      "/etc/serf/services-token 0:998 640",
+      "/etc/serf/token 0:0 600",
+      "/var/lib/serf/keyring 0:0 600",
+    ]);
+  });
+
   it("give commands their token, but only for a listener of the agent's user", async () => {
     const { machine, serf } = await openMachine();
     await machine.shell("mkdir /var/lib/serf");
