@@ -142,7 +142,11 @@ export class Site {
 
   async #startHaproxy(): Promise<void> {
     const { balancer } = this;
-    const template = `-template=${recipes}/haproxy/haproxy.cfg.liquid:haproxy.cfg`;
+    // The test site shares the host's syslog and `/run`, so it has no log and no admin socket.
+    const recipe = readFileSync(`${recipes}/haproxy/haproxy.cfg.liquid`, "utf8");
+    const source = recipe.replaceAll(/^ *(?:log|option httplog|stats socket)\b.*\n/gm, "");
+    writeFileSync(join(balancer.folder, "haproxy.cfg.liquid"), source);
+    const template = "-template=haproxy.cfg.liquid:haproxy.cfg";
     writeFileSync(join(balancer.folder, "reloads"), "");
     await balancer.run(serf("render", "-once", template));
     const { pid } = balancer.start("haproxy", ["haproxy", "-W", "-db", "-f", "haproxy.cfg"]);
