@@ -9,7 +9,10 @@ import type { Terminal } from "../terminal.ts";
 export const STRICT_ERROR = "Error: -strict treats warnings as errors.";
 
 /** Says how to end the drain. Without `isCertain`, the notice does not claim that there is one. */
-export function stillActiveNotice(target: DrainTarget, { isCertain = true } = {}): string {
+export function stillActiveNotice(
+  target: DrainTarget,
+  { isCertain = true }: { readonly isCertain?: boolean } = {},
+): string {
   const command = `serf drain -off${escapeControls(targetFlag(target))}`;
   return `${isCertain ? "The" : "Any"} drain stays active until you run ${command}`;
 }
