@@ -1,6 +1,7 @@
 /**
  * The warning that a change may not have reached every member. The CLI and the dashboard share it.
  */
+import { truncatedList } from "@x/support";
 
 /** The maximum number of member names to list in a warning. */
 const NAME_LIMIT = 20;
@@ -17,8 +18,7 @@ export interface UnreachableMembers {
 
 /** Formats a sorted list of names and truncates it if necessary, as in `a, b and 4 more`. */
 export function formatNameList(names: readonly string[]): string {
-  const listed = names.toSorted().slice(0, NAME_LIMIT).join(", ");
-  return names.length > NAME_LIMIT ? `${listed} and ${names.length - NAME_LIMIT} more` : listed;
+  return truncatedList(names.toSorted(), NAME_LIMIT);
 }
 
 /**
