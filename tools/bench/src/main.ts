@@ -12,8 +12,7 @@
  * also measures the idle CPU time of a later release of HashiCorp Serf.
  */
 import { spawnSync } from "node:child_process";
-import { resolve } from "node:path";
-import { fileURLToPath } from "node:url";
+import { join, resolve } from "node:path";
 import { parseArgs } from "node:util";
 import { type Program, referenceProgram } from "@x/test-support/programs";
 import type { Programs } from "./run-interleaved.ts";
@@ -157,7 +156,7 @@ function isSourceUnchangedSince(commit: string): boolean {
 }
 
 async function programsFor(chosen: readonly Measurement[], reference: Program): Promise<Programs> {
-  const bareNode = fileURLToPath(new URL("bare-node.cjs", import.meta.url));
+  const bareNode = join(import.meta.dirname, "bare-node.cjs");
   const node = { name: "ours", executable: process.execPath, words: [bareNode] } as const;
   const ours = installedProgram();
   let programs: Programs = { ours, tuned: ours, reference, node };

@@ -8,10 +8,9 @@ import { once } from "node:events";
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { delimiter, join, resolve } from "node:path";
-import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 
-const root = fileURLToPath(new URL("../../../", import.meta.url));
+const root = join(import.meta.dirname, "../../../");
 // Without `--norc`, bash may read its startup files if its standard input is a socket.
 const BASH_FLAGS = ["--norc", "-euo", "pipefail", "-c"];
 const SCRIPT_TIMEOUT_S = 400;

@@ -1,6 +1,6 @@
 /** Locates test dependencies from conda-forge. See `../conda-forge*.yml` for installation. */
 import { existsSync } from "node:fs";
-import { fileURLToPath } from "node:url";
+import { join } from "node:path";
 import { reportMissing } from "./index.ts";
 
 /**
@@ -12,9 +12,7 @@ export function condaProgram(
   name: "consul" | "node" | "nomad" | "prometheus" | "traefik" | "vault",
 ): string | undefined {
   const kind = name === "nomad" || name === "vault" ? "-nightly" : "";
-  const executable = fileURLToPath(
-    new URL(`../../../.cache/conda${kind}/bin/${name}`, import.meta.url),
-  );
+  const executable = join(import.meta.dirname, `../../../.cache/conda${kind}/bin/${name}`);
   if (existsSync(executable)) return executable;
   reportMissing(`${name} in .cache/conda${kind} (see tools/e2e/conda-forge${kind}.yml)`);
   return undefined;

@@ -2,7 +2,7 @@
 import { execFileSync } from "node:child_process";
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { fileURLToPath, pathToFileURL } from "node:url";
+import { pathToFileURL } from "node:url";
 import { hashicorpSerf } from "./index.ts";
 
 export { programOnPath } from "./index.ts";
@@ -14,7 +14,7 @@ export interface Program {
   readonly words: readonly string[];
 }
 
-const root = fileURLToPath(new URL("../../../", import.meta.url));
+const root = join(import.meta.dirname, "../../../");
 const script = join(root, "apps", "cli", "bin", "serf.js");
 
 /** Returns the standalone binary under test, which the environment variable `SERF_OURS` names. */

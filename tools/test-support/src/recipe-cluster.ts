@@ -4,18 +4,17 @@
  */
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { fileURLToPath } from "node:url";
 import { freePort } from "./index.ts";
 import { type AgentGroup, type AgentProcess, waitForMemberLists } from "./agent-process.ts";
 import { ourCommand, ourProgram, type Program } from "./programs.ts";
 import { RunningProgram } from "./running-program.ts";
 
-export const root: string = fileURLToPath(new URL("../../../", import.meta.url));
+export const root: string = join(import.meta.dirname, "../../../");
 export const recipes: string = join(root, "examples/recipes");
 
 /** The RPC token of every agent. It must match `recipe-secrets.json`. */
 export const TOKEN = "a-token";
-const SECRETS = fileURLToPath(new URL("recipe-secrets.json", import.meta.url));
+const SECRETS = join(import.meta.dirname, "recipe-secrets.json");
 
 /** Returns the environment variables that a recipe's scripts need to call the local agent. */
 export function recipeEnvironment(program: Program, rpcPort: number): Record<string, string> {

@@ -4,10 +4,9 @@
  */
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
-import { fileURLToPath } from "node:url";
 import type { Page } from "playwright-core";
 
-const directory = fileURLToPath(new URL("../../../docs/images/", import.meta.url));
+const directory = join(import.meta.dirname, "../../../docs/images/");
 
 export async function takeScreenshot(page: Page, name: string): Promise<void> {
   if (process.env["DASHBOARD_PICTURES"] !== "1") return;

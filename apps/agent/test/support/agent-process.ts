@@ -10,7 +10,7 @@ import { until } from "@x/test-support";
 import { onTestFinished } from "vitest";
 import { ourBinary, ourProgram, ourProgramWithPreload } from "@x/test-support/programs";
 
-const PROGRAM = fileURLToPath(new URL("../../bin/serf-agent.cjs", import.meta.url));
+const PROGRAM = join(import.meta.dirname, "../../bin/serf-agent.cjs");
 const FAULTS = new URL("disk-faults.mjs", import.meta.url);
 const FLAGS = ["-node=foo", "-bind=127.0.0.1:0", "-rpc-addr=127.0.0.1:0", "-rpc-auth-file=token"];
 const TOKEN = "full";

@@ -7,7 +7,6 @@ import { rmSync, writeFileSync } from "node:fs";
 import { connect } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { fileURLToPath } from "node:url";
 import { connectRpc, type RpcClient } from "@x/agent/rpc-client";
 import { until } from "@x/test-support";
 import { afterEach, beforeEach, describe, expect, it, onTestFinished } from "vitest";
@@ -20,7 +19,7 @@ import {
 } from "@x/test-support/programs";
 import { RunningProgram } from "@x/test-support/running-program";
 
-const cliDirectory = fileURLToPath(new URL("../../../../apps/cli", import.meta.url));
+const cliDirectory = join(import.meta.dirname, "../../../../apps/cli");
 const KEY = "T9jncgl9mbLus+baTTa7q7nPSUrXwbDi2dhbtqir37s=";
 const ours = ourProgram();
 const agents = new AgentGroup();

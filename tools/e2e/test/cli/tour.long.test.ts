@@ -4,13 +4,12 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "no
 import { tmpdir } from "node:os";
 import { delimiter, dirname, join } from "node:path";
 import type { Readable, Writable } from "node:stream";
-import { fileURLToPath } from "node:url";
 import { freePort, until } from "@x/test-support";
 import { afterAll, describe, expect, it } from "vitest";
 import { condaProgram } from "@x/test-support/conda-programs";
 import { ourProgram, programOnPath } from "@x/test-support/programs";
 
-const root = fileURLToPath(new URL("../../../../", import.meta.url));
+const root = join(import.meta.dirname, "../../../../");
 const traefik = condaProgram("traefik");
 const endMark = "--- end of command ---";
 

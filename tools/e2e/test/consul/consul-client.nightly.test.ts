@@ -8,15 +8,14 @@
  */
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { fileURLToPath } from "node:url";
 import { reportMissing } from "@x/test-support";
 import { expect, it, onTestFinished } from "vitest";
 import { ConsulLab } from "@x/test-support/consul-api";
 import { canCreateNamespaces, NetworkNamespace } from "@x/test-support/network-namespace";
 import { ourProgram } from "@x/test-support/programs";
 
-const checkout = fileURLToPath(new URL("../../../../.cache/node-consul", import.meta.url));
-const hooks = fileURLToPath(new URL("../../src/consul-client-hooks.mjs", import.meta.url));
+const checkout = join(import.meta.dirname, "../../../../.cache/node-consul");
+const hooks = join(import.meta.dirname, "../../src/consul-client-hooks.mjs");
 
 /**
  * The titles of the tests that are expected to fail, each mapped to the unsupported feature that

@@ -2,13 +2,12 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { fileURLToPath } from "node:url";
 import { Liquid } from "liquidjs";
 import { expect, it, onTestFinished } from "vitest";
 import { AgentProcess } from "@x/test-support/agent-process";
 import { ourProgram, type Program } from "@x/test-support/programs";
 
-const script = fileURLToPath(new URL("../../../../apps/cli/bin/serf.js", import.meta.url));
+const script = join(import.meta.dirname, "../../../../apps/cli/bin/serf.js");
 const onNode: Program = { name: "ours", executable: process.execPath, words: [script] };
 
 const TEXT = '" <b>Größe</b> der 東京\u{1f600} Welt "';
