@@ -44,7 +44,7 @@ describe("DNS", () => {
       host: "127.0.0.1",
       port: 0,
       answer,
-      onError: expect.unreachable,
+      onError: (error) => expect.fail(error.message),
     });
     onTestFinished(() => listener.close());
     const client = connect(listener.port, "127.0.0.1").end(Uint8Array.of(0, 2, 1, 1));
