@@ -62,6 +62,12 @@ export function rejectBareTarget(call: string, value: unknown, usage: string): v
     throw new TypeError(`${call} expects an object, got an array: use ${usage}`);
 }
 
+/** @throws {RangeError} for an empty list, which on the wire would select every member. */
+export function rejectEmptyNodeList(filterNodes: readonly string[] | undefined): void {
+  if (Array.isArray(filterNodes) && filterNodes.length === 0)
+    throw new RangeError("filterNodes is empty: name a member, or omit it to query all members");
+}
+
 /** Unless a query names its members, any unknown option may be a filter. */
 export const queryFilterHint: OptionHint = (name, given) => {
   rejectLostTarget(queryTarget, name, given);

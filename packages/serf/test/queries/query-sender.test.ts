@@ -165,11 +165,14 @@ describe("Queries, sending (Serf specification §10.1)", () => {
         payload: new Uint8Array([1, 2]),
       },
     ]);
-    expect(parts.queries.ask("load", undefined, { filterNodes: [] }, {}, 0).expected).toEqual([
+    expect(parts.queries.ask("load", undefined, {}, {}, 0).expected).toEqual([
       "self",
       "bar",
       "baz",
     ]);
+    expect(() => parts.queries.ask("load", undefined, { filterNodes: [] }, {}, 0)).toThrow(
+      "filterNodes is empty",
+    );
   });
 
   it("enforces querySizeLimit exactly", () => {

@@ -22,14 +22,14 @@ function runCountAfterRestart(name: string, parameters: QueryParameters): number
 }
 
 describe.each([
-  { kind: "direct", filterNodes: ["m1"] },
-  { kind: "gossiped", filterNodes: [] },
-])("a $kind query whose target restarts before it responds", ({ filterNodes }) => {
+  { kind: "direct", filter: { filterNodes: ["m1"] } },
+  { kind: "gossiped", filter: {} },
+])("a $kind query whose target restarts before it responds", ({ filter }) => {
   it.each([true, false])("runs once (ack: %s)", (ack) => {
-    expect(runCountAfterRestart("upgrade", { filterNodes, ack })).toBe(1);
+    expect(runCountAfterRestart("upgrade", { ...filter, ack })).toBe(1);
   });
 
   it("reaches the new process if it is a built-in query", () => {
-    expect(runCountAfterRestart("serf.version", { filterNodes, ack: true })).toBe(2);
+    expect(runCountAfterRestart("serf.version", { ...filter, ack: true })).toBe(2);
   });
 });

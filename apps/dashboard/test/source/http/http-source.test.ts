@@ -2,6 +2,7 @@
 import { once } from "node:events";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
+import { json } from "node:stream/consumers";
 import { describe, expect, it } from "vitest";
 import type { Connection, SourceObserver } from "../../../src/source/cluster-source.ts";
 import { HttpSource } from "../../../src/source/http/http-source.ts";
@@ -76,9 +77,11 @@ async function follow(server: FakeGateway): Promise<{
 
 describe("HttpSource", () => {
   it("fails a query whose agent died", async ({ onTestFinished }) => {
-    const server = createServer((_, response) =>
-      response.end('{"event":"done","error":"client closed"}\n'),
-    );
+    let body: unknown;
+    const server = createServer(async (request, response) => {
+      body = await json(request);
+      response.end('{"event":"done","error":"client closed"}\n');
+    });
     onTestFinished(() => void server.close());
     await once(server.listen(0, "127.0.0.1"), "listening");
     const base = new URL(`http://127.0.0.1:${(server.address() as AddressInfo).port}`);
@@ -91,6 +94,8 @@ describe("HttpSource", () => {
     );
 
     await expect(asking).rejects.toThrow("responses may be missing: client closed");
+    // The API rejects an empty list of nodes.
+    expect(body).toEqual({ name: "load", payload: "", tags: {}, ack: true });
   });
 
   it.concurrent.each(["away", "away, its figures too"] as const)(
