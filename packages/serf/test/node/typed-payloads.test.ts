@@ -1,8 +1,13 @@
+import { deepStrictEqual } from "node:assert";
 import { runInNewContext } from "node:vm";
+import { encode } from "@msgpack/msgpack";
+import { runCount } from "@x/test-support";
+import * as fc from "fast-check";
 import { afterEach, describe, expect, it, vi } from "vitest";
 import { payloadText } from "@x/serf";
 import { createTestNetwork } from "@x/serf/testing";
 import { defineEvent, defineQuery, type PayloadProblem } from "@x/serf/typed";
+import { decodeValue, encodeValue } from "../../src/node/typed/payload-codec.ts";
 
 const NAMES = ["web-1", "web-2", "web-3"] as const;
 
@@ -112,9 +117,53 @@ describe("a typed event", () => {
     [{ load: new Float64Array(2) }, "value.load is a Float64Array: convert it with Array.from"],
     [{ at: new Date("soon") }, "value.at is an invalid Date"],
     [{ done() {} }, "value.done is a Function"],
+    [JSON.parse('{"a":{"__proto__":1}}'), "value.a.__proto__ cannot be decoded by the receiver"],
     [runInNewContext("({ hosts: new Map() })"), "value.hosts is a Map"],
   ])("rejects a value that would not round-trip: %o", (value, message) => {
     expect(() => defineEvent("state").send({ userEvent() {} }, value)).toThrow(message);
+  });
+
+  it("round-trips objects with arbitrary keys", async () => {
+    const inherited = Object.getOwnPropertyNames(Object.prototype);
+    const text = fc.oneof(
+      fc.constantFrom("constructor", "prototype", "\uFEFFprototype"),
+      fc.constantFrom(...inherited, "then", "toJSON", "length", "0"),
+      fc.string({ unit: "binary", maxLength: 4 }),
+    );
+    const key = text.filter((each) => each !== "__proto__");
+    const leaf = fc.oneof(text, fc.integer(), fc.constantFrom(null, new Date(5), Uint8Array.of(1)));
+    const objectOf = (item: fc.Arbitrary<unknown>): fc.Arbitrary<object> =>
+      fc.array(fc.tuple(key, item), { maxLength: 3 }).map((pairs) => Object.fromEntries(pairs));
+    const nested = fc.oneof(leaf, objectOf(leaf), fc.array(objectOf(leaf), { maxLength: 2 }));
+
+    await fc.assert(
+      fc.property(objectOf(nested), (value) => {
+        deepStrictEqual(decodeValue(encodeValue(value), undefined), value);
+      }),
+      { numRuns: runCount(2_000) },
+    );
+  });
+
+  it.each(["plain", "prototype"])('rejects a received key "__proto__" beside %j', (note) => {
+    const payload = encode(JSON.parse(`{"note":"${note}","data":[{"__proto__":{"admin":true}}]}`));
+
+    expect(() => decodeValue(payload, undefined)).toThrow("__proto__");
+  });
+
+  it("sends no number as an ASCII digit, and still receives that form", () => {
+    const hex = (value: unknown): string => Buffer.from(encodeValue(value)).toString("hex");
+
+    expect([47, 48, 57, 58, [53], "5"].map(hex)).toEqual([
+      "2f",
+      "cc30",
+      "cc39",
+      "3a",
+      "9135",
+      "a135",
+    ]);
+    for (const number of [48, 52.5, 57])
+      expect(decodeValue(encodeValue(number), undefined)).toBe(number);
+    expect(decodeValue(Uint8Array.of(50), undefined)).toBe(50);
   });
 
   it("carries values from another realm, and 64-bit integers from other languages", async () => {
