@@ -82,6 +82,7 @@ const SETS = {
   "0.1.0-7": { name: "n6", date: "2026-12-29T01:25Z", holds: WITH_FAILED_MEMBER },
   "0.6.0": { name: "n17", date: "2027-01-04T21:35Z", holds: WITH_FAILED_MEMBER },
   "0.7.0": { name: "n18", date: "2027-01-05T15:12Z", holds: WITH_FAILED_MEMBER },
+  "0.8.0": { name: "n19", date: "2027-01-08T15:13Z", holds: WITH_FAILED_MEMBER },
 };
 
 /** Starts an agent on a copy of a set. Heartbeats and remembered members expire, so it sets the date. */
