@@ -39,7 +39,7 @@ describe("DNS", () => {
   });
 
   it("retains only the bytes of a TCP query and of its queued response", async () => {
-    const answer = vi.fn(async (_query: Buffer) => Buffer.from("response"));
+    const answer = vi.fn<(query: Buffer) => Promise<Buffer>>(async () => Buffer.from("response"));
     const listener = await listenTcp({
       host: "127.0.0.1",
       port: 0,
