@@ -5,7 +5,9 @@ const linked = (markdown: string): string =>
   withAbsoluteLinks(markdown, "packages/swim", "https://example.com/blob/1");
 
 it("links to the repository for a target outside the package", () => {
-  expect(linked("See [`serf`\nand more](../../docs/tour.md#start-a-cluster), or [Serf](../serf).")).toBe(
+  expect(
+    linked("See [`serf`\nand more](../../docs/tour.md#start-a-cluster), or [Serf](../serf)."),
+  ).toBe(
     "See [`serf`\nand more](https://example.com/blob/1/docs/tour.md#start-a-cluster), or [Serf](https://example.com/blob/1/packages/serf).",
   );
 });
