@@ -31,7 +31,7 @@ export interface MembersFilter {
 export interface RpcQuery {
   readonly name: string;
   readonly payload?: RpcPayload;
-  /** The names of the members to query, or `[]` for every member. Default: all members. */
+  /** The names of the members to query. An empty array is an error. Default: all members. */
   readonly filterNodes?: readonly string[];
   /**
    * Selects the members to query by tag. Maps tag names to RE2 expressions that their values must
