@@ -1,18 +1,22 @@
 /** Tests the README's way to choose a server. `bench/accuracy-table.ts` prints the full results. */
 import { readFileSync } from "node:fs";
 import { SeededRandom } from "@x/simulator";
+import { CoordinateClient } from "@x/vivaldi";
 import { afterEach, expect, it, vi } from "vitest";
-import { choicesOf } from "./support/nearest-server.ts";
+import { extraLatencies } from "./support/nearest-server.ts";
 
 afterEach(() => void vi.restoreAllMocks());
 
 it("finds the nearest server in the example, although it is not among the first three", async () => {
   const log = vi.spyOn(console, "log").mockReturnValue();
   vi.spyOn(Math, "random").mockImplementation(new SeededRandom(1).toFunction());
+  const observe = vi.spyOn(CoordinateClient.prototype, "observe");
 
   await import(new URL("../examples/nearest-member.mjs", import.meta.url).href);
 
   expect(log.mock.calls).toEqual([["stockholm 5 ms"]]);
+  const { contexts } = observe.mock;
+  expect(contexts.filter((client) => client === contexts.at(-1))).toHaveLength(6);
 });
 
 it("has the whole .mjs example as the README's first example", () => {
@@ -23,13 +27,14 @@ it("has the whole .mjs example as the README's first example", () => {
   expect(first).toBe(read("../examples/nearest-member.mjs"));
 });
 
-it("chooses better on real RTTs after also pinging the three best estimates", () => {
-  const tooFarShare = (firstCount: number, candidateCount: number): number =>
-    choicesOf({ firstCount, candidateCount }, 20).tooFarShare;
+it.each([
+  { serverCount: 10, pingCount: 6 },
+  { serverCount: 30, pingCount: 18 },
+])(
+  "chooses better among $serverCount servers than $pingCount random pings do, on real RTTs",
+  ({ serverCount, pingCount }) => {
+    const [result] = extraLatencies({ serverCount, pingCounts: [pingCount], seedCount: 10 });
 
-  const share = tooFarShare(3, 3);
-
-  expect(share).toBeLessThan(0.1);
-  expect(share).toBeLessThan(tooFarShare(3, 0) / 2);
-  expect(share).toBeLessThan(tooFarShare(6, 0));
-});
+    expect(result?.vivaldiMs).toBeLessThan(0.75 * Number(result?.plainMs));
+  },
+);

@@ -1,20 +1,23 @@
-/** Measures how well a client chooses among ten servers, on the RTTs between PlanetLab hosts. */
+/** Measures how well a client chooses a server, on the RTTs between PlanetLab hosts. */
 import { SeededRandom } from "@x/simulator";
 import { CoordinateClient } from "@x/vivaldi";
 import { type LatencyMatrix, planetLabMatrix, planetLabSlices } from "./latency-matrices.ts";
 
-interface PingPlan {
-  /** How many random servers a client pings to get a coordinate. */
-  readonly firstCount: number;
-  /** How many of the other servers it then pings, choosing those with the lowest estimates. */
-  readonly candidateCount: number;
+interface Experiment {
+  readonly serverCount: number;
+  /** The numbers of pings after which a client chooses, ascending. It pings no server twice. */
+  readonly pingCounts: readonly number[];
+  /** For each seed, random hosts are the servers and the other hosts are their clients. */
+  readonly seedCount: number;
 }
 
-interface Choices {
-  /** The share of clients whose server is over 20 ms further away than the nearest. */
-  readonly tooFarShare: number;
-  /** The mean extra latency of the chosen server. */
-  readonly lostMs: number;
+/** The mean extra latency of the chosen server, compared with the nearest server. */
+interface Result {
+  readonly pingCount: number;
+  /** The client pings random servers, and chooses the lowest sample. */
+  plainMs: number;
+  /** The client follows the README's example. */
+  vivaldiMs: number;
 }
 
 interface Host {
@@ -23,68 +26,72 @@ interface Host {
   readonly client: CoordinateClient;
 }
 
-const SERVER_COUNT = 10;
-const SERVER_ROUNDS = 50;
-const PINGS_PER_SERVER = 3;
-const TOO_FAR_MS = 20;
+/** How many samples each server takes of the other servers, at least. */
+const SERVER_SAMPLES = 450;
+/** How many random servers a client pings to get a coordinate. */
+const FIRST_PINGS = 3;
 
 const truth = planetLabMatrix();
 const slices = planetLabSlices();
 
-/** For each seed, ten random hosts are the servers and the other 480 are their clients. */
-export function choicesOf(plan: PingPlan, seedCount: number): Choices {
-  const losses = Array.from({ length: seedCount }, (_, seed) => lossesMs(plan, seed + 1)).flat();
-  return {
-    tooFarShare: losses.filter((ms) => ms > TOO_FAR_MS).length / losses.length,
-    lostMs: losses.reduce((sum, ms) => sum + ms, 0) / losses.length,
-  };
-}
+/** Returns one result for each of `pingCounts`. */
+export function extraLatencies({ serverCount, pingCounts, seedCount }: Experiment): Result[] {
+  const results = pingCounts.map((pingCount) => ({ pingCount, plainMs: 0, vivaldiMs: 0 }));
+  const choiceCount = seedCount * (truth.size - serverCount);
+  for (let seed = 1; seed <= seedCount; seed++) {
+    const random = new SeededRandom(seed);
+    const directions = random.fork("directions").toFunction();
+    const sample = (from: Host, to: Host): number => rttSeconds(random.pick(slices), from, to);
+    const ping = (from: Host, to: Host): void =>
+      void from.client.observe(to.name, to.client.coordinate, sample(from, to));
+    const clients = shuffled(
+      Array.from({ length: truth.size }, (_, index) => ({
+        index,
+        name: `host-${index}`,
+        client: new CoordinateClient({}, directions),
+      })),
+      random,
+    );
+    const servers = clients.splice(0, serverCount);
+    for (let taken = 0; taken < SERVER_SAMPLES; taken += serverCount - 1) {
+      for (const from of servers) for (const to of servers) if (to !== from) ping(from, to);
+    }
 
-function lossesMs(plan: PingPlan, seed: number): number[] {
-  const random = new SeededRandom(seed);
-  const directions = random.fork("directions").toFunction();
-  const shuffled = (hosts: readonly Host[]): Host[] => sortedBy(hosts, () => random.between(0, 1));
-  const ping = (host: Host, targets: readonly Host[], rounds: number): void => {
-    for (let round = 0; round < rounds; round++) {
-      for (const target of targets) {
-        const sample = rttSeconds(random.pick(slices), host, target);
-        host.client.observe(target.name, target.client.coordinate, sample);
+    for (const host of clients) {
+      const trueMs = (server: Host): number => rttSeconds(truth, host, server) * 1_000;
+      const nearestMs = trueMs(lowest(servers, trueMs));
+      const seconds = ({ name, client }: Host): number =>
+        host.client.measuredRttSeconds(name) ?? host.client.distanceTo(client.coordinate);
+      const order = shuffled(servers, random);
+      const unmeasured = new Set(order);
+      for (const result of results) {
+        for (let sent = serverCount - unmeasured.size; sent < result.pingCount; sent++) {
+          const next = sent < FIRST_PINGS ? (order[sent] as Host) : lowest(unmeasured, seconds);
+          unmeasured.delete(next);
+          ping(host, next);
+        }
+        const plain = lowest(order.slice(0, result.pingCount), (server) => sample(host, server));
+        result.plainMs += (trueMs(plain) - nearestMs) / choiceCount;
+        result.vivaldiMs += (trueMs(lowest(servers, seconds)) - nearestMs) / choiceCount;
       }
     }
-  };
-  const clients = shuffled(
-    Array.from({ length: truth.size }, (_, index) => ({
-      index,
-      name: `host-${index}`,
-      client: new CoordinateClient({}, directions),
-    })),
-  );
-  const servers = clients.splice(0, SERVER_COUNT);
-  for (let round = 0; round < SERVER_ROUNDS; round++) {
-    for (const [place, server] of servers.entries()) ping(server, servers.toSpliced(place, 1), 1);
   }
-
-  return clients.map((host) => {
-    const seconds = ({ name, client }: Host): number =>
-      host.client.measuredRttSeconds(name) ?? host.client.distanceTo(client.coordinate);
-    const others = shuffled(servers);
-    const first = others.splice(0, plan.firstCount);
-    ping(host, first, PINGS_PER_SERVER);
-    const candidates = sortedBy(others, seconds).slice(0, plan.candidateCount);
-    ping(host, candidates, PINGS_PER_SERVER);
-    const chosen = sortedBy(servers, seconds)[0] as Host;
-    const nearest = Math.min(...servers.map((server) => rttSeconds(truth, host, server)));
-    return (rttSeconds(truth, host, chosen) - nearest) * 1_000;
-  });
+  return results;
 }
 
 function rttSeconds(matrix: LatencyMatrix, from: Host, to: Host): number {
   return matrix.rttSeconds[from.index * matrix.size + to.index] as number;
 }
 
-function sortedBy(hosts: readonly Host[], valueOf: (host: Host) => number): Host[] {
+function lowest(hosts: Iterable<Host>, valueOf: (host: Host) => number): Host {
+  const candidates = [...hosts];
+  const values = candidates.map(valueOf);
+  return candidates[values.indexOf(Math.min(...values))] as Host;
+}
+
+function shuffled(hosts: readonly Host[], random: SeededRandom): Host[] {
   return hosts
-    .map((host) => ({ host, value: valueOf(host) }))
+    .map((host) => ({ host, value: random.between(0, 1) }))
     .sort((a, b) => a.value - b.value)
     .map(({ host }) => host);
 }
