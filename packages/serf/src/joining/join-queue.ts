@@ -12,11 +12,18 @@ const WAITING_LIMIT = 1_024;
 
 /** The options of `Serf.join`. */
 export interface JoinRequest {
+  /** Do not deliver user events that were sent before the join. */
   readonly ignoreOldEvents: boolean;
-  readonly isPolled?: boolean;
+  /**
+   * Set this if the caller retries unreachable seeds. The member then does not retry them itself.
+   * Default `false`.
+   */
+  readonly isPolled?: boolean | undefined;
   /**
    * Whether some seeds are still being resolved. The next call with the same `settled` callback
    * then adds its targets to this join.
+   *
+   * @internal
    */
   readonly hasMore?: boolean;
 }
