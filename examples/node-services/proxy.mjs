@@ -9,8 +9,10 @@ import { announceService, startSerf } from "@x/serf/node";
 import { followServices, serviceClient } from "@x/serf/services/node";
 
 const [name, bind, port, ...retryJoin] = process.argv.slice(2);
+const stopping = new Promise((resolve) => process.on("SIGTERM", resolve).on("SIGINT", resolve));
 const serf = await startSerf({ name, bind, retryJoin });
-await serf.ready;
+await Promise.race([serf.ready, stopping]);
+if (!serf.isReady) process.exit();
 const web = serviceClient(await followServices(serf), "web", { attemptTimeoutMs: 1_000 });
 
 async function forward(path) {
@@ -28,6 +30,7 @@ const server = createServer((request, response) => {
   void forward(request.url).then(({ status, body }) => response.writeHead(status).end(body));
 }).listen(Number(port), serf.localMember.endpoint.address);
 const stop = await announceService(serf, { name: "proxy", server });
-for (const signal of ["SIGTERM", "SIGINT"]) {
-  process.on(signal, () => void stop().then(() => process.exit()));
-}
+
+await stopping;
+await stop();
+process.exit();
