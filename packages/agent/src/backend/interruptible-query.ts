@@ -21,6 +21,7 @@ export function interruptibleQuery(query: RunningQuery, serf: RunningSerf): Runn
     },
     missing: () => query.missing(),
     close: () => query.close(),
+    [Symbol.dispose]: () => query.close(),
     async *[Symbol.asyncIterator]() {
       yield* query;
       if (serf.state === "shutdown") throw new AgentError("refused", "the agent has shut down");

@@ -1,3 +1,4 @@
+import type { Optional } from "@x/support";
 import type { DetectionConfig } from "./settings/detection.ts";
 import type { GatewayConfig } from "./settings/gateway.ts";
 import type { JoiningConfig } from "./settings/joining.ts";
@@ -23,3 +24,13 @@ export interface AgentConfig
     JoiningConfig,
     MonitoringConfig,
     GatewayConfig {}
+
+/** The keys and tokens, and their files. An unset variable must not turn their protection off. */
+type Credential = Extract<
+  keyof AgentConfig,
+  `${string}${"Key" | "keyring" | "Auth" | "Token" | "Cert"}${"" | "File"}`
+>;
+
+/** Any subset of an agent's configuration. Only keys and tokens may not be `undefined`. */
+export type AgentConfigInput = Optional<Omit<AgentConfig, Credential>> &
+  Partial<Pick<AgentConfig, Credential>>;

@@ -1,6 +1,6 @@
 /** Determines which configuration changes a reload applies and which need a restart. */
 import { isDeepStrictEqual } from "node:util";
-import type { AgentConfig } from "./agent-config.ts";
+import type { AgentConfig, AgentConfigInput } from "./agent-config.ts";
 import { checkConfigObject, completeConfig } from "./complete-config.ts";
 import { type ConfigKey, fieldKeys } from "./config-keys.ts";
 import { detectionTiming } from "./detection-timing.ts";
@@ -25,7 +25,7 @@ export interface ReloadOutcome extends ConfigChanges {
 }
 
 /** @returns a copy of `running` with the reloadable settings taken from `next`. */
-export function reloadedConfig(running: AgentConfig, next: Partial<AgentConfig>): AgentConfig {
+export function reloadedConfig(running: AgentConfig, next: AgentConfigInput): AgentConfig {
   checkConfigObject(running);
   const complete = completeConfig(next);
   const reloadedEntries = fieldKeys

@@ -55,7 +55,9 @@ export class FakeSerf implements Partial<RunningSerf> {
     return runningQuery([]);
   }
 
-  async *events(): AsyncIterable<SerfEvent> {}
+  events(): AsyncIterable<SerfEvent> & Disposable {
+    return { async *[Symbol.asyncIterator]() {}, [Symbol.dispose]() {} };
+  }
 
   coordinate(): undefined {}
 

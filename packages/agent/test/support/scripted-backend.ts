@@ -206,6 +206,9 @@ export function runningQuery(
     close() {
       this.isClosed = true;
     },
+    [Symbol.dispose]() {
+      this.close();
+    },
     async *[Symbol.asyncIterator]() {
       yield* answers;
     },

@@ -1,5 +1,6 @@
 /** Admission control for both HTTP APIs: authentication, redaction and resource limits. */
 import { setTimeout as delay } from "node:timers/promises";
+import { type Optional, withoutUndefined } from "@x/support";
 import type { ClusterAgent } from "../agent/cluster-agent.ts";
 import { type HttpClient, isLimited, type Role } from "./request-response.ts";
 import { type HttpLimits, httpLimits, readersShare } from "./http-limits.ts";
@@ -20,7 +21,7 @@ export interface AccessRules extends Tokens {
 export interface HttpGateOptions extends AccessRules, ServerLogOptions {
   readonly agent: ClusterAgent;
   /** Overrides for the default limits. */
-  readonly limits?: Partial<HttpLimits> | undefined;
+  readonly limits?: Optional<HttpLimits> | undefined;
 }
 
 /** The access granted to an authenticated client. */
@@ -44,7 +45,7 @@ export class HttpGate {
 
   constructor(options: HttpGateOptions) {
     this.log = new ServerLog(options);
-    this.limits = { ...httpLimits, ...options.limits };
+    this.limits = { ...httpLimits, ...withoutUndefined(options.limits) };
     this.agent = options.agent;
     this.#redactedAgent = redactedAgent(this.agent);
     this.#streams = new StreamLimiter(this.limits.streams);

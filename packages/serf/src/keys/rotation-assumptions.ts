@@ -11,9 +11,9 @@ import { type RotationWording, stop } from "./rotation-stop.ts";
  */
 export interface RotationAssumptions {
   /** Members that have a keyring file but cannot report it, such as HashiCorp Serf agents. */
-  readonly assumeKeyring?: readonly string[];
+  readonly assumeKeyring?: readonly string[] | undefined;
   /** Members that have left or are only in a peer's snapshot, and need not rejoin with the old key. */
-  readonly assumeGone?: readonly string[];
+  readonly assumeGone?: readonly string[] | undefined;
 }
 
 type Option = keyof RotationDoubts;

@@ -66,6 +66,10 @@ export class QueryAnswerStream implements RunningQuery {
     if (!this.#isEnded) this.#close();
   }
 
+  [Symbol.dispose](): void {
+    this.close();
+  }
+
   async *[Symbol.asyncIterator](): AsyncGenerator<QueryAnswer, void, undefined> {
     for (let index = 0; ; index += 1) {
       while (index >= this.#answers.length) {

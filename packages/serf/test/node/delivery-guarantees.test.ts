@@ -14,7 +14,7 @@ async function start(
   name: string,
   options: StartSerfOptions = {},
 ): Promise<{ serf: RunningSerf; got: string[] }> {
-  const serf = await network.start({ name, userEventSizeLimit: 9_216, ...options });
+  const serf = await network.start({ userEventSizeLimit: 9_216, ...options, name });
   const got: string[] = [];
   void (async (events) => {
     for await (const event of events) {

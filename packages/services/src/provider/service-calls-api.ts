@@ -161,7 +161,7 @@ export interface ServiceCalls {
     id: string,
     options?: {
       /** Receives any warnings that the call produces. */
-      readonly onWarning?: (text: string) => void;
+      readonly onWarning?: ((text: string) => void) | undefined;
     },
   ): Promise<void>;
   /** Removes a registered health check. */
@@ -169,7 +169,7 @@ export interface ServiceCalls {
     id: string,
     options?: {
       /** Receives any warnings that the call produces. */
-      readonly onWarning?: (text: string) => void;
+      readonly onWarning?: ((text: string) => void) | undefined;
     },
   ): Promise<void>;
   /** Sends a heartbeat to a TTL check. */
@@ -177,7 +177,7 @@ export interface ServiceCalls {
     heartbeat: Heartbeat,
     options?: {
       /** Receives any warnings that the call produces. */
-      readonly onWarning?: (text: string) => void;
+      readonly onWarning?: ((text: string) => void) | undefined;
     },
   ): Promise<void>;
   /** Starts a drain, and resolves once it has been broadcast to the cluster. */

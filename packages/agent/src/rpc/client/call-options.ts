@@ -11,7 +11,7 @@ export interface SubscribeOptions extends Cancellable {
    * The maximum number of unread items to buffer. While the buffer is full, new items are dropped
    * and counted in the subscription's `droppedCount`. Default 1024, or 8192 for a query.
    */
-  readonly bufferLimit?: number;
+  readonly bufferLimit?: number | undefined;
 }
 
 /** The filter for `membersFiltered`. */
@@ -20,30 +20,30 @@ export interface MembersFilter {
    * Maps tag names to RE2 expressions that their values must match. A missing tag is matched as an
    * empty string.
    */
-  readonly tags?: RpcTags;
+  readonly tags?: RpcTags | undefined;
   /** An RE2 expression for the member's status. Default: all statuses. */
-  readonly status?: string;
+  readonly status?: string | undefined;
   /** An RE2 expression for the member's name. Default: all names. */
-  readonly name?: string;
+  readonly name?: string | undefined;
 }
 
 /** A query that a client sends through its agent. */
 export interface RpcQuery {
   readonly name: string;
-  readonly payload?: RpcPayload;
+  readonly payload?: RpcPayload | undefined;
   /** The names of the members to query. An empty array is an error. Default: all members. */
-  readonly filterNodes?: readonly string[];
+  readonly filterNodes?: readonly string[] | undefined;
   /**
    * Selects the members to query by tag. Maps tag names to RE2 expressions that their values must
    * match. Default: no filter.
    */
-  readonly filterTags?: RpcTags;
+  readonly filterTags?: RpcTags | undefined;
   /** Ask every member for an ack. Default false. */
-  readonly ack?: boolean;
+  readonly ack?: boolean | undefined;
   /** The number of members that relay a copy of each response, from 0 to 255. Default 0. */
-  readonly relayFactor?: number;
+  readonly relayFactor?: number | undefined;
   /** The query timeout in milliseconds. If it is 0 or omitted, the agent chooses the timeout. */
-  readonly timeoutMs?: number;
+  readonly timeoutMs?: number | undefined;
 }
 
 /**
@@ -53,7 +53,7 @@ export interface RpcQuery {
  */
 export interface TagChange {
   /** The tags to add or overwrite. */
-  readonly set?: RpcTags;
+  readonly set?: RpcTags | undefined;
   /** The names of the tags to remove. */
-  readonly deleted?: readonly string[];
+  readonly deleted?: readonly string[] | undefined;
 }

@@ -22,19 +22,19 @@ export interface AnnounceServiceOptions {
    * The service is announced with the server's port as soon as the server is listening. Stopping
    * the service closes the server.
    */
-  readonly server?: Server;
+  readonly server?: Server | undefined;
   /** The port of the instance. Default: the port of `server`. */
-  readonly port?: number;
+  readonly port?: number | undefined;
   /** The instance ID, which must be unique on this member. Default: the service name. */
-  readonly id?: string;
+  readonly id?: string | undefined;
   /** The address of the instance. Default: the member's address. */
-  readonly address?: string;
+  readonly address?: string | undefined;
   /** The instance's tags. */
-  readonly tags?: readonly string[];
+  readonly tags?: readonly string[] | undefined;
   /** The instance's key-value metadata. */
-  readonly meta?: Tags;
+  readonly meta?: Tags | undefined;
   /** The load-balancing weight of the instance. Default 1. */
-  readonly weight?: number;
+  readonly weight?: number | undefined;
   /**
    * The health check function, which may be async. It can return `passing`, `warning` or `critical`
    * to give the state explicitly.
@@ -46,34 +46,34 @@ export interface AnnounceServiceOptions {
    * The first result applies immediately. After that, it takes two consecutive results to change
    * the state.
    */
-  readonly check?: (signal: AbortSignal) => unknown;
+  readonly check?: ((signal: AbortSignal) => unknown) | undefined;
   /** The delay between runs of `check` in milliseconds. Default 1,000. */
-  readonly checkIntervalMs?: number;
+  readonly checkIntervalMs?: number | undefined;
   /** The timeout for `check` in milliseconds, after which its signal is aborted. Default 1,000. */
-  readonly checkTimeoutMs?: number;
+  readonly checkTimeoutMs?: number | undefined;
   /**
    * The initial health state, which `setServiceState` can change later. The instance is announced
    * with the worse of this state and the result of `check`. Default `passing`.
    */
-  readonly state?: CheckState;
+  readonly state?: CheckState | undefined;
   /**
    * How long a graceful shutdown waits after draining the member, in milliseconds. This gives
    * clients time to stop sending traffic. Clients that use `followShards` need up to a second.
    * Default 1,500.
    */
-  readonly drainMs?: number;
+  readonly drainMs?: number | undefined;
   /**
    * How long a graceful shutdown lets the open requests and WebSockets of `server` finish, in
    * milliseconds. This period starts after `drainMs`. Default 10,000.
    */
-  readonly finishMs?: number;
+  readonly finishMs?: number | undefined;
   /**
    * Called after `drainMs` of a graceful shutdown, so that you can close idle WebSockets or hand
    * over state. It is called once, normally just after `server` has stopped listening. A server that
    * another instance uses stays open. The shutdown waits up to `finishMs` for a returned promise. An
    * error causes a process warning, and the shutdown continues.
    */
-  readonly onDrained?: () => unknown;
+  readonly onDrained?: (() => unknown) | undefined;
 }
 
 const { callback, number, record, text, texts } = argumentKinds;

@@ -28,7 +28,7 @@ export interface TypedEvent<Value> {
     value: Value,
     options?: {
       /** Allow receivers to deliver only the newest event with this name. Default `false`. */
-      coalesce?: boolean;
+      coalesce?: boolean | undefined;
     },
   ): void;
   /**
@@ -38,7 +38,7 @@ export interface TypedEvent<Value> {
   receive(
     serf: Pick<RunningSerf, "events">,
     options?: ReceiveOptions,
-  ): AsyncIterable<ReceivedEvent<Value>>;
+  ): AsyncIterable<ReceivedEvent<Value>> & Disposable;
 }
 
 /**
@@ -53,7 +53,7 @@ export function defineEvent<Value>(
   name: string,
   options: {
     /** Validates each received value. If omitted, values are not checked at runtime. */
-    readonly parse?: Parse<Value>;
+    readonly parse?: Parse<Value> | undefined;
   } = {},
 ): TypedEvent<Value> {
   checkArgument("event name", name, argumentKinds.text);
