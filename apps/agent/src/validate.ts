@@ -31,7 +31,7 @@ export async function validateConfig(
   words: readonly string[],
   options: {
     /** Add a warning if no configuration file was read. Default `false`. */
-    readonly expectsFile?: boolean;
+    readonly expectsFile?: boolean | undefined;
   } = {},
 ): Promise<Validation> {
   const read = await readConfig(words);
