@@ -189,6 +189,19 @@ describe.skipIf(!canRun)("an agent with a key", () => {
     );
     await agent.sees(/Rejecting client 203\.0\.113\.2.*rpc_auth_file/);
   });
+
+  it("as the user 65534 of a user namespace, does not take the host's users for itself", async () => {
+    const [host] = await Host.pair(["10.0.0.1/24"], ["10.0.0.2/24"]);
+    const words = ["--map-user=65534", "--map-group=65534", ours.executable, ...ours.words];
+    await host.agent([`-encrypt=${KEY}`], { ...ours, executable: "unshare", words });
+    const user = ["--reuid=4242", "--regid=4242", "--clear-groups"];
+
+    const command = host.network.start("setpriv", ...user, reference.executable, "keys", "-list");
+
+    expect(await command.ends()).toBe(1);
+    expect(command.output).toMatch(/user namespace.*set rpc_auth_file/);
+    expect(command.output).not.toContain(KEY);
+  });
 });
 
 it.skipIf(!canRun)("an agent logs few lines while a stranger keeps knocking", async () => {
