@@ -108,6 +108,12 @@ echo "ok: an upgrade that rejects the configuration says why, and leaves the age
 [ "$(main_process)" = "$before" ] || fail "needrestart leaves that agent running too"
 echo "ok: needrestart leaves that agent running too"
 rm /etc/serf/public.json
+echo 'datacenter = "dc1"' >/etc/serf/consul.hcl
+apt-get install --yes --reinstall "$(realpath "$1")" 2>&1 | grep "consul.hcl" >/dev/null ||
+  fail "an upgrade reports a leftover Consul file"
+[ "$(main_process)" = "$before" ] || fail "a leftover Consul file leaves the agent running"
+echo "ok: an upgrade reports a leftover Consul file, and leaves the agent running"
+rm /etc/serf/consul.hcl
 mkdir /run/systemd/system/serf.service.d
 printf '[Service]\nExecStart=\nExecStart=%s\n' '/usr/bin/serf agent -config-dir=/etc/serf -tag "site=New York"' \
   >/run/systemd/system/serf.service.d/flags.conf

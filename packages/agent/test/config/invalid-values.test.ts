@@ -2,7 +2,6 @@ import { expect, it } from "vitest";
 import { decodeConfig } from "../../src/config/loading/config-decode.ts";
 import { defaultAgentConfig } from "../../src/config/config-keys.ts";
 import { findConfigErrors } from "../../src/config/loading/config-validation.ts";
-import { readHclEntries } from "../../src/config/loading/hcl-definitions.ts";
 import { loadConfig } from "../../src/config/loading/load-config.ts";
 import { ValueOrigins } from "../../src/config/loading/value-origin.ts";
 
@@ -34,9 +33,20 @@ it("rejects an integer flag that has a radix prefix but no digits", () => {
   expect(() => loadConfig(["-protocol=0x"], () => "host")).toThrow("parse error");
 });
 
-it("accepts at most 512 definitions in an HCL file", () => {
-  const service = 'service { name = "web" }\n';
+it.each(["db:3306", " db:3306 ", "db:03306"])("rejects the default check of %j", (service) => {
+  expect(() => loadConfig([`-service=${service}`], () => "host")).toThrow(
+    /block this machine.*"mysqladmin ping".* \(flag -service\)$/,
+  );
+});
 
-  expect(readHclEntries("a.hcl", service.repeat(512), [])).toHaveLength(512);
-  expect(() => readHclEntries("a.hcl", service.repeat(513), [])).toThrow("more than 512");
+it.each([
+  "db:33060",
+  "3306:80",
+  "web:3306:/health",
+  { name: "db", port: 3306 },
+  { name: "db", port: 3306, check: { tcp: ":3306" } },
+])("accepts the service %j, which has no default check of port 3306", (service) => {
+  const config = { ...defaultAgentConfig, services: [service] };
+
+  expect(findConfigErrors(config, new ValueOrigins({}, []))).toEqual([]);
 });

@@ -2,10 +2,12 @@
  * Merges instances and checks from the configuration, registrations and the embedding application.
  */
 import type { CheckDefinition } from "../definitions/check-definition.ts";
+import { valueUnder } from "../definitions/entry-form-defaults.ts";
 import {
   type Declarations,
   type InstanceDefinition,
   readDeclarations,
+  ServiceEntryError,
 } from "../definitions/instance-definition.ts";
 import type { StandaloneCheck } from "../definitions/standalone-check-definition.ts";
 import { findById, quoteIfNeeded } from "../instance/instance-names.ts";
@@ -90,21 +92,21 @@ export function shadowingWarnings(configured: Definitions, registered: Definitio
 /**
  * Parses the services and standalone checks in the configuration.
  *
- * @throws {AggregateError} if a definition is invalid.
- * @throws {RangeError} if a check refers to an instance that is not in the configuration.
+ * @throws {AggregateError} if a definition is invalid, or if a check refers to an instance that is
+ *   not in the configuration.
  */
 export function readConfigured(
   entries: readonly unknown[],
 ): Pick<MemberState, "configured" | "configuredChecks"> {
   const { instances, standaloneChecks } = readDeclarations(entries);
   const fields = instances.map((each) => each.fields);
-  const configuredChecks = standaloneChecks.map((standalone) => {
+  const configuredChecks = standaloneChecks.map((standalone, index) => {
     if (standalone.owner === undefined) return standalone;
     const owner = findById(fields, standalone.owner)?.id;
     if (owner !== undefined) return { ...standalone, owner };
-    throw new RangeError(
-      `The check ${quoteIfNeeded(standalone.check.id)} has the 'service_id' ${quoteIfNeeded(standalone.owner)}, but the configuration has no such instance`,
-    );
+    const message = `The check ${quoteIfNeeded(standalone.check.id)} has the 'service_id' ${quoteIfNeeded(standalone.owner)}, but the configuration has no such instance`;
+    const entry = entries.filter((each) => valueUnder("check", each) !== undefined)[index];
+    throw new AggregateError([new ServiceEntryError(message, entry)], message);
   });
   return { configured: instances, configuredChecks };
 }

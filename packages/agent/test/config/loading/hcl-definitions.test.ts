@@ -1,54 +1,52 @@
-import * as fc from "fast-check";
-import { expect, it } from "vitest";
-import { defaultAgentConfig } from "../../../src/config/config-keys.ts";
-import { readHclEntries, rejectedEntries } from "../../../src/config/loading/hcl-definitions.ts";
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { describe, expect, it, onTestFinished } from "vitest";
+import { readConfigSources } from "../../../src/config/loading/load-config.ts";
 
-const INVALID_PORT = 99_999;
+const CHECK = 'check {\n name = "Zürich"\n service_id = "web"\n ttl = "5s"\n}\n';
 
-/** Validates one file per service, beside a required service that counts how often it is read. */
-function validate(services: readonly { readonly id: number; readonly port: number }[]) {
-  const optional = services.flatMap(({ id, port }, index) => {
-    const [file, text] = [`${index}.hcl`, `service { name = "app${id}"\n port = ${port} }`];
-    return readHclEntries(file, text, []).map((entry) => ({ file, entry }));
+describe.each(["-config-dir", "-config-file"])("an .hcl file that is given with %s", (flag) => {
+  function load(text: string | Buffer) {
+    const directory = mkdtempSync(join(tmpdir(), "hcl-"));
+    onTestFinished(() => rmSync(directory, { recursive: true }));
+    const file = join(directory, "a.hcl");
+    writeFileSync(file, text);
+    mkdirSync(join(directory, "subdirectory.hcl"));
+    return readConfigSources([`${flag}=${flag === "-config-dir" ? directory : file}`], () => "h");
+  }
+
+  it("provides services and checks", () => {
+    const text =
+      'services { name = "a" }\nService { name = "b" }\ncheck { name = "c", ttl = "5s" }';
+    const services = [
+      { service: { name: "a" } },
+      { service: { name: "b" } },
+      { check: { name: "c", ttl: "5s" } },
+    ];
+
+    expect(load(text)).toMatchObject({ config: { services }, faults: [], notices: [] });
   });
-  let readCount = 0;
-  const required = {
-    port: 80,
-    get name() {
-      readCount += 1;
-      return "required";
-    },
-  };
-  const notices: string[] = [];
-  const config = { ...defaultAgentConfig, services: [required] };
-  const rejected = rejectedEntries(optional, config, { notices, brokenFiles: [] });
-  const skipped = optional.filter(({ entry }) => rejected.has(entry)).map(({ file }) => file);
-  return { skipped, notices, readCount };
-}
 
-it("skips exactly the invalid services and the later duplicates, and names their files", async () => {
-  const service = fc.record({ id: fc.nat(6), port: fc.constantFrom(80, 81, INVALID_PORT) });
-  await fc.assert(
-    fc.property(fc.array(service), (services) => {
-      const expected = services.flatMap(({ id }, index) => {
-        const winner = services.findIndex((each) => each.id === id && each.port !== INVALID_PORT);
-        return index === winner ? [] : `${index}.hcl`;
-      });
+  it.each(["", '# datacenter = "dc1"\n'])("may define nothing: %j", (text) => {
+    expect(load(text)).toMatchObject({ faults: [], notices: [], fileCount: 1 });
+  });
 
-      const { skipped, notices } = validate(services);
+  it.each([
+    ["has a key", 'encrypt = "SECRET"', /not encrypt\. Move this file away.*use 'encrypt_key'/],
+    ["has one of our settings", 'rpc_auth = "SECRET"', /not rpc_auth\..*\*\.json file/],
+    ["has a setting in JSON syntax", '{"encrypt_key": "SECRET"}', /not encrypt_key\./],
+    ["has an unquoted key", "encrypt = SECRET", /line 1: expected a double-quoted string/],
+    ["misspells a check", CHECK.replace("check", "chek"), /not chek\./],
+    ["lacks a brace", CHECK.replace("}", ""), /line 6: expected a key or \}/],
+    ["repeats a key in JSON syntax", '{"check": {"ttl": "1s"}, "check": {}}', /duplicate key/],
+    ["is in Windows-1252", Buffer.from(CHECK, "latin1"), /line 2 is not UTF-8/],
+    ["is too large", "\n".repeat(2 ** 21) + CHECK, /1 MiB/],
+  ])("is an error if it %s", (_, text, cause) => {
+    const { faults } = load(text);
 
-      expect(skipped).toEqual(expected);
-      expect(new Set(notices.map((text) => /\d+\.hcl/.exec(text)?.[0]))).toEqual(new Set(expected));
-    }),
-    { numRuns: 30 },
-  );
-});
-
-it("finds one invalid service without validating the others once per file", () => {
-  const among = (length: number) =>
-    validate(Array.from({ length }, (_, id) => ({ id, port: id === 1 ? INVALID_PORT : 80 })));
-  const [few, many] = [among(8), among(64)];
-
-  expect(many.skipped).toEqual(["1.hcl"]);
-  expect(many.readCount).toBeLessThan(3 * few.readCount);
+    expect(faults).toEqual([expect.stringMatching(/^Error decoding '.*a\.hcl': /)]);
+    expect(faults[0]).toMatch(cause);
+    expect(faults[0]).not.toContain("SECRET");
+  });
 });

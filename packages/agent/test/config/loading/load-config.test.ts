@@ -4,11 +4,7 @@ import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import type { AgentConfig } from "../../../src/config/agent-config.ts";
 import { fieldKeys } from "../../../src/config/config-keys.ts";
-import {
-  ConfigError,
-  readConfigSources,
-  loadConfig,
-} from "../../../src/config/loading/load-config.ts";
+import { ConfigError, loadConfig } from "../../../src/config/loading/load-config.ts";
 
 let tempRoot = "";
 beforeEach(() => {
@@ -38,7 +34,7 @@ function errorsOf(...words: string[]): readonly string[] {
   throw new Error("no fault");
 }
 
-describe("a flag that supplies a key, a token or a configuration", () => {
+describe("a flag that would be lost", () => {
   const flags = [
     "encrypt",
     "keyring-file",
@@ -47,6 +43,8 @@ describe("a flag that supplies a key, a token or a configuration", () => {
     "http-read-token",
     "config-file",
     "config-dir",
+    "bind",
+    "service",
   ];
 
   it.each(flags)("is an error if -%s is read as another flag's value", (name) => {
@@ -70,7 +68,7 @@ describe("a flag that supplies a key, a token or a configuration", () => {
 
   it.each(flags)("is an error if -%s follows a stray argument", (name) => {
     expect(errorsOf("-rejoin", "true", "-node=a", `-${name}=secret`)).toEqual([
-      expect.stringMatching(`-${name} would be ignored: .* write -rejoin=true`),
+      expect.stringMatching(`-node, -${name} would be ignored: .* write -rejoin=true`),
     ]);
   });
 
@@ -87,6 +85,38 @@ describe("a flag that supplies a key, a token or a configuration", () => {
     expect(errorsOf("–encrypt=secret")).toEqual([expect.stringContaining("would be ignored")]);
   });
 
+  it.each([
+    [["-role", "-rejoin"], "-rejoin would be ignored: -role has no value"],
+    [["-role", "-encrypt="], "-encrypt would be ignored: -role has no value"],
+    [["-rejoin", "true", "-syslog"], "-syslog would be ignored"],
+    [["-rejoin", "false"], "-rejoin would be turned on"],
+  ])("is an error in %j", (words, error) => {
+    expect(errorsOf(...words)).toEqual([expect.stringContaining(error)]);
+  });
+
+  it.each([
+    "encrypt",
+    "keyring-file",
+    "rpc-auth-file",
+    "services-token-file",
+    "http-read-token",
+    "http-read-token-file",
+  ])("is an error if a later -%s is empty", (name) => {
+    for (const later of [[`-${name}=`], [`--${name}`, ""]]) {
+      const errors = errorsOf(`-${name}`, "secret", ...later);
+
+      expect(errors).toEqual([expect.stringContaining(`a later -${name} is empty`)]);
+      expect(errors.join()).not.toContain("secret");
+    }
+  });
+
+  it("may be emptied if another source supplies the key or token", () => {
+    const flag = `-config-file=${file("a.json", { rpc_auth: "token" })}`;
+
+    expect(load("-encrypt=old", "-encrypt=", "-keyring-file=ring").keyringFile).toBe("ring");
+    expect(load("-rpc-auth-file=old", "-rpc-auth-file=", flag).rpcAuth).toBe("token");
+  });
+
   it("is an error even if the same flag is also read", () => {
     const flag = "-encrypt=BsR2BNqtUt1BRwYVNnc6fw==";
 
@@ -94,10 +124,12 @@ describe("a flag that supplies a key, a token or a configuration", () => {
   });
 
   it.each([
-    [["-role", "-encrypt="]],
     [["-rejoin", "true", "-encrypt="]],
     [["-rejoin", "true", "-encrypt", ""]],
-    [["-role", "-rejoin"]],
+    [["-rejoin", "true"]],
+    [["-tag=a=", "stray"]],
+    [["-role=-rejoin"]],
+    [["-encrypt=", "-encrypt="]],
   ])("is not missed in %j", (words) => {
     expect(load(...words).encryptKey).toBe("");
   });
@@ -481,27 +513,6 @@ describe("loadConfig (agent specification §1, §2)", () => {
     },
   );
 
-  it("skips an .hcl service for which the role leaves no room", () => {
-    file("web.hcl", 'service { name = "web" port = 80 }');
-
-    expect(load(`-config-dir=${tempRoot}`, `-role=${"r".repeat(470)}`).services).toEqual([]);
-  });
-
-  it("skips a duplicate .hcl service even if a JSON check belongs to another .hcl service", () => {
-    const [service, check] = [
-      { name: "db", port: 2 },
-      { name: "alive", service_id: "web", ttl: "1h" },
-    ];
-    file("a.hcl", 'service { name = "web" }\nservice { name = "db" port = 1 }');
-    file("b.json", { service, check });
-
-    expect(load(`-config-dir=${tempRoot}`).services).toEqual([
-      { service: { name: "web" } },
-      { service },
-      { check },
-    ]);
-  });
-
   it("does not suggest a hexadecimal group of an IPv6 address as its port", () => {
     expect(errorsOf("-bind=2001:db8::1:abcd")[0]).toContain(": use [2001:db8::1:abcd] (flag");
   });
@@ -516,22 +527,6 @@ describe("loadConfig (agent specification §1, §2)", () => {
       "Invalid log level: LOUD. Valid log levels are: [TRACE DEBUG INFO WARN ERR] (flag -log-level)",
     ]);
   });
-});
-
-it("counts a broken HCL file, so that serf validate does not ask for a file", () => {
-  file("web.hcl", 'service {\n  name = "web"\n');
-
-  const { brokenFiles, fileCount } = readConfigSources([`-config-dir=${tempRoot}`], () => "host");
-
-  expect([brokenFiles.length, fileCount]).toEqual([1, 1]);
-});
-
-it("counts an oversized HCL file as broken, wherever its check is", () => {
-  file("web.hcl", `${"\n".repeat(2 ** 21)}check { service_id = "web" }`);
-
-  const { brokenFiles } = readConfigSources([`-config-dir=${tempRoot}`], () => "host");
-
-  expect(brokenFiles.map(({ fault }) => fault)).toEqual([expect.stringContaining("1 MiB")]);
 });
 
 it.each([{ encrypt_key: "YWFhYWFhYWFhYWFhYWFhYQ==" }, { keyring_file: "keyring" }])(
