@@ -279,12 +279,25 @@ export class DoctorTestbed {
     if (targets.length === 0) throw new Error(`no machine is meant by '${fix}'`);
     const [, first, flags] = /^(?:(.*) && )?serf agent (.*)\.\.\.$/.exec(command) ?? [];
     for (const machine of targets) {
+      if (comment.includes("first stop the agent")) await this.#stopAndWait(machine);
       if (first !== undefined) await machine.shell(first);
       if (flags === undefined) await machine.shell(command);
       else
         await machine.start(
           ...(await machine.shell(`printf '%s\\n' ${flags}`)).split("\n").filter(Boolean),
         );
+    }
+  }
+
+  /** Stops an agent, and waits until no other agent lists it as alive. */
+  async #stopAndWait(stopped: Machine): Promise<void> {
+    await stopped.kill("SIGINT");
+    for (const machine of this.machines.filter(({ isRunning }) => isRunning)) {
+      await until(
+        `${machine.role} does not list ${stopped.role} as alive`,
+        async () => !(await machine.shell("serf members -status=alive")).includes(stopped.name),
+        WAIT_TIMEOUT_MS,
+      );
     }
   }
 

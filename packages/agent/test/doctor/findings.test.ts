@@ -43,7 +43,7 @@ describe("connectivity diagnosis", () => {
       expect.objectContaining({
         problem: "former is gone, and another member has the address now.",
         evidence: `${b.address}:7946 now belongs to b.`,
-        fix: expect.stringMatching(/^serf force-leave former /) as string,
+        fix: expect.stringMatching(/^serf force-leave -prune former /) as string,
       }),
     ]);
   });
@@ -68,7 +68,7 @@ describe("connectivity diagnosis", () => {
     const paths = [path(b), path(former, { tcp: "untried", udp: "lost" })];
 
     expect(find({ members: [self, b, former], paths })).toMatchObject([
-      { fix: expect.stringMatching(/^serf force-leave former /) as string },
+      { fix: expect.stringMatching(/^serf force-leave -prune former /) as string },
     ]);
   });
 
@@ -225,7 +225,7 @@ describe("address diagnosis", () => {
     const members = [self, { ...b, status: "failed" }, c, d];
 
     expect(brief({ members, paths: onlyB(silent) }, "127.0.0.1:7374")).toEqual([
-      "unreachable-address b: serf force-leave -rpc-addr=127.0.0.1:7374 b",
+      "unreachable-address b: serf force-leave -rpc-addr=127.0.0.1:7374 -prune b",
     ]);
     expect(brief({ paths: onlyB(silent), ...seen })).toEqual([
       "unreachable-address b: serf agent -advertise=10.0.0.7:7946 ...",
@@ -337,7 +337,7 @@ describe("IP family diagnosis", () => {
     const paths = [path(b), path(onIpv6(c), { udp: "lost" }), path(failed, { udp: "lost" })];
 
     expect(brief({ paths, network: having("10.0.0.1", "fd00::a") })).toEqual([
-      "unreachable-address a: serf leave && serf agent '-advertise=[fd00::a]:7946' ...",
+      "unreachable-address a: serf agent '-advertise=[fd00::a]:7946' ...",
     ]);
   });
 
@@ -359,7 +359,7 @@ describe("IP family diagnosis", () => {
       "d is down: the machine is up, but no agent is running.",
     ]);
     expect(found[0]?.fix).toMatch(
-      /^serf leave && serf agent -advertise=ADDRESS .* on b, c, with that machine's IPv6 /,
+      /^serf agent -advertise=ADDRESS .* on b, c, with that machine's IPv6 .*first stop the agent, and wait/,
     );
   });
 
@@ -379,7 +379,7 @@ describe("IP family diagnosis", () => {
     ];
 
     expect(brief({ paths, network: having("10.0.0.1", "fd00::a") })).toEqual([
-      "unreachable-address c: serf force-leave c",
+      "unreachable-address c: serf force-leave -prune c",
     ]);
   });
 });
@@ -418,7 +418,7 @@ describe("a member that is still alive at the end of the run", () => {
 
       const fixes = find({ paths: [...paths, path(d)] }).map(({ fix }) => fix);
 
-      expect(fixes.join(" ").match(/force-leave \S+/g)).toEqual(["force-leave c"]);
+      expect(fixes.join(" ").match(/force-leave -prune \S+/g)).toEqual(["force-leave -prune c"]);
     },
   );
 });
@@ -443,7 +443,7 @@ describe("the remedy for many dead members", () => {
 
     expect(found).toHaveLength(1);
     expect(found[0]?.fix).toContain(
-      `for name in ${dead.map(({ name }) => name).join(" ")}; do serf force-leave -- "$name"; done`,
+      `for name in ${dead.map(({ name }) => name).join(" ")}; do serf force-leave -prune -- "$name"; done`,
     );
   });
 });

@@ -136,6 +136,6 @@ export function explanationOf(reason: ListReason, agent: AgentFacts | undefined)
   const text = describeListReason(reason, agent);
   return reason === "no-exchange"
     ? `${text}. Join the agent to a cluster. If it is meant to run alone, remove the other members from ` +
-        "retry_join, start_join or discover, and run 'serf force-leave' for each missing member"
+        "retry_join, start_join or discover, and run 'serf force-leave -prune' for each missing member"
     : text;
 }

@@ -11,7 +11,7 @@ import { formatEndpoint } from "../facts/quoting.ts";
 import type { Finding } from "./finding.ts";
 import { groupOf } from "./member-findings.ts";
 import { addressFlags } from "./local-agent-findings.ts";
-import { type AgentCommand, agentCommand, remedy, restartWith } from "./remedies.ts";
+import { remedy, restartWith, STOP_FIRST } from "./remedies.ts";
 
 type Family = "IPv4" | "IPv6";
 
@@ -25,10 +25,7 @@ interface IpFamilyMismatch {
  * Finds the paths that are broken because the agent and a member use different IP families. Returns
  * `undefined` if all members advertise the same family, or both families work.
  */
-export function findIpFamilyMismatch(
-  facts: DoctorFacts,
-  serf: AgentCommand,
-): IpFamilyMismatch | undefined {
+export function findIpFamilyMismatch(facts: DoctorFacts): IpFamilyMismatch | undefined {
   const { network, paths, self } = facts;
   if (network === undefined) return undefined;
   const own = familyOf(self.address);
@@ -57,26 +54,22 @@ export function findIpFamilyMismatch(
   );
   if (broken.length === 0) return undefined;
   const { names, places } = groupOf(broken);
-  // Both fixes restart an agent with a new advertised address, and run `serf leave` first. Without
-  // the leave, the cluster would still list the old address, and the restarted agent may still
-  // respond there too. It would then look like two agents with the same name, and its new address
-  // would be rejected.
   const texts =
     address === undefined
       ? {
           problem: `This machine has no ${other}, so it cannot reach the members that advertise an ${other} address: ${names}.`,
           evidence: `No local interface has a routable ${other} address, and connections to ${places} fail.`,
           fix: remedy(
-            [agentCommand()("leave", []), restartWith("-advertise=ADDRESS")],
-            `on ${names}, with that machine's ${own} address ('serf doctor' prints it there); if it has none, give this machine an ${other} address`,
+            restartWith("-advertise=ADDRESS"),
+            `on ${names}, with that machine's ${own} address ('serf doctor' prints it there); ${STOP_FIRST}. If it has no such address, give this machine an ${other} address`,
           ),
         }
       : {
           problem: `This agent advertises an ${own} address, ${formatEndpoint(self)}, but some members probably have only ${other}: ${names}.`,
           evidence: `They advertise ${other} addresses and accept TCP connections at ${places}, but no UDP packet came back from them.`,
           fix: remedy(
-            [serf("leave", []), restartWith(...addressFlags(facts, address))],
-            `here; switch every other member that advertises ${own} to its own ${other} address too. If all machines have ${own}, look for a firewall that drops UDP instead`,
+            restartWith(...addressFlags(facts, address)),
+            `here; ${STOP_FIRST}. Switch every other member that advertises ${own} to its own ${other} address too. If all machines have ${own}, look for a firewall that drops UDP instead`,
           ),
         };
   return { finding: { kind: "unreachable-address", member: self.name, ...texts }, paths: broken };

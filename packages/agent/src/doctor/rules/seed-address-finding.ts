@@ -12,7 +12,7 @@ import { hostLocalNetworkOf } from "../facts/host-local-networks.ts";
 import { formatEndpoint } from "../facts/quoting.ts";
 import type { Finding } from "./finding.ts";
 import { groupOf } from "./member-findings.ts";
-import { remedy, restartWith } from "./remedies.ts";
+import { remedy, restartWith, STOP_FIRST } from "./remedies.ts";
 
 /** Returns a finding if the member of this path is a seed that advertises the wrong address. */
 export function seedAddressFinding(facts: DoctorFacts, path: Path): Finding | undefined {
@@ -31,7 +31,7 @@ export function seedAddressFinding(facts: DoctorFacts, path: Path): Finding | un
       path.seedAddress === undefined
         ? `That address does not respond, but the seed address ${seed} accepts connections. If that seed is a load balancer, ${names} may simply be down.`
         : `That address does not respond, but the member responds at the seed address ${seed}.`,
-    fix: remedy(restartWith(`-advertise=${seed}`), `on ${names}, after running 'serf leave' there`),
+    fix: remedy(restartWith(`-advertise=${seed}`), `on ${names}; ${STOP_FIRST}`),
   };
 }
 

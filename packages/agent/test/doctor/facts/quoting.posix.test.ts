@@ -34,7 +34,7 @@ describe("an untrusted string", () => {
     const line = `serf() { printf '%s\\0' "$*"; }; ${forceLeave(agentCommand(), names)}`;
 
     expect(execFileSync("bash", ["-c", line], { encoding: "utf8" })).toBe(
-      names.map((name) => `force-leave -- ${name}\0`).join(""),
+      names.map((name) => `force-leave -prune -- ${name}\0`).join(""),
     );
   });
 
