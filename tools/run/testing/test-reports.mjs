@@ -4,10 +4,8 @@
  */
 import { readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
+import { isFullSuite } from "../../test-support/src/index.ts";
 import { packageFolders, root } from "../bundle/workspace.mjs";
-
-// `@x/test-support` is TypeScript, on which an old Node would fail before our version check.
-export const isFullSuite = process.env.TEST_FULL === "1";
 
 export class TestReports {
   totals = { passed: 0, failed: 0, skipped: 0 };
@@ -54,7 +52,7 @@ export class TestReports {
       this.#print(
         `${skipped} tests were skipped: they run only with TEST_FULL=1, or need something that is missing here (Linux, root, IPv6 or a program listed in .ci/run).`,
       );
-      if (isFullSuite) failed += skipped;
+      if (isFullSuite()) failed += skipped;
     }
     this.#print(`${passed} passed, ${failed} failed`);
     return failed === 0 && passed > 0 ? 0 : 1;
