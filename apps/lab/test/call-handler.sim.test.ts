@@ -15,6 +15,34 @@ async function outcomeOf(lab: LabCluster, call: Call): Promise<WorkerUpdate> {
   }
 }
 
+describe("a call whose member is killed", () => {
+  const question = { name: "uptime", payload: "", nodes: [], tags: {}, timeoutMs: undefined };
+
+  it.each<Call>([
+    { kind: "rotate-key" },
+    { kind: "list-keys" },
+    { kind: "ask", question },
+    { kind: "force-leave", name: "web-2", prune: false },
+  ])("fails once if it is $kind, and does not block a later rotation", async (call) => {
+    const lab = new LabCluster({ memberCount: 6, seed: 1 }, 0, () => {});
+    lab.advance(5_000);
+    const updates: WorkerUpdate[] = [];
+    handleCall(lab, 7, call, (update) => updates.push(update));
+    await setImmediate();
+
+    for (let count = 0; count < 2; count += 1) {
+      lab.kill([lab.watched]);
+      lab.revive([lab.watched]);
+      lab.advance(20_000);
+    }
+
+    expect(await outcomeOf(lab, { kind: "rotate-key" })).toEqual({ kind: "result", id: 1 });
+    expect(updates.filter(({ kind }) => kind !== "answer")).toEqual([
+      { kind: "refused", id: 7, reason: "web-1 was killed. Your request may still take effect." },
+    ]);
+  });
+});
+
 describe("a key rotation in the lab", () => {
   it("stops for a failed member, and names a way out that the dashboard has", async () => {
     const lab = new LabCluster({ memberCount: 6, seed: 1 }, 0, () => {});

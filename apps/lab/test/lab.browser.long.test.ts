@@ -143,6 +143,29 @@ describe.skipIf(chromiumPath === undefined)("the lab by keyboard alone", () => {
     await outcome.waitFor({ state: "detached" });
   });
 
+  it("fails a key rotation whose member is killed, and allows another one", async () => {
+    const button = (name: string) => page.getByRole("button", { name });
+    await page.evaluate('location.hash = "members=10&panel=keys"');
+    await button("List the keys").press("Enter");
+    await button("Rotate the key").waitFor();
+    await button("Stop clock").press("Enter");
+    await button("Rotate the key").press("Enter");
+    await button("Rotating").waitFor();
+
+    await page.evaluate('location.hash = "members=10&member=web-1"');
+    await button("Kill").press("Enter");
+
+    await page.getByText("The rotation did not finish: web-1 was killed.").waitFor();
+    await press("Enter");
+    await button("Start clock").press("Enter");
+    await headline(page, "All 10 members are alive.");
+    await page.evaluate('location.hash = "members=10&panel=keys"');
+    await button("List the keys").press("Enter");
+    await button("Rotate the key").press("Enter");
+    await page.getByText("The key was rotated.").waitFor();
+    await closePanel(page);
+  });
+
   it("pauses the timeline and stops the clock", async () => {
     const held = page.getByRole("region", { name: "Timeline" }).locator("[aria-pressed=true]");
     await press("p");
