@@ -35,7 +35,13 @@ const diagnosisSchema = z.object({
 /** How long a completed diagnosis is cached. */
 const CACHE_TTL_MS = 5_000;
 
-const cache = new WeakMap<ClusterAgent, Promise<Diagnosis>>();
+interface CachedRun {
+  readonly diagnosis: Promise<Diagnosis>;
+  /** Resolves when the run has been removed from the cache. */
+  readonly expired: Promise<unknown>;
+}
+
+const cache = new WeakMap<ClusterAgent, CachedRun>();
 
 /**
  * Returns a diagnosis that is shared among clients, because each diagnosis queries every member.
@@ -43,11 +49,16 @@ const cache = new WeakMap<ClusterAgent, Promise<Diagnosis>>();
  */
 function cachedDiagnosis(agent: ClusterAgent): Promise<Diagnosis> {
   const known = cache.get(agent);
-  if (known !== undefined) return known;
+  if (known !== undefined) return known.diagnosis;
   const diagnosis = agent.diagnose();
-  const forget = (): void => void cache.delete(agent);
-  diagnosis.then(() => setTimeout(forget, CACHE_TTL_MS).unref(), forget);
-  cache.set(agent, diagnosis);
+  const expired = new Promise<void>((resolve) => {
+    const forget = (): void => {
+      cache.delete(agent);
+      resolve();
+    };
+    diagnosis.then(() => setTimeout(forget, CACHE_TTL_MS).unref(), forget);
+  });
+  cache.set(agent, { diagnosis, expired });
   return diagnosis;
 }
 
@@ -57,13 +68,21 @@ export const doctorRoutes: readonly Route[] = [
     path: "/v1/doctor",
     needs: "read",
     summary: "Diagnose cluster problems; this can take several seconds",
+    query: z.strictObject({
+      fresh: z
+        .stringbool()
+        .default(false)
+        .describe("If true, wait for a new run instead of accepting a result of the last 5 s"),
+    }),
     replies: {
       200: {
         description: "Same as serf doctor -format=json",
         schema: diagnosisSchema,
       },
     },
-    async answer({ agent }) {
+    async answer({ agent, query }) {
+      // Waiting for the expiry keeps the rate limit, which even the read token cannot bypass.
+      if (query.fresh) await cache.get(agent)?.expired;
       const { memberCount, services = [], findings, unchecked = [] } = await cachedDiagnosis(agent);
       return jsonResponse({ members: memberCount, services, findings, unchecked });
     },
