@@ -3,7 +3,7 @@
  */
 import type { ComponentChild } from "preact";
 import { useEffect, useState } from "preact/hooks";
-import { countText } from "../model/format-time.ts";
+import { countText, shortClockText } from "../model/format-time.ts";
 import type { ClusterSource, Diagnosis } from "../source/cluster-source.ts";
 import { ActionResult } from "./action-result.tsx";
 import { useAction } from "./action-state.ts";
@@ -20,12 +20,14 @@ interface DoctorDrawerProps {
 
 export function DoctorDrawer({ source, close, waitsForClick }: DoctorDrawerProps): ComponentChild {
   const [{ findings, unchecked }, setDiagnosis] = useState(EMPTY_DIAGNOSIS);
+  const [checkedMs, setCheckedMs] = useState(0);
   const [state, run] = useAction();
   const examine = (): void => {
     void run(async () => {
       setDiagnosis(EMPTY_DIAGNOSIS);
       const found = (await source.examine?.()) ?? EMPTY_DIAGNOSIS;
       setDiagnosis(found);
+      setCheckedMs(source.nowMs());
       if (found.findings.length > 0) return `${countText(found.findings.length, "problem")}:`;
       return found.unchecked.length === 0 ? "No problems found." : "Some checks could not be run.";
     });
@@ -56,9 +58,14 @@ export function DoctorDrawer({ source, close, waitsForClick }: DoctorDrawerProps
           Not checked: <bdi>{check}</bdi>
         </p>
       ))}
-      <button type="button" aria-disabled={state.kind === "running"} onClick={examine}>
-        {state.kind === "idle" ? "Run the checks" : "Check again"}
-      </button>
+      <p>
+        <button type="button" aria-disabled={state.kind === "running"} onClick={examine}>
+          {state.kind === "idle" ? "Run the checks" : "Check again"}
+        </button>{" "}
+        {state.kind === "done" && (
+          <span class="soft">Checked at {shortClockText(checkedMs, source.nowMs())}.</span>
+        )}
+      </p>
     </Drawer>
   );
 }

@@ -2,7 +2,13 @@
 import type { ComponentChild } from "preact";
 import { useState } from "preact/hooks";
 import type { ClusterModel } from "../model/cluster-model.ts";
-import { linesWith, LOG_LEVELS, type LogLevel, type LogLine } from "../model/log-buffer.ts";
+import {
+  extentText,
+  linesWith,
+  LOG_LEVELS,
+  type LogLevel,
+  type LogLine,
+} from "../model/log-buffer.ts";
 import { Drawer } from "./drawer.tsx";
 
 const LEVEL_WORDS: Readonly<Record<LogLevel, string>> = {
@@ -20,7 +26,8 @@ export function LogDrawer({ model, close }: LogDrawerProps): ComponentChild {
   const [level, setLevel] = useState<LogLevel>("INFO");
   const [text, setText] = useState("");
   const [paused, setPaused] = useState<readonly LogLine[]>();
-  const lines = linesWith(paused ?? model.log.newestFirst(), { level, text });
+  const allLines = paused ?? model.log.newestFirst();
+  const lines = linesWith(allLines, { level, text });
   return (
     <Drawer title="Log" close={close}>
       <div class="log-filter">
@@ -50,6 +57,7 @@ export function LogDrawer({ model, close }: LogDrawerProps): ComponentChild {
           {paused === undefined ? "Pause" : "Resume"}
         </button>
       </div>
+      <p class="soft">{extentText(allLines)}</p>
       {lines.length === 0 ? (
         <p class="empty">No matching lines.</p>
       ) : (

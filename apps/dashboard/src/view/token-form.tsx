@@ -29,7 +29,8 @@ export function TokenForm({ wasRefused, unlock }: TokenFormProps): ComponentChil
       </label>
       {wasRefused && (
         <p class="note note-failed" role="alert">
-          The agent does not accept this token.
+          The agent does not accept this token. If <code>serf ui</code> serves this page and the
+          token has changed, restart <code>serf ui</code> with the new token.
         </p>
       )}
       <button type="submit" class="main">

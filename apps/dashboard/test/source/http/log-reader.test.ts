@@ -18,4 +18,16 @@ describe("LogReader", () => {
 
     expect(model.log.newestFirst()).toHaveLength(4);
   });
+
+  it.each([
+    ["overlaps with the known lines", [KEY, UPDATE], [false, false, false]],
+    ["begins with an unknown line", [UPDATE, UPDATE], [false, true, false, false]],
+  ])("marks a gap only if lines may be lost, when the replay %s", (_, replay, expected) => {
+    const model = new ClusterModel();
+    const reader = new LogReader(model);
+
+    for (const record of [JOIN, KEY, { event: "gap" }, ...replay]) reader.read(record);
+
+    expect(model.log.newestFirst().map(({ followsGap }) => followsGap)).toEqual(expected);
+  });
 });
