@@ -1,5 +1,4 @@
 /** Benchmark harness: a cluster of agent processes, with an RPC connection to each agent. */
-import { setMaxListeners } from "node:events";
 import { connectRpc, type RpcClient, type RpcEvent } from "@x/agent/rpc-client";
 import { until } from "@x/test-support";
 import { AgentGroup, type AgentProcess } from "@x/test-support/agent-process";
@@ -162,7 +161,6 @@ export class BenchCluster {
     onEvent: (memberIndex: number, event: RpcEvent) => void,
   ): Promise<() => void> {
     const stop = new AbortController();
-    setMaxListeners(0, stop.signal);
     await Promise.all(
       this.members.map(async ({ client }, index) => {
         const events = client.events(filter, { signal: stop.signal, bufferLimit: 100_000 });
@@ -176,7 +174,6 @@ export class BenchCluster {
   /** Streams every member's log at level INFO, and passes each line to `onLine`. */
   async watchLog(onLine: (memberIndex: number, line: string) => void): Promise<() => void> {
     const stop = new AbortController();
-    setMaxListeners(0, stop.signal);
     await Promise.all(
       this.members.map(async ({ client }, index) => {
         const lines = client.monitor("INFO", { signal: stop.signal });
