@@ -43,6 +43,11 @@ export function shortClockText(atMs: number, nowMs: number): string {
   return text.slice(0, 10) === clockText(nowMs).slice(0, 10) ? text.slice(11) : text;
 }
 
+/** Formats the time of day, or only the date if that is not today. Either fits a narrow column. */
+export function timeOrDateText(atMs: number, nowMs: number): string {
+  return shortClockText(atMs, nowMs).slice(0, 10);
+}
+
 /**
  * Formats a count followed by a noun, which is pluralised unless the count is 1.
  *

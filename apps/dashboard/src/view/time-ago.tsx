@@ -1,7 +1,7 @@
 /** Shows a relative time, such as "3 min ago", with the exact time in a tooltip. */
 import type { ComponentChild } from "preact";
 import { useContext } from "preact/hooks";
-import { agoText, clockText, shortClockText } from "../model/format-time.ts";
+import { agoText, clockText, timeOrDateText } from "../model/format-time.ts";
 import { StaleWarning } from "./drawer.tsx";
 
 /**
@@ -19,7 +19,7 @@ export function TimeAgo({
   readonly atMs: number;
   readonly nowMs: number;
 }): ComponentChild {
-  const format = useIsLive() ? agoText : shortClockText;
+  const format = useIsLive() ? agoText : timeOrDateText;
   return (
     <time dateTime={new Date(atMs).toISOString()} title={clockText(atMs)}>
       {format(atMs, nowMs)}

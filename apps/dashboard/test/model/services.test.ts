@@ -8,6 +8,7 @@ import { record, servicesJson, type TestMember } from "../support/member-records
 const passing = { tags: { "service.web": "80:passing" } };
 const critical = { tags: { "service.web": "80:critical" } };
 const drained = { tags: { ...passing.tags, "serf.drain": "new disk" } };
+const restarting = { tags: { ...passing.tags, "serf.drain.web": "systemd" } };
 const standby = { tags: { ...critical.tags, "serf.withheld": "web:standby" } };
 const held = { tags: { ...critical.tags, "serf.withheld": "web:held" } };
 const database = { tags: { role: "db" } };
@@ -35,6 +36,7 @@ describe("services in the dashboard", () => {
     ["Service web is up: 1 of 3 instances usable.", [passing, standby, standby]],
     ["web is degraded: 1 of 3 instances usable.", [passing, standby, held]],
     ["web has no usable instance.", [standby, standby]],
+    ["web has no usable instance, so requests go to restarting instances.", [restarting, critical]],
     ["web has no usable instance, so requests go to flapping instances.", [held, critical]],
     ["web has no usable instance.", [critical, drained, database]],
     ["db and web have no usable instance.", [critical, { ...database, status: "failed" }]],
@@ -84,6 +86,13 @@ describe("services in the dashboard", () => {
 
     expect(serviceFactsOf(model)).toEqual([]);
     expect(caveatsOf(model).join()).toContain("It counts as failed");
+  });
+
+  it("show a restarting instance as getting traffic only while it is the last resort", () => {
+    const shown = (other: Fields) => modelOf(restarting, other).services.instancesOn("m0");
+
+    expect(shown(critical)).toMatchObject([{ state: "draining", serving: true }]);
+    expect(shown(passing)).toMatchObject([{ state: "draining", serving: false }]);
   });
 
   it("retain a check's output until the instance changes state", () => {

@@ -44,10 +44,15 @@ describe("InstanceFacts", () => {
 
 describe("TimeAgo", () => {
   it.each([
-    [undefined, "55 s ago"],
-    ["Not live", clock(5_000)],
-  ])("with the warning %j shows %j", (value, text) => {
-    const time = h(TimeAgo, { atMs: 5_000, nowMs: NOW_MS });
+    [undefined, 2, "55 s ago"],
+    ["Not live", 2, "15:42:05"],
+    ["Not live", 3, "2026-01-02"],
+  ])("with the warning %j, on day %i, shows %j", (value, today, text) => {
+    const [atMs, nowMs] = [
+      new Date(2026, 0, 2, 15, 42, 5).getTime(),
+      new Date(2026, 0, today, 15, 43).getTime(),
+    ];
+    const time = h(TimeAgo, { atMs, nowMs });
 
     expect(render(h(StaleWarning.Provider, { value }, time))).toContain(`>${text}<`);
   });

@@ -1,6 +1,6 @@
 /** Tests when a real agent's user events enter the dashboard's history. */
 import { AgentLog, Metrics } from "@x/agent";
-import { afterEach, describe, expect, it, onTestFinished } from "vitest";
+import { afterEach, describe, expect, it, onTestFinished, vi } from "vitest";
 import { RunningAgents } from "../../../agent/test/support/running-agents.ts";
 import { LocalAgent, type LocalAgentParts } from "../../src/index.ts";
 
@@ -8,11 +8,16 @@ const patience = { timeout: 30_000 };
 const agents = new RunningAgents();
 afterEach(() => agents.close());
 
-function recording(agent: LocalAgentParts["agent"]) {
+function gatewayOf(agent: LocalAgentParts["agent"]): LocalAgent {
   const now = (): Date => new Date(0);
   const log = new AgentLog({ level: "ERR", format: "text", writeTerminal: () => {}, now });
   const gateway = new LocalAgent({ agent, log, metrics: new Metrics(() => Date.now(), "host") });
   onTestFinished(() => gateway.close());
+  return gateway;
+}
+
+function recording(agent: LocalAgentParts["agent"]) {
+  const gateway = gatewayOf(agent);
   const history = gateway.history();
   return {
     gateway,
@@ -40,6 +45,17 @@ describe("the history of an agent", () => {
 
     await expect.poll(streamed, patience).toEqual(["v2", "v3"]);
     expect(recorded()).toEqual(["user v1", "user v2", "changed", "user v3"]);
+  });
+
+  it("watches nothing in a gateway that serves no dashboard", async () => {
+    const { agent } = await agents.start("own");
+    const watch = vi.spyOn(agent.serf as Required<typeof agent.serf>, "watchUserEvents");
+
+    const gateway = gatewayOf(agent);
+    expect([watch.mock.calls, gateway.events.onPush]).toEqual([[], undefined]);
+
+    gateway.history();
+    expect(watch).toHaveBeenCalledOnce();
   });
 
   it("is independent of another gateway's history", async () => {
