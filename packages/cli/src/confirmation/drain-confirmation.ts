@@ -58,7 +58,7 @@ const NO_RESPONSE = "no response from";
 const SILENCE_ADVICE =
   " A load balancer may still send traffic while its agent is down. If the machine is " +
   "permanently gone, remove it from -confirm-node. If it matches -confirm-tag, have an " +
-  "operator run 'serf force-leave NAME'.";
+  "operator run 'serf force-leave -prune NAME'.";
 
 /**
  * A group of members that must confirm a drain. `tag` is set if a `-confirm-tag` flag selected
