@@ -32,10 +32,7 @@ describe.skipIf(chromiumPath === undefined)("the results of the dashboard's acti
     browser = await TestBrowser.start();
   });
 
-  afterEach(async () => {
-    await agents.close();
-    expect(browser.faults).toEqual([]);
-  });
+  afterEach(() => agents.close());
 
   afterAll(async () => {
     await browser?.close();
@@ -208,5 +205,9 @@ describe.skipIf(chromiumPath === undefined)("the results of the dashboard's acti
 
     await sees(page, advice);
     expect(await page.getByText("reconnects automatically").count()).toBe(0);
+  });
+
+  it("logs no browser errors", () => {
+    expect(browser.faults).toEqual([]);
   });
 });

@@ -156,7 +156,7 @@ describe.skipIf(chromiumPath === undefined)("the lab by keyboard alone", () => {
     await button("Kill").press("Enter");
 
     await page.getByText("The rotation did not finish: web-1 was killed.").waitFor();
-    await press("Enter");
+    await button("Restart 1 killed").press("Enter");
     await button("Start clock").press("Enter");
     await headline(page, "All 10 members are alive.");
     await page.evaluate('location.hash = "members=10&panel=keys"');

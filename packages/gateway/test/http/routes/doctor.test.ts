@@ -9,7 +9,7 @@ describe("GET /v1/doctor?fresh=true", () => {
     onTestFinished(() => void vi.useRealTimers());
     const agent = new ScriptedAgent();
     const api = new OpenApiCheckedClient(
-      new HttpApp({ agent, token: "", names: [], onFault: vi.fn() }),
+      new HttpApp({ agent, token: "", names: [], onFault: () => {} }),
     );
     const ask = async (search: string): Promise<unknown> =>
       JSON.parse((await api.ask("GET", `/v1/doctor${search}`)).text);

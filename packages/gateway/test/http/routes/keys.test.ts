@@ -1,4 +1,4 @@
-import { describe, expect, it, vi } from "vitest";
+import { describe, expect, it } from "vitest";
 import { HttpApp } from "../../../src/http/server/http-app.ts";
 import { member } from "../../support/members.ts";
 import { OpenApiCheckedClient } from "../../support/openapi-checked-client.ts";
@@ -10,7 +10,7 @@ describe("GET /v1/keys", () => {
   it("lists a silent member that was declared failed during the operation", async () => {
     const agent = new ScriptedAgent();
     const api = new OpenApiCheckedClient(
-      new HttpApp({ agent, token: "all", names: [], onFault: vi.fn() }),
+      new HttpApp({ agent, token: "all", names: [], onFault: () => {} }),
     );
     agent.list = [member("a"), member("hung"), failed("old")];
     agent.answers = [{ kind: "ack", from: "a" }];
