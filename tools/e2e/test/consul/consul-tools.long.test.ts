@@ -166,6 +166,32 @@ describe.skipIf(traefik === "")("Traefik", () => {
     await balancer.api.put("agent/service/deregister/ttl-shop");
   });
 
+  it("routes to the last instance while only serf-drain@ has drained it", async () => {
+    const server = await WebService.start("last");
+    onTestFinished(() => server.close());
+    await first.api.put("agent/service/register", {
+      Name: "last-shop",
+      Port: server.port,
+      Tags: ["traefik.enable=true", "traefik.http.routers.last.rule=Host(`shop.example.com`)"],
+    });
+    const drain = (reason: string): Promise<unknown> =>
+      first.agent.command(ourProgram(), [
+        "drain",
+        "-service=last-shop",
+        "-wait=0s",
+        `-reason=${reason}`,
+      ]);
+    const port = await startTraefik("watch=true");
+    await expect.poll(() => responsesAt(port), soon).toBe("last");
+
+    await drain("maintenance");
+    await expect.poll(() => responsesAt(port), soon).toMatch(/^404 page not found\n$/);
+    await drain("systemd");
+    await expect.poll(() => responsesAt(port), soon).toBe("last");
+
+    await first.api.put("agent/service/deregister/last-shop");
+  });
+
   it("routes by the tags of instances, both polling and watching", async () => {
     const servers = new Map<string, WebService>();
     for (const name of ["blue", "green", "far", "moved"]) {
