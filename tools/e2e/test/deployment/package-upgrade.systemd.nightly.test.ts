@@ -111,4 +111,14 @@ describe.skipIf(!canBootHosts)("the Debian package", { timeout: 300_000 }, () =>
 
     expect(await states()).toBe("active active");
   });
+
+  it("leaves no link to one of its units after a purge", async () => {
+    await host.run(`printf '[Service]\\nExecStart=true\\n' > /etc/systemd/system/web.service
+      systemctl enable serf serf-drain@web serf-render@names serf-resolved`);
+
+    await host.run("dpkg --purge serf-ts");
+
+    expect(await host.run("find /etc/systemd/system -type l -name 'serf*'")).toBe("");
+    await host.run("dpkg -i serf.deb");
+  });
 });

@@ -9,7 +9,7 @@ export function step(text: string, page = "docs/operations/production.md"): stri
 }
 
 /**
- * The simulated machines have no SSH server. This runs each `ssh HOST COMMAND |` of a script with
+ * The simulated machines do not trust each other over SSH. This runs each `ssh HOST COMMAND |` of a script with
  * `runRemotely`, and returns a script that pipes that output instead.
  */
 export async function resolveSsh(

@@ -16,7 +16,8 @@ const execute = promisify(execFile);
 const DEBOOTSTRAP_ARGUMENTS = [
   "--variant=minbase",
   // The containers run the host's `node`, and Node 26 needs libatomic1.
-  "--include=systemd,systemd-sysv,systemd-resolved,dbus,haproxy,procps,openssl,curl,iproute2,sudo,libatomic1",
+  // debootstrap cannot resolve the virtual package through which Ansible needs python3-cffi-backend.
+  "--include=systemd,systemd-sysv,systemd-resolved,dbus,haproxy,procps,openssl,curl,iproute2,sudo,libatomic1,ansible-core,python3-cffi-backend,openssh-server,python3-apt",
   "bookworm",
 ];
 /**
@@ -129,7 +130,7 @@ export class Container {
    *
    * @throws if a command fails. The error includes the output.
    */
-  run(script: string): Promise<string> {
+  run(script: string, timeoutMs: number = COMMAND_TIMEOUT_MS): Promise<string> {
     const namespaces = [
       `--target=${this.#initPid()}`,
       "--mount",
@@ -141,7 +142,7 @@ export class Container {
     const words = [...namespaces, "bash", "-ec", `exec 2>&1; cd /mnt\n${script}`];
     const options = {
       env: { PATH: "/usr/local/bin:/usr/sbin:/usr/bin" },
-      timeout: COMMAND_TIMEOUT_MS,
+      timeout: timeoutMs,
     };
     return new Promise((resolve, reject) => {
       execFile("nsenter", words, options, (error, stdout, stderr) => {
