@@ -78,9 +78,10 @@ async function follow(server: FakeGateway): Promise<{
 describe("HttpSource", () => {
   it("fails a query whose agent died", async ({ onTestFinished }) => {
     let body: unknown;
-    const server = createServer(async (request, response) => {
-      body = await json(request);
-      response.end('{"event":"done","error":"client closed"}\n');
+    const server = createServer((request, response) => {
+      body = json(request).finally(() =>
+        response.end('{"event":"done","error":"client closed"}\n'),
+      );
     });
     onTestFinished(() => void server.close());
     await once(server.listen(0, "127.0.0.1"), "listening");
@@ -95,7 +96,7 @@ describe("HttpSource", () => {
 
     await expect(asking).rejects.toThrow("responses may be missing: client closed");
     // The API rejects an empty list of nodes.
-    expect(body).toEqual({ name: "load", payload: "", tags: {}, ack: true });
+    expect(await body).toEqual({ name: "load", payload: "", tags: {}, ack: true });
   });
 
   it.concurrent.each(["away", "away, its figures too"] as const)(
