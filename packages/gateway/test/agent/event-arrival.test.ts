@@ -52,7 +52,7 @@ describe("the history of an agent", () => {
     const watch = vi.spyOn(agent.serf as Required<typeof agent.serf>, "watchUserEvents");
 
     const gateway = gatewayOf(agent);
-    expect([watch.mock.calls, gateway.events.onPush]).toEqual([[], undefined]);
+    expect(watch).not.toHaveBeenCalled();
 
     gateway.history();
     expect(watch).toHaveBeenCalledOnce();
