@@ -14,6 +14,8 @@ export interface CallTarget {
   readonly options: readonly string[];
   /** Matches the wrong names of those options, in lower case and without `-` and `_`. */
   readonly lookalikes: RegExp;
+  /** Matches those wrong names under which even an empty array is a target, namely nobody. */
+  readonly lists?: RegExp;
   /** The correct form, for the error message. */
   readonly usage: string;
 }
@@ -26,6 +28,7 @@ export const queryTarget: CallTarget = {
   call: "query",
   options: ["filterNodes", "filterTags"],
   lookalikes: /^filter|^(?:node|member|tag)s?$/,
+  lists: /(?:node|member)s?$/,
   usage: "filterNodes or filterTags",
 };
 
@@ -47,8 +50,9 @@ export function rejectLostTarget(
   name: string,
   given: Readonly<Record<string, unknown>>,
 ): void {
-  if (isEmpty(given[name]) || hasTarget(target, given)) return;
-  const { call, options, lookalikes, usage } = target;
+  const { call, options, lookalikes, lists, usage } = target;
+  const isList = Array.isArray(given[name]) && lists?.test(normalizeName(name)) === true;
+  if ((isEmpty(given[name]) && !isList) || hasTarget(target, given)) return;
   const isTypo = options.some((each) => each.length >= MIN_TYPO_LENGTH && looksLike(name, each));
   if (isTypo || lookalikes.test(normalizeName(name)))
     throw new TypeError(`${name} is not an option of ${call}: use ${usage}`);
@@ -58,7 +62,7 @@ export function rejectLostTarget(
 export function rejectBareTarget(call: string, value: unknown, usage: string): void {
   if (typeof value === "string")
     throw new TypeError(`${call} expects an object, got a string: use ${usage}`);
-  if (isStringArray(value) && value.length > 0)
+  if (isStringArray(value))
     throw new TypeError(`${call} expects an object, got an array: use ${usage}`);
 }
 
