@@ -46,7 +46,8 @@ describe.each([
   [
     "await using",
     async (stream: Disposable) => {
-      await using _ = stream;
+      await using stack = new AsyncDisposableStack();
+      stack.use(stream);
     },
   ],
 ])("%s", (_name, dispose) => {
