@@ -197,7 +197,7 @@ export function deriveStateFromChecks(
     (each) => each.state === "critical" && each.definition.form === "own",
   );
   // State changes during a drain do not count as flaps. A drained service is expected to restart,
-  // and it receives no traffic anyway.
+  // and it receives traffic only as a last resort.
   const hasFlapped = instance.wasUsable === !isUsable && !isDrained;
   const updatedHold = hasFlapped ? holdAfterChange(instance.hold, nowMs) : instance.hold;
   const hold = instance.definition.form === "own" ? holdAt(updatedHold, nowMs) : NO_HOLD;
