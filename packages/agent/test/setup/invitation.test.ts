@@ -69,6 +69,7 @@ describe("an invitation", () => {
     [changed({ retry_join: ["10.0.0.1:0"] }), "the port must not be 0"],
     [changed({ retry_join: ["10.0.01"] }), "four decimal numbers"],
     [changed({ retry_join: ["provider=aws"] }), "use an exec: entry"],
+    [changed({ retry_join: ["provider=k8s label_selector=app.io/serf"] }), "use an exec: entry"],
     ...["${seed}", "$SEED:7946", "{{seed}}", "<seed>", "lb-1/%s", "'10.0.0.1'"].map((seed) => [
       changed({ retry_join: [seed] }),
       "unexpanded variable",
