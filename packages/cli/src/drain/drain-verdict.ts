@@ -12,6 +12,8 @@ export interface DrainFacts {
   readonly seenEndMs: number;
   /** Whether -strict, -confirm-node or -confirm-tag requires the drain to outlast the command. */
   readonly isVerified: boolean;
+  /** Whether the agent has restarted without the drain, which then ended at an unknown time. */
+  readonly isGone?: boolean;
 }
 
 /**
@@ -22,7 +24,9 @@ export interface DrainFacts {
 export type DrainVerdict = "active" | "expired" | "lost";
 
 /** Judges a drain. */
-export function drainVerdict({ nowMs, expiryMs, seenEndMs, isVerified }: DrainFacts): DrainVerdict {
+export function drainVerdict(facts: DrainFacts): DrainVerdict {
+  const { nowMs, expiryMs, seenEndMs, isVerified, isGone = false } = facts;
+  if (isGone && nowMs < expiryMs) return "lost";
   // The catalogue lags slightly behind the agent, so it can still show a drain that has just
   // expired, for example if -for equals -wait.
   const endMs = Math.min(seenEndMs, expiryMs);
