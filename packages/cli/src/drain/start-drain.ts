@@ -14,7 +14,7 @@ import { findUnreachable, unreachableWarnings, warn } from "../warnings.ts";
 import { confirmDrain } from "./confirm-drain.ts";
 import type { Confirmers } from "./drain-confirmers.ts";
 import { failDrain, failUnverified, stillActiveNotice, STRICT_ERROR } from "./drain-failures.ts";
-import { type DrainVerdict, drainVerdict } from "./drain-verdict.ts";
+import { type DrainFacts, drainVerdict } from "./drain-verdict.ts";
 import { isDrained, watchDrain } from "./drain-watch.ts";
 import { emptyServiceErrorsIfComplete, lastInstanceWarnings } from "./last-instance.ts";
 
@@ -61,12 +61,16 @@ export async function startDrain(
   if (isStrict && warnings.length > 0)
     return fail(terminal, `${STRICT_ERROR} ${stillActiveNotice(target)}`);
   const seenEndMs = watchDrain(services, target);
-  const judge = (endMs = seenEndMs()): DrainVerdict =>
-    drainVerdict({ nowMs: performance.now(), expiryMs, seenEndMs: endMs, isVerified });
+  const facts = (): DrainFacts => ({
+    seenEndMs: seenEndMs(),
+    nowMs: performance.now(),
+    expiryMs,
+    isVerified,
+  });
   const failLost = (): number => fail(terminal, `Error: ${DRAIN_ENDED_MESSAGE}`);
   if (confirmers !== undefined) {
     const errors = await confirmDrain(client, { services, target, confirmers }, terminal);
-    if (judge() === "lost") return failLost();
+    if (drainVerdict(facts()) === "lost") return failLost();
     if (errors.length > 0) return failDrain(terminal, target, errors);
   }
   const waitMs = numberFlag(flags, "wait", DEFAULT_WAIT_MS);
@@ -77,8 +81,8 @@ export async function startDrain(
     // The agent has restarted with another token, so the checks below would use an outdated list.
     return failUnverified(terminal, target, String(rejected.signal.reason));
   }
-  const waitEndMs = performance.now();
-  const verdict = judge();
+  const afterWait = facts();
+  const verdict = drainVerdict(afterWait);
   if (verdict === "lost") return failLost();
   if (verdict === "expired") warn(terminal, [DRAIN_ENDED_MESSAGE]);
   const found: string[] = [];
@@ -87,7 +91,7 @@ export async function startDrain(
     await using restarted = await connectIfRestarted(client);
     using _ = restarted && new HangTimeout(restarted);
     const isGone = restarted !== undefined && !(await isDrained(restarted, target));
-    if (isGone && judge(waitEndMs) === "lost") return failLost();
+    if (drainVerdict({ ...afterWait, isGone }) === "lost") return failLost();
     await using reloaded = restarted && (await followCatalogue(restarted, CATALOGUE_OPTIONS));
     const current = reloaded ?? services;
     // The confirmations predate the wait, and an incomplete list cannot show what is left now.
