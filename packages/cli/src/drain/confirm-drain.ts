@@ -6,7 +6,7 @@ import type { FollowedServices } from "@x/services/node";
 import { escapeControls } from "@x/support";
 import type { Terminal } from "../terminal.ts";
 import { formatNameList } from "../warnings.ts";
-import { awaitConfirmations } from "../confirmation/drain-confirmation.ts";
+import { awaitConfirmations } from "./drain-confirmation.ts";
 import { chooseMembers, type Confirmers, spellingHints, statusIn } from "./drain-confirmers.ts";
 import { emptyServiceErrorsIfComplete, lastInstanceWarnings } from "./last-instance.ts";
 

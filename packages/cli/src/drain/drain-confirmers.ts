@@ -7,7 +7,7 @@ import { parseTag } from "@x/agent/formats";
 import { didYouMean } from "@x/support";
 import { compileMembersFilter } from "@x/agent/internal";
 import type { CatalogueView, TaggedMember } from "@x/services";
-import type { ConfirmerGroup } from "../confirmation/drain-confirmation.ts";
+import type { ConfirmerGroup } from "./drain-confirmation.ts";
 
 /** The parsed `-confirm-node` and `-confirm-tag` flags. */
 export interface Confirmers {

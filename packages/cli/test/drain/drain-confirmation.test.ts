@@ -4,7 +4,7 @@ import {
   type ConfirmerGroup,
   awaitConfirmations,
   type Confirmation,
-} from "../../src/confirmation/drain-confirmation.ts";
+} from "../../src/drain/drain-confirmation.ts";
 
 const APPLIED = { hasList: true, showsDrain: true, emptyServices: [] };
 
