@@ -63,7 +63,7 @@ describe("retry_join", () => {
     await until("both", () => alone.isExhausted() && found.log().includes("maximum retry"));
 
     expect(found.isExhausted()).toBe(false);
-    expect(found.log()).toContain("attempts made; other members have found this one");
+    expect(found.log()).toContain("attempts made; continuing, because other members are known");
   });
 
   it("finds a seed that was added later, unless retry_join_once is set", async () => {
