@@ -160,6 +160,11 @@ describe.skipIf(chromiumPath === undefined)("the results of the dashboard's acti
     await sees(page, "No answer in time");
     expect(await page.locator(".missing .names").innerText()).toBe("hung");
     expect(await violations(page, PANEL)).toEqual([]);
+
+    await headline(page, /has failed: hung/);
+    await press(page, "List again");
+
+    await sees(page, /could not reach hung \(failed\), so this list may be incomplete/);
   });
 
   it("recommends serf init for a cluster without encryption", async () => {
