@@ -146,6 +146,15 @@ describe("the RPC connection (CLI specification §3)", () => {
     expect(results.at(-1)?.stdout).toMatch(/missing.* \(SERF_RPC_AUTH_FILE\)\n$/);
   });
 
+  it("says that a replaced token needs a restart", async () => {
+    const agent = await start("one", "secret");
+
+    const { exitCode, stderr } = await agent.serf(["doctor", "-rpc-auth=new"]);
+
+    expect(stderr).toContain("restart the agent");
+    expect(exitCode).toBe(1);
+  });
+
   it("distinguishes a wrong token, a missing token and a missing token file", async () => {
     const agent = await start("one", "secret");
 

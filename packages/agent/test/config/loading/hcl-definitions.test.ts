@@ -34,6 +34,11 @@ describe.each(["-config-dir", "-config-file"])("an .hcl file that is given with 
 
   it.each([
     ["has a key", 'encrypt = "SECRET"', /not encrypt\. Move this file away.*use 'encrypt_key'/],
+    [
+      "has a key beside a check",
+      `${CHECK}\nencrypt = "SECRET"`,
+      /not encrypt\. Correct or delete .*copy a key only if [^.]+\.$/,
+    ],
     ["has one of our settings", 'rpc_auth = "SECRET"', /not rpc_auth\..*\*\.json file/],
     ["has a setting in JSON syntax", '{"encrypt_key": "SECRET"}', /not encrypt_key\./],
     ["has an unquoted key", "encrypt = SECRET", /line 1: expected a double-quoted string/],
