@@ -18,6 +18,7 @@ export async function checkDurableWrites(
   path: string,
   alternative: string = `remove ${option}`,
 ): Promise<void> {
+  if (!("permission" in process)) return;
   try {
     fsyncSync(UNUSED_DESCRIPTOR);
   } catch (cause) {
