@@ -30,10 +30,14 @@ try {
   writeFileSync(join(project, "package.json"), '{ "type": "module" }');
   const packages = await packInto(join(directory, "packages"));
   const files = new Set(["@x/shards", "@x/agent"].flatMap((name) => withOurs(name, packages)));
-  execFileSync("npx", ["--yes", packageManager, "add", "--ignore-scripts", JEST, ...HTTP_CLIENTS, ...files], {
-    cwd: project,
-    stdio: ["ignore", 2, 2],
-  });
+  execFileSync(
+    "npx",
+    ["--yes", packageManager, "add", "--ignore-scripts", JEST, ...HTTP_CLIENTS, ...files],
+    {
+      cwd: project,
+      stdio: ["ignore", 2, 2],
+    },
+  );
   addPrograms(project, checkout);
   const checks = {
     ...programChecks(project),
