@@ -30,7 +30,7 @@ describe.skipIf(!canBootHosts)("the Debian package", { timeout: 300_000 }, () =>
   });
 
   beforeEach(async () => {
-    await host.run(`rm -f /etc/serf/test.json; ${edit("serf", "")}
+    await host.run(`rm -f /etc/serf/test.*; ${edit("serf", "")}
       systemctl reset-failed; systemctl restart serf`);
   }, 120_000);
 
@@ -69,6 +69,18 @@ describe.skipIf(!canBootHosts)("the Debian package", { timeout: 300_000 }, () =>
       await host.run("chgrp root /opt/token");
 
       await expectNoRestart(/\/opt\/token/);
+    });
+
+    it("validates with the files that the unit's sandbox shows", async () => {
+      await host.run(`echo 'service { name = "web", port = 80 }' | install -D -m 644 /dev/stdin /home/app/web.hcl
+        ln -s /home/app/web.hcl /etc/serf/test.hcl
+        ${edit("serf", "ProtectHome=read-only")}; systemctl restart serf`);
+      await expectRestart();
+
+      await host.run(`rm /etc/serf/test.hcl; ${edit("serf", "")}; systemctl restart serf
+        ln -s /home/app/web.hcl /etc/serf/test.hcl`);
+
+      await expectNoRestart(/test\.hcl/);
     });
   });
 
