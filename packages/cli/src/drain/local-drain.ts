@@ -1,7 +1,7 @@
 /** Looks up the drain of exactly one target in the list of the agent that hosts the target. */
 import type { Drain, DrainTarget } from "@x/services";
 import { covers, findById, targetKey } from "@x/services/internal";
-import type { LocalList } from "../confirmation/instance-health.ts";
+import type { LocalList } from "../connection/instance-health.ts";
 
 /** Returns the target under which the agent records a drain of `given`. */
 export function resolveTarget({ instances }: LocalList, given: DrainTarget): DrainTarget {

@@ -2,7 +2,7 @@
 import { type RpcClient, RpcError } from "@x/agent/rpc-client";
 import { type DrainTarget, instancesOf } from "@x/services";
 import { covers, DOCUMENT_TAG, serviceTagName } from "@x/services/internal";
-import { type LocalList, poll, stateLine, statesOf } from "../confirmation/instance-health.ts";
+import { type LocalList, poll, stateLine, statesOf } from "../connection/instance-health.ts";
 import { findDrain, resolveTarget } from "./local-drain.ts";
 
 /** The minimum time that the agent gets to respond, even at the end of the wait. */
