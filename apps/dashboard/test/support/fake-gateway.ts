@@ -85,7 +85,7 @@ export class FakeGateway {
         response.writeHead(503).end(JSON.stringify({ detail: "No connection" }));
         return undefined;
       }
-      if (path === "/v1/dashboard/changes") return void this.#sendChanges(url, response);
+      if (path === "/v1/dashboard/changes") return this.#sendChanges(url, response);
       if (path === "/v1/queries" || path === "/v1/events") this.sentCount += 1;
       if (path === "/v1/events") return void response.writeHead(204).end();
       if (path === "/v1/queries") return void this.#sendResponses(response);
@@ -158,9 +158,9 @@ export class FakeGateway {
     this.#catalogue.update({ members }, 0);
   }
 
-  async #sendChanges(url: string, response: ServerResponse): Promise<void> {
+  #sendChanges(url: string, response: ServerResponse): void {
     const query = new URL(url, "http://localhost").searchParams;
-    const log = await pollFeed(this.#feeds.log, Number(query.get("log")));
+    const log = pollFeed(this.#feeds.log, Number(query.get("log")));
     const recorded = this.#recorder.history;
     const history = recorded.after(query.get("history") ?? "");
     const catalogue = catalogueChanges(this.#catalogue, recorded, query.get("catalogue") ?? "");

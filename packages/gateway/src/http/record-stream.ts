@@ -89,9 +89,8 @@ export async function sendRecords(
   try {
     output.write(newPosition());
     for (;;) {
-      const records = await source.next(keepAliveMs);
+      const records = await source.next();
       if (records === undefined || disconnected.aborted) return;
-      if (records.length === 0) continue;
       lastSentId = records.at(-1)?.id;
       timer.refresh();
       if (!output.write(records.map(record).join("")))

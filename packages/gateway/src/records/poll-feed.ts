@@ -11,17 +11,12 @@ interface PolledRecords {
  * Returns the records after `lastId` without waiting, preceded by a gap record if some have been
  * evicted. Without `lastId`, returns all records that are still stored.
  */
-export async function pollFeed(
-  feed: RecordFeed,
-  lastId: number | undefined,
-): Promise<PolledRecords> {
+export function pollFeed(feed: RecordFeed, lastId: number | undefined): PolledRecords {
   const reader = feed.read(() => true, lastId ?? "kept");
   const records: unknown[] = [];
   try {
     while (reader.caughtUpId === undefined) {
-      const batch = await reader.next(0);
-      if (batch === undefined) break;
-      for (const { json } of batch) records.push(JSON.parse(json));
+      for (const { json } of reader.take()) records.push(JSON.parse(json));
     }
     return { lastId: feed.nextId - 1, records };
   } finally {
