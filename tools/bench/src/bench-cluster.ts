@@ -3,6 +3,7 @@ import { connectRpc, type RpcClient, type RpcEvent } from "@x/agent/rpc-client";
 import { until } from "@x/test-support";
 import { AgentGroup, type AgentProcess } from "@x/test-support/agent-process";
 import type { Program } from "@x/test-support/programs";
+import { firstStartEnvironment } from "./code-cache.ts";
 
 /** An agent process and an RPC client that is connected to it. */
 interface BenchMember {
@@ -21,6 +22,8 @@ interface ClusterOptions {
    * measurement.
    */
   readonly isJoinTimed?: boolean;
+  /** Whether every agent starts like a new installation, without a code cache. */
+  readonly isFirstStart?: boolean;
 }
 
 const MAX_CONCURRENT_STARTS = 8;
@@ -64,7 +67,8 @@ export class BenchCluster {
           ...(await Promise.all(
             names.map(async (node, offset) => {
               const other = (index + offset) % 2 === 1 ? options.mixedWith : undefined;
-              const agent = await group.start(other ?? options.program, { node, flags });
+              const env = options.isFirstStart ? firstStartEnvironment() : {};
+              const agent = await group.start(other ?? options.program, { node, flags, env });
               return { agent, client: await connectRpc({ address: agent.rpc }) };
             }),
           )),

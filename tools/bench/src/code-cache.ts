@@ -3,10 +3,16 @@ import { readdirSync } from "node:fs";
 import { until } from "@x/test-support";
 import { AgentGroup } from "@x/test-support/agent-process";
 import type { Program } from "@x/test-support/programs";
+import { temporaryFolder } from "./install-package.ts";
+
+/** Returns the environment of a new installation's first start, which has no code cache yet. */
+export function firstStartEnvironment(): Record<string, string> {
+  return { XDG_CACHE_HOME: temporaryFolder() };
+}
 
 /**
- * Lets an agent that joins a cluster write the code cache, as the first start on a real machine
- * does. The cache holds only the functions that its writer has called, and is never extended.
+ * Lets an agent that joins a cluster write the code cache, for the measurements of later
+ * starts. The cache holds only the functions that its writer has called, and is never extended.
  *
  * @param directory - an empty directory. Agents use the cache if it is their `XDG_CACHE_HOME`.
  */

@@ -32,11 +32,16 @@ export function useNodeDefaults(): void {
   delete process.env["NODE_DISABLE_COMPILE_CACHE"];
 }
 
+let temporaryRoot: string | undefined;
+
 /** Creates a directory that is removed when this process exits. */
 export function temporaryFolder(): string {
-  const directory = mkdtempSync(join(tmpdir(), "serf-bench-"));
-  process.once("exit", () => rmSync(directory, { recursive: true, force: true }));
-  return directory;
+  if (temporaryRoot === undefined) {
+    const directory = mkdtempSync(join(tmpdir(), "serf-bench-"));
+    process.once("exit", () => rmSync(directory, { recursive: true, force: true }));
+    temporaryRoot = directory;
+  }
+  return mkdtempSync(join(temporaryRoot, "part-"));
 }
 
 function run(executable: string, ...args: readonly string[]): void {

@@ -8,11 +8,10 @@
  *     npm run bench cluster -- --short         # quick trial run: prints tables, saves nothing
  *
  * `resources`, `detection` and `handlers` do the same for resource usage, failure detection and
- * handler latency, and each saves a file of its own. With `--newer-serf=VERSION:PATH`, `resources`
- * also measures the idle CPU time of a later release of HashiCorp Serf.
+ * handler latency, and each saves a file of its own.
  */
 import { spawnSync } from "node:child_process";
-import { join, resolve } from "node:path";
+import { join } from "node:path";
 import { parseArgs } from "node:util";
 import { type Program, referenceProgram } from "@x/test-support/programs";
 import type { Programs } from "./run-interleaved.ts";
@@ -47,16 +46,11 @@ const { positionals: names, values: options } = parseArgs({
     suite: { type: "string", default: "cluster" },
     report: { type: "boolean" },
     short: { type: "boolean" },
-    "newer-serf": { type: "string" },
   },
 });
 const isShort = options.short === true;
 if (!Object.hasOwn(suites, options.suite)) fail(`Unknown suite '${options.suite}'.`);
 const suite = options.suite as keyof typeof suites;
-// Several releases report the same version, so the argument states it.
-const [, newerVersion, newerPath] = /^([^:]+):(.+)$/.exec(options["newer-serf"] ?? "") ?? [];
-if (options["newer-serf"] !== undefined && newerPath === undefined)
-  fail(`--newer-serf must be VERSION:PATH, got '${options["newer-serf"]}'.`);
 
 // Exit explicitly on a signal, so that the "exit" handlers kill the agents.
 for (const signal of ["SIGINT", "SIGTERM"]) process.once(signal, () => process.exit(1));
@@ -73,7 +67,6 @@ async function measureAll(): Promise<Results> {
   const reference = referenceProgram();
   if (reference === undefined) fail("Install HashiCorp's serf, or name it in SERF_REFERENCE.");
   let all = names.length > 0 && !isShort ? earlierResults() : await newResults(reference);
-  if (newerVersion !== undefined) all = { ...all, newerReference: newerVersion };
   const minutes = Math.ceil(chosen.reduce((sum, each) => sum + secondsOf(each), 0) / 60);
   if (!isShort) console.log(`After the build, this takes about ${minutes} minutes.`);
   const programs = await programsFor(chosen, reference);
@@ -160,8 +153,6 @@ async function programsFor(chosen: readonly Measurement[], reference: Program): 
   const node = { name: "ours", executable: process.execPath, words: [bareNode] } as const;
   const ours = installedProgram();
   let programs: Programs = { ours, tuned: ours, reference, node };
-  if (newerPath !== undefined)
-    programs = { ...programs, "newer-reference": { ...reference, executable: resolve(newerPath) } };
   if (chosen.some((each) => subjectsOf(each).includes("one-file"))) {
     try {
       programs = { ...programs, "one-file": standaloneProgram() };

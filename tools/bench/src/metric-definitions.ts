@@ -90,6 +90,11 @@ const FIGURES = {
   "machine-killed": { ...services, title: "Dead machine removed from DNS" },
   "machine-killed-traefik": { ...services, title: "Dead machine removed from Traefik" },
 
+  "first-join": {
+    section: "members",
+    unit: "ms",
+    title: "Convergence after 16 newly installed members join",
+  },
   join: { section: "members", unit: "ms", title: "Convergence after 16 members join" },
   leave: {
     section: "members",
@@ -119,6 +124,7 @@ const FIGURES = {
   calls: { ...cost("RPC throughput (`members` calls/s)", ""), isMoreBetter: true },
 
   start: { section: "start", unit: "ms", title: "Agent startup time" },
+  "first-start": { section: "start", unit: "ms", title: "First agent startup after installation" },
   command: { section: "start", unit: "ms", title: "Run time of `serf members`" },
   memory: { section: "start", unit: "MiB", title: "RSS of an idle agent" },
   "private-memory": { section: "start", unit: "MiB", title: "Private memory of an idle agent" },

@@ -11,18 +11,10 @@ import { root } from "./update-docs.ts";
  * - `tuned`: our agent with a short `coalesce_delay`.
  * - `one-file`: our agent as a standalone binary.
  * - `reference`: HashiCorp Serf.
- * - `newer-reference`: a later release of HashiCorp Serf, for idle CPU time only.
  * - `consul`: Consul.
  * - `node`: a baseline Node.js script that only opens the same sockets as an agent.
  */
-export type Subject =
-  | "ours"
-  | "tuned"
-  | "one-file"
-  | "reference"
-  | "newer-reference"
-  | "consul"
-  | "node";
+export type Subject = "ours" | "tuned" | "one-file" | "reference" | "consul" | "node";
 
 /**
  * A group of measurements that run together. Each suite has a JSON file in
@@ -43,8 +35,6 @@ export interface Results {
   readonly busyPercent: number;
   /** The version of HashiCorp Serf. */
   readonly reference: string;
-  /** The version of the later release of HashiCorp Serf, if it was measured. */
-  readonly newerReference?: string;
   /** The version of Consul, if it was measured. */
   readonly consul?: string;
   readonly values: Values;

@@ -49,8 +49,8 @@ export async function currentConditions(
 }
 
 /**
- * Returns the version of HashiCorp Serf. The Debian package's version is preferred to the output of
- * `serf version`, because several different releases report themselves as 0.8.2-dev.
+ * Returns the version of HashiCorp Serf, from `SERF_REFERENCE_VERSION` or its Debian package.
+ * `serf version` is of no use, because several different releases report themselves as 0.8.2-dev.
  */
 function referenceVersion({ executable }: Program): string {
   const query = (...args: string[]): string =>
@@ -58,7 +58,9 @@ function referenceVersion({ executable }: Program): string {
   const [owner = ""] = query("--search", realpathSync(executable)).split(":");
   const packaged = owner && query("--show", "--showformat=${source:Upstream-Version}", owner);
   // Strip Debian's suffix for repacked sources, as in 0.9.4~ds1.
-  return packaged.replace(/[~+].*/, "") || (outputOf(executable, "version").split("\n")[0] ?? "");
+  const version = process.env["SERF_REFERENCE_VERSION"] || packaged.replace(/[~+].*/, "");
+  if (!version) throw new Error(`Set SERF_REFERENCE_VERSION to the version of ${executable}.`);
+  return version;
 }
 
 function outputOf(executable: string, ...args: readonly string[]): string {

@@ -45,19 +45,6 @@ describe("the benchmark documentation", () => {
     expect(blocks?.["headline"]).toContain("HashiCorp Serf 9.8.7");
   });
 
-  it("compares idle CPU time with a later release, if that was measured", () => {
-    const idle = { "one-file": [66], reference: [120], "newer-reference": [50, 60, 70] };
-    const resources = {
-      ...saved.resources,
-      newerReference: "9.9",
-      values: { "cpu-at-rest": idle },
-    };
-
-    const blocks = pagesOf({ ...saved, resources })["docs/internals/benchmarks/cluster.md"];
-
-    expect(blocks?.["cost"]).toMatch(/Serf 9\.9 used 60 ms .* 1\.1 times as much/);
-  });
-
   it("describes every suite's machine in the README", () => {
     const on = (machine: string) => ({ ...saved.cluster, machine });
     const small = on("2 cores (A)");

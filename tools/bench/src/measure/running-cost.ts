@@ -32,7 +32,7 @@ export const runningCost: Measurement = {
   name: "running-cost",
   runs: 1,
   runSeconds: (WARM_UP_MS + 2 * SETTLE_MS + (5 * WINDOW_COUNT + 2) * SLOT_MS) / 1_000,
-  subjects: [...SUBJECTS, "newer-reference"],
+  subjects: SUBJECTS,
   isConcurrent: true,
   measure: ({ program, scaled, subject }) =>
     BenchCluster.during({ program, memberCount: MEMBER_COUNT }, async (cluster) => {
@@ -54,20 +54,12 @@ export const runningCost: Measurement = {
         }
         return costs;
       };
-      const windowsAtRest = async () => {
-        await wait(scaled(SETTLE_MS));
-        return windows(() => wait(scaled(WINDOW_MS)));
-      };
       await send(10, WARM_UP_MS);
-      if (subject === "newer-reference") {
-        // It has no slots under load, so it waits until the other clusters are idle too.
-        await wait(scaled(WINDOW_COUNT * SUBJECTS.length * SLOT_MS - SLOT_MS / 2));
-        return { "cpu-at-rest": (await windowsAtRest()).map((cost) => cost.cpuMs) };
-      }
       const memory = cluster.members.map(({ agent }) => residentMib(agent.pid));
       const privateMemory = cluster.members.map(({ agent }) => privateMib(agent.pid));
       const at10 = await windows(() => send(10), untilOwnSlot);
-      const atRest = await windowsAtRest();
+      await wait(scaled(SETTLE_MS));
+      const atRest = await windows(() => wait(scaled(WINDOW_MS)));
       const at1 = await windows(() => send(1));
       await wait(scaled(SETTLE_MS));
       // Subscribe after measuring resource usage, because event streams add load to the agents.

@@ -3,6 +3,7 @@ import { connect } from "node:net";
 import { connectRpc } from "@x/agent/rpc-client";
 import { freePort } from "@x/test-support";
 import { AgentProcess } from "@x/test-support/agent-process";
+import { firstStartEnvironment } from "../code-cache.ts";
 import { privateMib, residentMib } from "../resource-usage.ts";
 import { type Figures, type Measurement, waitTimeoutMs, type Turn, wait } from "./measurement.ts";
 
@@ -18,17 +19,22 @@ const IDLE_MS = 5_000;
 export const start: Measurement = {
   name: "start",
   runs: 15,
-  runSeconds: subjects.length * (0.25 + BEFORE_COMMAND_MS / 1_000),
+  runSeconds: subjects.length * (0.5 + BEFORE_COMMAND_MS / 1_000),
   subjects,
   async measure(turn) {
     // An untimed start loads the program into the page cache.
     if (turn.run === 0) await withAgent(turn, () => Promise.resolve({}));
+    const first = await withAgent(
+      turn,
+      (_, readyMs) => Promise.resolve({ "first-start": [readyMs] }),
+      firstStartEnvironment(),
+    );
     return withAgent(turn, async (agent, readyMs) => {
       await wait(BEFORE_COMMAND_MS);
       const startMs = performance.now();
       const { exitCode, stderr } = await agent.command(turn.program, ["members"]);
       if (exitCode !== 0) throw new Error(`serf members failed: ${stderr}`);
-      return { start: [readyMs], command: [performance.now() - startMs] };
+      return { ...first, start: [readyMs], command: [performance.now() - startMs] };
     });
   },
 };
@@ -49,10 +55,11 @@ export const memory: Measurement = {
 async function withAgent(
   { program, subject }: Turn,
   use: (agent: AgentProcess, readyMs: number) => Promise<Figures>,
+  env: Record<string, string> = {},
 ): Promise<Figures> {
   const [bindPort, rpcPort] = [await freePort(), await freePort()];
   const startMs = performance.now();
-  const agent = await AgentProcess.launch(program, { node: "one", bindPort, rpcPort });
+  const agent = await AgentProcess.launch(program, { node: "one", bindPort, rpcPort, env });
   try {
     while (!(await isListening(rpcPort))) {
       if (agent.exitCode !== undefined || performance.now() - startMs > waitTimeoutMs) {
