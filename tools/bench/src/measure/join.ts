@@ -6,7 +6,7 @@ import type { Measurement } from "./measurement.ts";
 export const join: Measurement = {
   name: "join",
   runs: 20,
-  runSeconds: 12,
+  runSeconds: 8,
   measure: async ({ program }) => ({
     "first-join": [await joinTime(program, true)],
     join: [await joinTime(program, false)],
