@@ -124,6 +124,24 @@ it("has a lower rate limit for gossiped queries than for direct queries", async 
   expect(gossiped.ask.mock.calls.length).toBeLessThan(direct.ask.mock.calls.length);
 });
 
+it("yields to the event loop while it works through a backlog of documents", async () => {
+  vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout", "performance"] });
+  onTestFinished(() => void vi.useRealTimers());
+  const offerings = Array.from({ length: 100 }, (_, index) =>
+    offering([{ service: "web", id: `web-${index}`, port: 80 }]),
+  );
+  const { driver, ask } = startReader(true, offerings);
+
+  // All fetches become due. After that, responses arrive but no timer fires.
+  vi.advanceTimersByTime(5_000);
+  await new Promise((resolve) => setImmediate(resolve));
+
+  expect(ask).toHaveBeenCalled();
+  expect(ask.mock.calls.length).toBeLessThan(offerings.length);
+  await vi.advanceTimersByTimeAsync(100);
+  expect(driver.catalogue.service("web")?.instances).toHaveLength(offerings.length);
+});
+
 it("ends a wait when the driver closes", async () => {
   vi.useFakeTimers();
   onTestFinished(() => void vi.useRealTimers());
