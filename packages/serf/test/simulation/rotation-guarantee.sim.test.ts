@@ -81,7 +81,6 @@ describe("a key rotation", () => {
 
       await expectSuccess(cluster);
     },
-    60_000,
   );
 
   it.each([false, true])(

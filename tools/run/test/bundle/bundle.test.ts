@@ -55,7 +55,7 @@ describe("the build", () => {
       const source = fs.readFileSync(join(directory, name), "utf8");
       expect(source.match(/\P{ASCII}.{0,60}/gu)).toBeNull();
     }
-  }, 60_000);
+  });
 });
 
 /** Creates a bundle on a file system whose `fsync` fails with `code`, if one is given. */
