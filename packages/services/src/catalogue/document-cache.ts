@@ -21,6 +21,13 @@ interface Slot extends MissingDocument {
   document: ServiceDocument | undefined;
   /** The encoded document, or an empty array until the document arrives. */
   bytes: Uint8Array;
+  /** The size of the document. It is kept if the cache has no room for the document itself. */
+  size: DocumentSize;
+}
+
+interface DocumentSize {
+  readonly byteCount: number;
+  readonly instanceCount: number;
 }
 
 /** The maximum total size of cached documents, so that remote members cannot exhaust memory. */
@@ -36,13 +43,15 @@ export const CACHE_INSTANCE_LIMIT = 600_000;
  */
 const IMPORT_HEADROOM = 2;
 
+/** Returns the hash of the document that a new one replaces for a member, if any. */
+type ReplacedHashOf = (member: string) => string | undefined;
+
 interface NewDocument {
   readonly document: ServiceDocument;
   readonly bytes: Uint8Array;
   /** Whether the document comes from another catalogue. */
   readonly isImported: boolean;
-  /** Returns the hash of the document that the new one replaces for a member, if any. */
-  readonly replacedHashOf: (member: string) => string | undefined;
+  readonly replacedHashOf: ReplacedHashOf;
 }
 
 /** Stores service documents by hash, up to limits on their total size and instances. */
@@ -82,9 +91,9 @@ export class DocumentCache implements DocumentLookup {
       slot?.members.delete(member);
       if (slot?.members.size !== 0) continue;
       this.#slots.delete(hash);
-      this.#missing.delete(slot);
-      this.#byteCount -= slot.bytes.length;
-      this.#instanceCount -= instanceCountOf(slot.document);
+      if (this.#missing.delete(slot)) continue;
+      this.#byteCount -= slot.size.byteCount;
+      this.#instanceCount -= slot.size.instanceCount;
     }
   }
 
@@ -96,29 +105,23 @@ export class DocumentCache implements DocumentLookup {
    * @throws {RangeError} if the cache is full.
    */
   add(hash: string, added: NewDocument): readonly string[] {
-    const { document, bytes } = added;
+    const { document, bytes, isImported, replacedHashOf } = added;
     const slot = this.#slots.get(hash);
     if (slot === undefined || slot.document !== undefined) return [];
-    let [byteGrowth, instanceGrowth] = [bytes.length, instanceCountOf(document)];
-    for (const evicted of this.#evictedBy(slot, added)) {
-      byteGrowth -= evicted.bytes.length;
-      instanceGrowth -= instanceCountOf(evicted.document);
-    }
-    const factor = added.isImported ? IMPORT_HEADROOM : 1;
-    if (byteGrowth > Math.max(0, factor * CACHE_BYTES_LIMIT - this.#byteCount)) {
-      throw new RangeError(
-        `the total size of all service documents is limited to ${CACHE_BYTES_LIMIT} bytes`,
-      );
-    }
-    if (instanceGrowth > Math.max(0, factor * CACHE_INSTANCE_LIMIT - this.#instanceCount)) {
-      throw new RangeError(
-        `all service documents together are limited to ${CACHE_INSTANCE_LIMIT} instances`,
-      );
-    }
+    const instanceCount = document.filter((entry) => entry !== undefined).length;
+    slot.size = { byteCount: bytes.length, instanceCount };
+    const exceeded = this.#exceededLimit(slot, replacedHashOf, isImported ? IMPORT_HEADROOM : 1);
+    if (exceeded !== undefined) throw new RangeError(exceeded);
     this.#byteCount += bytes.length;
-    this.#instanceCount += instanceCountOf(document);
+    this.#instanceCount += instanceCount;
     this.#missing.delete(slot);
     return [...Object.assign(slot, { document, bytes, refusal: undefined }).members];
+  }
+
+  /** Whether a document was rejected because the cache was full, and still would be. */
+  lacksRoomFor(hash: string, replacedHashOf: ReplacedHashOf): boolean {
+    const slot = this.#slots.get(hash);
+    return slot?.refusal !== undefined && this.#exceededLimit(slot, replacedHashOf) !== undefined;
   }
 
   /** Updates the fetch status of a missing document, and returns the members waiting for it. */
@@ -131,12 +134,26 @@ export class DocumentCache implements DocumentLookup {
     return [...Object.assign(slot, fetch).members];
   }
 
+  /** Describes the limit that storing the document of `slot` would exceed, if any. */
+  #exceededLimit(slot: Slot, replacedHashOf: ReplacedHashOf, factor = 1): string | undefined {
+    let { byteCount: byteGrowth, instanceCount: instanceGrowth } = slot.size;
+    for (const { size } of this.#evictedBy(slot, replacedHashOf)) {
+      byteGrowth -= size.byteCount;
+      instanceGrowth -= size.instanceCount;
+    }
+    if (byteGrowth > Math.max(0, factor * CACHE_BYTES_LIMIT - this.#byteCount))
+      return `the total size of all service documents is limited to ${CACHE_BYTES_LIMIT} bytes`;
+    if (instanceGrowth > Math.max(0, factor * CACHE_INSTANCE_LIMIT - this.#instanceCount))
+      return `all service documents together are limited to ${CACHE_INSTANCE_LIMIT} instances`;
+    return undefined;
+  }
+
   /** Returns the documents that no member references once `slot` has its document. */
-  #evictedBy(slot: Slot, { replacedHashOf }: NewDocument): readonly Slot[] {
+  #evictedBy(slot: Slot, replacedHashOf: ReplacedHashOf): readonly Slot[] {
     const releaseCounts = new Map<Slot, number>();
     for (const member of slot.members) {
       const old = this.#slots.get(replacedHashOf(member) ?? "");
-      if (old !== undefined) releaseCounts.set(old, (releaseCounts.get(old) ?? 0) + 1);
+      if (old?.document !== undefined) releaseCounts.set(old, (releaseCounts.get(old) ?? 0) + 1);
     }
     return [...releaseCounts].flatMap(([old, count]) => (count === old.members.size ? [old] : []));
   }
@@ -145,14 +162,11 @@ export class DocumentCache implements DocumentLookup {
     let slot = this.#slots.get(hash);
     if (slot === undefined) {
       const empty = { refusal: undefined, isAsked: false, document: undefined };
-      slot = { hash, members: new Set(), bytes: new Uint8Array(), ...empty };
+      const size = { byteCount: 0, instanceCount: 0 };
+      slot = { hash, members: new Set(), bytes: new Uint8Array(), size, ...empty };
       this.#slots.set(hash, slot);
       this.#missing.add(slot);
     }
     return slot;
   }
-}
-
-function instanceCountOf(document: ServiceDocument = []): number {
-  return document.filter((entry) => entry !== undefined).length;
 }

@@ -1,5 +1,6 @@
 import { documentAnswer } from "../../src/announcement/document-query.ts";
 import { documentHash } from "@x/services/node";
+import { CACHE_BYTES_LIMIT } from "../../src/catalogue/document-cache.ts";
 import { CatalogueDriver } from "../../src/node/catalogue-driver.ts";
 import type { DocumentSource } from "../../src/node/document-fetcher.ts";
 import { expect, it, onTestFinished, vi } from "vitest";
@@ -140,6 +141,51 @@ it("yields to the event loop while it works through a backlog of documents", asy
   expect(ask.mock.calls.length).toBeLessThan(offerings.length);
   await vi.advanceTimersByTimeAsync(100);
   expect(driver.catalogue.service("web")?.instances).toHaveLength(offerings.length);
+});
+
+/** Fills the cache with the documents of members that have no instances, and returns their names. */
+function fillCache(driver: ReturnType<typeof startReader>["driver"]): readonly string[] {
+  const bytes = Buffer.from('{"instances":[]}'.padEnd(CACHE_BYTES_LIMIT / 256));
+  return Array.from({ length: 256 }, (_, index) => {
+    const name = `filler-${index}`;
+    const hash = documentHash(Buffer.from(name));
+    driver.update({ members: [{ name, status: "alive", tags: { "serf.services": `${hash}:` } }] });
+    expect(driver.core.addDocument(hash, bytes, performance.now())).toBeUndefined();
+    return name;
+  });
+}
+
+it("fetches a document that did not fit again only when the cache has room for it", async () => {
+  vi.useFakeTimers();
+  onTestFinished(() => void vi.useRealTimers());
+  const { driver, ask } = startReader(true, [{ tags, document }]);
+  const fillers = fillCache(driver);
+  const fetches = () => ask.mock.calls.filter(([query]) => query.filterNodes.includes("0"));
+
+  await vi.advanceTimersByTimeAsync(3_600_000);
+
+  expect(fetches()).toHaveLength(1);
+  expect([...driver.catalogue.missingDocuments()]).toMatchObject([
+    { refusal: expect.stringContaining("limited to 67108864 bytes") },
+  ]);
+
+  driver.update({ removed: fillers.slice(0, 1) });
+  await vi.advanceTimersByTimeAsync(60_000);
+
+  expect(driver.catalogue.instancesOn("0")).toMatchObject([{ id: "blue" }]);
+});
+
+it("does not stay busy if the member of a document that did not fit fails", async () => {
+  vi.useFakeTimers();
+  onTestFinished(() => void vi.useRealTimers());
+  const { driver } = startReader(true, [{ tags, document }]);
+  fillCache(driver);
+  await vi.advanceTimersByTimeAsync(120_000);
+
+  driver.update({ members: [{ name: "0", status: "failed", tags }] });
+  await vi.advanceTimersByTimeAsync(1_000);
+
+  expect(driver.isBusy).toBe(false);
 });
 
 it("ends a wait when the driver closes", async () => {
