@@ -170,8 +170,11 @@ it("fetches a document that did not fit again only when the cache has room for i
   ]);
 
   driver.update({ removed: fillers.slice(0, 1) });
+  // All consumers see that change at once, so they must keep their own schedules.
+  expect(fetches()).toHaveLength(1);
   await vi.advanceTimersByTimeAsync(60_000);
 
+  expect(fetches().map(([query]) => query.relayFactor)).toEqual([undefined, undefined]);
   expect(driver.catalogue.instancesOn("0")).toMatchObject([{ id: "blue" }]);
 });
 
