@@ -23,13 +23,17 @@ function runAllSeeds(): void {
 
 afterEach(() => vi.restoreAllMocks());
 
-it("the delivery guarantees hold in random histories", { timeout: 300_000 }, () => {
-  for (const batch of campaign.batches) {
+it.each(campaign.batches)(
+  "the delivery guarantees hold in random histories ($title)",
+  { timeout: 300_000 },
+  (batch) => {
     campaign.run(batch, (seed) => {
       for (const [what, count] of runRandomHistory(seed)) campaign.count(what, count);
     });
-  }
+  },
+);
 
+it("the histories cover every kind of situation", () => {
   for (const what of [
     "deliveries that were due",
     "losses",
