@@ -6,7 +6,7 @@ import { readFileSync } from "node:fs";
 import { connect, type Socket } from "node:net";
 import { connectRpc } from "@x/agent/rpc-client";
 import { until } from "@x/test-support";
-import { expect, it } from "vitest";
+import { expect, it, onTestFinished } from "vitest";
 import { AgentGroup } from "@x/test-support/agent-process";
 import { ourBinary, ourProgram, type Program } from "@x/test-support/programs";
 
@@ -101,62 +101,61 @@ it.skipIf(process.platform !== "linux")(
   async () => {
     const group = new AgentGroup();
     const clients: CountingClient[] = [];
-    try {
-      const agent = await group.start(measuredProgram(), { node: "served" });
-      for (let index = 0; index < clientCount; index += 1) {
-        clients.push(new CountingClient(agent.rpcPort, index % 2 === 1));
-      }
-      await until("every stream is granted", () => clients.every((client) => client.isSubscribed));
-      const beforeBytes = residentBytes(agent.pid);
-      await using sender = await connectRpc({ address: agent.rpc });
-      await using prober = await connectRpc({ address: agent.rpc });
-      let highestBytes = beforeBytes;
-      let slowestMs = 0;
-      let sentCount = 0;
-
-      const payload = new Uint8Array(payloadBytes).fill(120);
-      const sendAll = async (): Promise<void> => {
-        while (sentCount < eventCount) {
-          sentCount += 1;
-          await sender.userEvent(`e${sentCount}`, payload);
-        }
-      };
-      let isDone = false;
-      const probeLatency = async (): Promise<void> => {
-        while (!isDone) {
-          const startedMs = performance.now();
-          const members = await prober.members();
-          slowestMs = Math.max(slowestMs, performance.now() - startedMs);
-          expect(members).toHaveLength(1);
-          highestBytes = Math.max(highestBytes, residentBytes(agent.pid));
-          await new Promise((resolve) => setTimeout(resolve, 50));
-        }
-      };
-      const probing = probeLatency();
-      await Promise.all(Array.from({ length: sendWindow }, sendAll)).finally(() => {
-        isDone = true;
-      });
-      await probing;
-
-      const growthMiB = Math.ceil((highestBytes - beforeBytes) / 1024 / 1024);
-      const summary = `${Math.ceil(beforeBytes / 1024 / 1024)} MiB before, ${growthMiB} MiB more at most, slowest answer ${Math.ceil(slowestMs)} ms`;
-      console.log(`rpc-crowd: ${summary}`);
-      expect(highestBytes - beforeBytes).toBeLessThan(growthLimitBytes);
-      expect(highestBytes).toBeLessThan(residentLimitBytes);
-      expect(slowestMs).toBeLessThan(latencyLimitMs);
-      // Each client that keeps reading must receive more than the 512 records that fit in a
-      // stream's queue.
-      const readers = clients.filter((_, index) => index % 2 === 0);
-      await until("the readers have been sent plenty", () =>
-        readers.every((client) => client.readBytes > 512 * payloadBytes),
-      );
-      await using late = await connectRpc({ address: agent.rpc });
-      expect(await late.members()).toHaveLength(1);
-      expect(agent.exitCode).toBeUndefined();
-    } finally {
+    onTestFinished(async () => {
       for (const client of clients) client.end();
       await group.close();
+    });
+    const agent = await group.start(measuredProgram(), { node: "served" });
+    for (let index = 0; index < clientCount; index += 1) {
+      clients.push(new CountingClient(agent.rpcPort, index % 2 === 1));
     }
+    await until("every stream is granted", () => clients.every((client) => client.isSubscribed));
+    const beforeBytes = residentBytes(agent.pid);
+    await using sender = await connectRpc({ address: agent.rpc });
+    await using prober = await connectRpc({ address: agent.rpc });
+    let highestBytes = beforeBytes;
+    let slowestMs = 0;
+    let sentCount = 0;
+
+    const payload = new Uint8Array(payloadBytes).fill(120);
+    const sendAll = async (): Promise<void> => {
+      while (sentCount < eventCount) {
+        sentCount += 1;
+        await sender.userEvent(`e${sentCount}`, payload);
+      }
+    };
+    let isDone = false;
+    const probeLatency = async (): Promise<void> => {
+      while (!isDone) {
+        const startedMs = performance.now();
+        const members = await prober.members();
+        slowestMs = Math.max(slowestMs, performance.now() - startedMs);
+        expect(members).toHaveLength(1);
+        highestBytes = Math.max(highestBytes, residentBytes(agent.pid));
+        await new Promise((resolve) => setTimeout(resolve, 50));
+      }
+    };
+    const probing = probeLatency();
+    await Promise.all(Array.from({ length: sendWindow }, sendAll)).finally(() => {
+      isDone = true;
+    });
+    await probing;
+
+    const growthMiB = Math.ceil((highestBytes - beforeBytes) / 1024 / 1024);
+    const summary = `${Math.ceil(beforeBytes / 1024 / 1024)} MiB before, ${growthMiB} MiB more at most, slowest answer ${Math.ceil(slowestMs)} ms`;
+    console.log(`rpc-crowd: ${summary}`);
+    expect(highestBytes - beforeBytes).toBeLessThan(growthLimitBytes);
+    expect(highestBytes).toBeLessThan(residentLimitBytes);
+    expect(slowestMs).toBeLessThan(latencyLimitMs);
+    // Each client that keeps reading must receive more than the 512 records that fit in a
+    // stream's queue.
+    const readers = clients.filter((_, index) => index % 2 === 0);
+    await until("the readers have been sent plenty", () =>
+      readers.every((client) => client.readBytes > 512 * payloadBytes),
+    );
+    await using late = await connectRpc({ address: agent.rpc });
+    expect(await late.members()).toHaveLength(1);
+    expect(agent.exitCode).toBeUndefined();
   },
   180_000,
 );
