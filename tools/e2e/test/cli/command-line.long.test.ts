@@ -79,20 +79,16 @@ async function run(cli: Program, line: Line, cluster: Cluster): Promise<OutputFo
   return { ...form, stdout: shape(form.stdout), stderr };
 }
 
-async function runAll(cli: Program, agents: Program): Promise<OutputForm[]> {
-  const cluster = new Cluster();
-  try {
-    await cluster.start(agents);
-    const outputs: OutputForm[] = [];
-    for (const line of lines) outputs.push(await run(cli, line, cluster));
-    return outputs;
-  } finally {
-    await cluster.close();
-  }
+async function runAll(cli: Program, agents: Program, cluster: Cluster): Promise<OutputForm[]> {
+  await cluster.start(agents);
+  const outputs: OutputForm[] = [];
+  for (const line of lines) outputs.push(await run(cli, line, cluster));
+  return outputs;
 }
 
 describe.skipIf(reference === undefined)("every combination of CLI and agent", () => {
   const outputs = new Map<string, OutputForm[]>();
+  const clusters: Cluster[] = [];
 
   beforeAll(async () => {
     if (reference === undefined) return;
@@ -104,12 +100,14 @@ describe.skipIf(reference === undefined)("every combination of CLI and agent", (
     ];
     await Promise.all(
       pairings.map(async ([name, cli, agents]) => {
-        outputs.set(name, await runAll(cli, agents));
+        const cluster = new Cluster();
+        clusters.push(cluster);
+        outputs.set(name, await runAll(cli, agents, cluster));
       }),
     );
   }, 300_000);
 
-  afterAll(() => outputs.clear());
+  afterAll(() => Promise.all(clusters.map((cluster) => cluster.close())));
 
   const pairings = ["our CLI, our agent", "our CLI, reference agent", "reference CLI, our agent"];
   describe.each(pairings)("%s", (pairing) => {
