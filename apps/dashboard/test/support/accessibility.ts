@@ -27,7 +27,7 @@ const MORE_ROWS = "tbody tr:nth-child(n + 6)";
 export async function violations(page: Page, part = "html"): Promise<readonly string[]> {
   // Load axe-core with `evaluate`, because the page's Content Security Policy would block an
   // injected script tag.
-  await page.evaluate(source);
+  if (!(await page.evaluate(() => "axe" in window))) await page.evaluate(source);
   const context = { include: [[part]], exclude: [[MORE_ROWS]] };
   const runOnly = ["wcag2a", "wcag2aa", "wcag21a", "wcag21aa", "wcag22aa", "best-practice"];
   const options = { runOnly, preload: false, resultTypes: ["violations"] };
