@@ -207,7 +207,9 @@ describe.skipIf(chromiumPath === undefined)("the lab's default cluster", () => {
 
     await page.keyboard.press("/");
     await page.keyboard.type("dc:virginia");
-    await page.getByRole("button", { name: "Kill" }).click();
+    await page.getByText("All 33 matching:").waitFor();
+    await page.getByRole("button", { name: "Kill" }).press("Enter");
+    await page.getByRole("button", { name: "Restart 33 killed" }).waitFor();
     await page.getByLabel("Speed").selectOption("20");
     await page.getByRole("searchbox").clear();
 
