@@ -6,11 +6,9 @@
 import { existsSync } from "node:fs";
 import { resolve } from "node:path";
 import { parseArgs } from "node:util";
-import { CORE_PROGRAM_TESTS, testExecutable } from "./executable-suites.mjs";
+import { COMPLETE_SUITE, CORE_SUITE, testExecutable } from "./executable-suites.mjs";
 import { fail, prepare } from "../prepare.mjs";
 import { TestReports } from "../testing/test-reports.mjs";
-
-const ALL_PROGRAM_TESTS = ["tools/e2e", "apps/agent/test/lifecycle", "apps/cli"];
 
 const { values, positionals } = parseArgs({
   options: { core: { type: "boolean" } },
@@ -21,5 +19,5 @@ const file = given === undefined ? undefined : resolve(given);
 if (file !== undefined && !existsSync(file)) fail(`${file} does not exist.`);
 await prepare();
 const reports = new TestReports((line) => console.log(line));
-const tests = values.core ? CORE_PROGRAM_TESTS : ALL_PROGRAM_TESTS;
-process.exit(reports.finish(testExecutable(reports, tests, file)));
+const suite = values.core ? CORE_SUITE : COMPLETE_SUITE;
+process.exit(reports.finish(testExecutable(reports, suite, file)));
