@@ -3,6 +3,7 @@ import { documentHash } from "@x/services/node";
 import { CACHE_BYTES_LIMIT } from "../../src/catalogue/document-cache.ts";
 import { CatalogueDriver } from "../../src/node/catalogue-driver.ts";
 import type { DocumentSource } from "../../src/node/document-fetcher.ts";
+import type { MemberQuery } from "../../src/node/fetch-document-pages.ts";
 import { expect, it, onTestFinished, vi } from "vitest";
 import { type Offering, offering } from "../support/service-fixtures.ts";
 
@@ -78,12 +79,17 @@ it("does not stay busy during the backoff of a rejected document whose member fa
   await expect.poll(() => driver.isBusy).toBe(false);
 });
 
-/** Creates a driver whose members respond to every query at once. */
-function startReader(isDirect: boolean, offerings: readonly Offering[]) {
-  const ask = vi.fn<DocumentSource["ask"]>(async ({ filterNodes: [from = ""], payload }) => ({
+/** Creates a driver whose members respond at once, by default each with its own document. */
+function startReader(
+  isDirect: boolean,
+  offerings: readonly Offering[],
+  serve = (from: string, _: MemberQuery): Offering | undefined => offerings[Number(from)],
+) {
+  const ask = vi.fn<DocumentSource["ask"]>(async (query) => ({
     async *[Symbol.asyncIterator]() {
-      const own = offerings[Number(from)]?.document;
-      const answer = own && documentAnswer(payload, own, 1_024);
+      const [from = ""] = query.filterNodes;
+      const own = serve(from, query)?.document;
+      const answer = own && documentAnswer(query.payload, own, 1_024);
       if (answer) yield { kind: "response" as const, from, payload: answer };
     },
     close() {},
@@ -189,6 +195,72 @@ it("does not stay busy if the member of a document that did not fit fails", asyn
   await vi.advanceTimersByTimeAsync(1_000);
 
   expect(driver.isBusy).toBe(false);
+});
+
+it("does not fetch a document that the local agent sent and that did not fit from its member", async () => {
+  vi.useFakeTimers();
+  onTestFinished(() => void vi.useRealTimers());
+  const { driver, ask } = startReader(true, [], () => ({ tags, document }));
+  fillCache(driver);
+  driver.update({ members: [{ name: "peer", status: "failed", tags }] });
+  await vi.advanceTimersByTimeAsync(120_000);
+  expect(driver.core.lacksRoomFor(document.hash)).toBe(true);
+  ask.mockClear();
+
+  driver.update({ members: [{ name: "peer", status: "alive", tags }] });
+  await vi.advanceTimersByTimeAsync(600_000);
+
+  expect(ask).not.toHaveBeenCalled();
+});
+
+it("checks for room at most once a second, however many documents did not fit", async () => {
+  vi.useFakeTimers();
+  onTestFinished(() => void vi.useRealTimers());
+  const offerings = Array.from({ length: 300 }, (_, index) =>
+    offering([{ service: "web", id: `web-${index}`, port: 80 }]),
+  );
+  const { driver } = startReader(true, offerings);
+  fillCache(driver);
+  await vi.advanceTimersByTimeAsync(50_000);
+  const checkTimes = new Set<number>();
+  vi.spyOn(driver.core, "lacksRoomFor").mockImplementation(() => {
+    checkTimes.add(performance.now());
+    return true;
+  });
+
+  await vi.advanceTimersByTimeAsync(60_000);
+
+  expect(checkTimes.size).toBeGreaterThan(0);
+  expect(checkTimes.size).toBeLessThanOrEqual(60);
+});
+
+it("queries the local agent once if it is leaving and announces a failed member's document", async () => {
+  vi.useFakeTimers();
+  onTestFinished(() => void vi.useRealTimers());
+  const { driver, ask } = startReader(true, []);
+
+  driver.update({
+    members: [
+      { name: "local", status: "leaving", tags },
+      { name: "peer", status: "failed", tags },
+    ],
+  });
+  await vi.advanceTimersByTimeAsync(60_000);
+
+  expect(ask).toHaveBeenCalledOnce();
+  expect(driver.isBusy).toBe(false);
+});
+
+it.each([2, 3, 4])("queries each of %i announcers with and without relays", async (count) => {
+  vi.useFakeTimers();
+  onTestFinished(() => void vi.useRealTimers());
+  const offerings = Array.from({ length: count }, () => ({ tags, document }));
+  const { ask } = startReader(true, offerings, () => undefined);
+
+  await vi.advanceTimersByTimeAsync(600_000);
+
+  const routes = ask.mock.calls.map(([query]) => `${query.filterNodes[0]} ${query.relayFactor}`);
+  expect(new Set(routes).size).toBe(2 * count);
 });
 
 it("ends a wait when the driver closes", async () => {
