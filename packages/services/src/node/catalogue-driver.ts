@@ -138,6 +138,7 @@ export class CatalogueDriver<Member extends TaggedMember> {
     this.#fetcher = new DocumentFetcher(core, {
       ...options,
       ...consumers,
+      isEnabled: () => this.#backgroundWork.fetches,
       warn: warnRateLimited,
       onProgress,
     });
@@ -429,7 +430,7 @@ export class CatalogueDriver<Member extends TaggedMember> {
 
   #handleChangedServices(services: Iterable<string>): void {
     if (this.#isClosed) return;
-    if (this.#backgroundWork.fetches) this.#fetcher.startDueFetches();
+    this.#fetcher.startDueFetches();
     if (this.#backgroundWork.hasConsumers) {
       this.#connectionTester?.reconcile();
       this.#unreported ??= new Set();

@@ -213,6 +213,21 @@ it("does not fetch a document that the local agent sent and that did not fit fro
   expect(ask).not.toHaveBeenCalled();
 });
 
+it("fetches a document that the local agent sent as soon as there is room and its member is back", async () => {
+  vi.useFakeTimers();
+  onTestFinished(() => void vi.useRealTimers());
+  const { driver } = startReader(true, [], () => ({ tags, document }));
+  const fillers = fillCache(driver);
+  driver.update({ members: [{ name: "peer", status: "failed", tags }] });
+  await vi.advanceTimersByTimeAsync(70_000);
+  expect(driver.core.lacksRoomFor(document.hash)).toBe(true);
+
+  driver.update({ removed: fillers, members: [{ name: "peer", status: "alive", tags }] });
+  await vi.advanceTimersByTimeAsync(1_000);
+
+  expect(driver.catalogue.instancesOn("peer")).toMatchObject([{ id: "blue" }]);
+});
+
 it("checks for room at most once a second, however many documents did not fit", async () => {
   vi.useFakeTimers();
   onTestFinished(() => void vi.useRealTimers());
@@ -261,6 +276,22 @@ it.each([2, 3, 4])("queries each of %i announcers with and without relays", asyn
 
   const routes = ask.mock.calls.map(([query]) => `${query.filterNodes[0]} ${query.relayFactor}`);
   expect(new Set(routes).size).toBe(2 * count);
+});
+
+it("suspends its retries while the driver fetches no documents", async () => {
+  vi.useFakeTimers();
+  onTestFinished(() => void vi.useRealTimers());
+  const { driver, ask } = startReader(true, [{ tags, document }], () => undefined);
+  await vi.advanceTimersByTimeAsync(10_000);
+
+  driver.setBackgroundWork({ fetches: false, hasConsumers: true });
+  ask.mockClear();
+  await vi.advanceTimersByTimeAsync(60_000);
+  expect(ask).not.toHaveBeenCalled();
+
+  driver.setBackgroundWork({ fetches: true, hasConsumers: true });
+  await vi.advanceTimersByTimeAsync(1_000);
+  expect(ask).toHaveBeenCalled();
 });
 
 it("ends a wait when the driver closes", async () => {
