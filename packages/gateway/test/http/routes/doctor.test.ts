@@ -5,7 +5,8 @@ import { ScriptedAgent } from "../../support/scripted-agent.ts";
 
 describe("GET /v1/doctor?fresh=true", () => {
   it("waits for a new run, which it shares, instead of returning the cached one", async () => {
-    vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout"] });
+    // With a real clock, a time slice can run out and hold a request back until after the expiry.
+    vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout", "performance"] });
     onTestFinished(() => void vi.useRealTimers());
     const agent = new ScriptedAgent();
     const api = new OpenApiCheckedClient(
