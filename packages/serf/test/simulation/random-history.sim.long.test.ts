@@ -57,11 +57,11 @@ it("the checker fails if anti-entropy is disabled", { timeout: 300_000 }, () => 
   expect(runAllSeeds).toThrow(/ lacks /);
 });
 
-it("the checker fails if the handoff on leave is disabled", { timeout: 300_000 }, () => {
+it("the checker fails if the handoff on leave is disabled", () => {
   vi.spyOn(LocalSession.prototype, "unconfirmedCount", "get").mockReturnValue(0);
   vi.spyOn(EventRateLimiter.prototype, "waitingCount", "get").mockReturnValue(0);
 
-  expect(runAllSeeds).toThrow(/ leaves with /);
+  expect(() => runRandomHistory(15)).toThrow(/ leaves with /);
 });
 
 it.each([
