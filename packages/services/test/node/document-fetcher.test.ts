@@ -3,7 +3,6 @@ import { documentHash } from "@x/services/node";
 import { CACHE_BYTES_LIMIT } from "../../src/catalogue/document-cache.ts";
 import { CatalogueDriver } from "../../src/node/catalogue-driver.ts";
 import type { DocumentSource } from "../../src/node/document-fetcher.ts";
-import type { MemberQuery } from "../../src/node/fetch-document-pages.ts";
 import { expect, it, onTestFinished, vi } from "vitest";
 import { type Offering, offering } from "../support/service-fixtures.ts";
 
@@ -83,12 +82,12 @@ it("does not stay busy during the backoff of a rejected document whose member fa
 function startReader(
   isDirect: boolean,
   offerings: readonly Offering[],
-  serve = (from: string, _: MemberQuery): Offering | undefined => offerings[Number(from)],
+  serve = (from: string): Offering | undefined => offerings[Number(from)],
 ) {
   const ask = vi.fn<DocumentSource["ask"]>(async (query) => ({
     async *[Symbol.asyncIterator]() {
       const [from = ""] = query.filterNodes;
-      const own = serve(from, query)?.document;
+      const own = serve(from)?.document;
       const answer = own && documentAnswer(query.payload, own, 1_024);
       if (answer) yield { kind: "response" as const, from, payload: answer };
     },
