@@ -164,7 +164,8 @@ export class FakeGateway {
     const recorded = this.#recorder.history;
     const history = recorded.after(query.get("history") ?? "");
     const catalogue = catalogueChanges(this.#catalogue, recorded, query.get("catalogue") ?? "");
-    response.end(JSON.stringify({ time: new Date(), log, history, catalogue }));
+    const listStatus = { doubt: "" };
+    response.end(JSON.stringify({ time: new Date(), log, history, catalogue, listStatus }));
   }
 
   #sendResponses(response: ServerResponse): void {

@@ -19,7 +19,7 @@ async function openTab(token = "full") {
   const poller = new ChangePoller(client, model);
   const poll = async () => {
     const pages = await poller.fetch({});
-    poller.deliver(pages, model.status);
+    poller.deliver(pages, model.status.may);
     return pages;
   };
   /** The entries after the start of the history and the first sight of its only member. */
@@ -131,6 +131,27 @@ describe("ChangePoller", () => {
       "a reports web is passing",
     ]);
   });
+
+  it.each([
+    ["unknown", { isReady: false, fault: "no seed answers" }, "no seed answers"],
+    ["remembered", { isReady: true, fault: "", doubt: "no seed answers" }, "no seed answers"],
+    ["complete", { isReady: false, fault: "connection refused" }, ""],
+  ] as const)(
+    "takes its doubt about a %s list from the same response",
+    async (state, link, doubt) => {
+      const { agent, model, poll } = await openTab();
+      const ready = agent.link;
+      Object.assign(agent, { state, link: { ...ready, ...link } });
+      await poll();
+      expect(model.status).toMatchObject({ doubt, isListUnknown: state === "unknown" });
+
+      Object.assign(agent, { state: "complete", link: ready, list: [member("a"), member("b")] });
+      await poll();
+
+      expect(model.counts.alive).toBe(2);
+      expect(model.status).toMatchObject({ doubt: "", isListUnknown: false });
+    },
+  );
 
   it("discards its records and Since values when a new history begins", async () => {
     const { agent, model, poll } = await openTab();
