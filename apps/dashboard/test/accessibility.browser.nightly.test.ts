@@ -62,6 +62,7 @@ describe.skipIf(chromiumPath === undefined)("the dashboard's accessibility", () 
     const page = await browser.open(server.url, viewport);
     onTestFinished(() => page.context().close());
     await headline(page, "have failed");
+    await button(page, "Map (RTT").click();
     await page.getByRole("application").waitFor();
     return { page, server };
   }
@@ -195,7 +196,8 @@ describe.skipIf(chromiumPath === undefined)("the dashboard's accessibility", () 
     };
 
     await press("Show all 11 services", "app-6");
-    await press("Hide the map", "Map");
+    await button(page, "Hide the map").press("Enter");
+    await page.locator(".show-map:focus").waitFor();
     await button(page, "Map").press("Enter");
     await page.locator(".map:focus").waitFor();
     await page.getByRole("searchbox").fill("nobody");

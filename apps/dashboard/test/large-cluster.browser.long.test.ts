@@ -28,6 +28,7 @@ describe.skipIf(chromiumPath === undefined)("the dashboard with 2,000 members", 
     [server, browser] = await Promise.all([FakeGateway.start(members), TestBrowser.start()]);
     page = await browser.open(server.url);
     await headline(page, "All 2,000 members are alive.");
+    await page.getByRole("button", { name: "Map (RTT" }).click();
   });
 
   afterAll(async () => {

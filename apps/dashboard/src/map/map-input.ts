@@ -14,7 +14,6 @@ interface MapEvents {
 }
 
 const CLICK_PX = 6;
-const KEY_ZOOM = 1.4;
 
 const ARROWS: Readonly<Record<string, readonly [number, number]>> = {
   ArrowLeft: [-1, 0],
@@ -102,7 +101,6 @@ export function listenToMap(
 }
 
 function handleKey(key: string, map: MemberMap, events: MapEvents): boolean {
-  const { height, width } = map.size;
   const arrow = ARROWS[key];
   const chosen = map.field.dots.get(map.chosen ?? "");
   if (arrow !== undefined) {
@@ -117,12 +115,9 @@ function handleKey(key: string, map: MemberMap, events: MapEvents): boolean {
     if (chosen !== undefined) events.opened(chosen.name);
     return true;
   }
-  if (key === "0") {
-    map.fit();
-    return true;
-  }
-  if (key !== "+" && key !== "=" && key !== "-") return false;
-  map.view.zoom(key === "-" ? 1 / KEY_ZOOM : KEY_ZOOM, width / 2, height / 2);
-  map.rearrange();
+  if (key === "0") map.fit();
+  else if (key === "+" || key === "=") map.zoomIn();
+  else if (key === "-") map.zoomOut();
+  else return false;
   return true;
 }

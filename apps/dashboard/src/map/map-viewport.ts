@@ -66,6 +66,11 @@ export class MapViewport {
     this.isFitted = false;
   }
 
+  /** Pans so that a dot's position is in the centre of the canvas. */
+  centre(x: number, y: number, { width, height }: Size): void {
+    this.move(width / 2 - x - this.offsetX, height / 2 - y - this.offsetY);
+  }
+
   move(dx: number, dy: number): void {
     this.offsetX += dx;
     this.offsetY += dy;

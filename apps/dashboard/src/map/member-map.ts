@@ -5,7 +5,7 @@
  * `latency-plane.ts` positions the members and `overlap-removal.ts` separates their dots.
  */
 import type { Coordinate } from "@x/vivaldi";
-import type { MemberView } from "../model/member-view.ts";
+import { isMeasured, type MemberView } from "../model/member-view.ts";
 import { DotLayout, drawOrder } from "./dot-layout.ts";
 import { groupsOf, waitingGroup, type DotGroup } from "./dot-groups.ts";
 import { makeSprites, readColours, type MapColours } from "./dot-sprites.ts";
@@ -26,6 +26,7 @@ const FADE_IN_MS = 400;
 /** Every dot is labelled in clusters up to this size. */
 const NAMED_MEMBERS_LIMIT = 40;
 const PULSE_LIMIT = 60;
+const ZOOM_STEP = 1.5;
 /**
  * A new member is placed on the map once its network coordinate has converged, which means that the
  * coordinate's error estimate is within a limit. The limit is this value or twice the median error
@@ -65,6 +66,7 @@ export class MemberMap {
   #pulses: Pulse[] = [];
   #chosen: string | undefined;
   #localName: string | undefined;
+  /** The size of the canvas in CSS pixels. */
   #size: Size = { width: 0, height: 0 };
   #isArranged = false;
   #isCacheValid = false;
@@ -75,11 +77,6 @@ export class MemberMap {
   constructor(canvas: HTMLCanvasElement) {
     this.#canvas = canvas;
     this.#colours = readColours(canvas);
-  }
-
-  /** The size of the canvas in CSS pixels. */
-  get size(): Size {
-    return this.#size;
   }
 
   get chosen(): string | undefined {
@@ -112,14 +109,33 @@ export class MemberMap {
   choose(name: string | undefined): void {
     if (this.#chosen === name) return;
     this.#chosen = name;
+    this.#revealChosen();
     this.redraw();
+  }
+
+  /** Zooms in on the selected member if it is in view, or else on the one nearest to the centre. */
+  zoomIn(): void {
+    if (!this.#isArranged) this.#arrange();
+    const { field, view } = this;
+    const [x, y] = [this.#size.width / 2, this.#size.height / 2];
+    const chosen = field.dots.get(this.#chosen ?? "");
+    const nearest = field.nearest(x - view.offsetX, y - view.offsetY, Infinity);
+    const dot = chosen !== undefined && this.#isInView(chosen) ? chosen : nearest;
+    if (dot !== undefined) view.centre(dot.targetX, dot.targetY, this.#size);
+    view.zoom(ZOOM_STEP, x, y);
+    this.rearrange();
+  }
+
+  zoomOut(): void {
+    this.view.zoom(1 / ZOOM_STEP, this.#size.width / 2, this.#size.height / 2);
+    this.rearrange();
   }
 
   /** Animates a ring that expands from the local member, to show that a user event is spreading. */
   pulseFromLocalMember(): void {
     const dot = this.field.dots.get(this.#localName ?? "");
     if (dot === undefined) return;
-    const { height, width } = this.size;
+    const { height, width } = this.#size;
     const maxRadius = Math.hypot(width, height) * 0.6;
     this.#pulse({ x: dot.x, y: dot.y, maxRadius, colour: "accent", startMs: performance.now() });
   }
@@ -133,6 +149,7 @@ export class MemberMap {
   /** Caches the canvas size after a resize, because reading it in every frame would be slow. */
   resize(): void {
     this.#size = { width: this.#canvas.clientWidth, height: this.#canvas.clientHeight };
+    this.#revealChosen();
     this.rearrange();
   }
 
@@ -170,6 +187,18 @@ export class MemberMap {
     return dots.get(this.#localName ?? "") ?? dots.values().next().value;
   }
 
+  #revealChosen(): void {
+    const dot = this.field.dots.get(this.#chosen ?? "");
+    if (dot === undefined || this.view.isFitted) return;
+    if (!this.#isArranged) this.#arrange();
+    if (!this.#isInView(dot)) this.view.centre(dot.targetX, dot.targetY, this.#size);
+  }
+
+  #isInView({ targetX, targetY }: MemberDot): boolean {
+    const [x, y] = [targetX + this.view.offsetX, targetY + this.view.offsetY];
+    return Math.min(x, y, this.#size.width - x, this.#size.height - y) >= this.field.radius;
+  }
+
   #pulse(pulse: Pulse): void {
     if (this.#reducedMotion.matches || this.#pulses.length >= PULSE_LIMIT) return;
     this.#pulses.push(pulse);
@@ -201,7 +230,7 @@ export class MemberMap {
    */
   #usableCoordinates(): ReadonlyMap<string, Coordinate> {
     const measured = [...this.#members].flatMap(([name, { coordinate }]) =>
-      coordinate !== undefined && isMeasured(coordinate) ? [[name, coordinate] as const] : [],
+      isMeasured(coordinate) ? [[name, coordinate] as const] : [],
     );
     const errors = measured.map(([, { error }]) => error).toSorted((one, other) => one - other);
     const median = errors[errors.length >> 1] ?? 0;
@@ -222,13 +251,13 @@ export class MemberMap {
     // `maxGapPx` is the distance within which dots are treated as one group. It is larger in small
     // clusters, where the dots of one group lie further apart.
     const maxGapPx = Math.max(GROUP_MAX_GAP_PX, 300 / Math.sqrt(dots.length));
-    const arrange = (): void => this.field.arrange(placeOf, this.view.scale, this.size, maxGapPx);
-    if (this.view.isFitted) this.view.fit(places, this.size);
+    const arrange = (): void => this.field.arrange(placeOf, this.view.scale, this.#size, maxGapPx);
+    if (this.view.isFitted) this.view.fit(places, this.#size);
     arrange();
     if (this.view.isFitted) {
       // Fit again, because moving overlapping dots apart has made large groups wider than the first
       // fit allowed for.
-      this.view.fit(places, this.size, this.field.overlapPadding());
+      this.view.fit(places, this.#size, this.field.overlapPadding());
       arrange();
     }
     const measured = dots.filter(({ name }) => this.#places.has(name));
@@ -239,7 +268,7 @@ export class MemberMap {
 
   #draw(nowMs: number): void {
     this.#frame = undefined;
-    const { height, width } = this.size;
+    const { height, width } = this.#size;
     if (width === 0 || height === 0) return;
     const elapsedMs = Math.min(100, Math.max(1, nowMs - this.#lastFrameMs));
     this.#lastFrameMs = nowMs;
@@ -254,7 +283,7 @@ export class MemberMap {
       this.#isCacheValid = false;
     }
     const { view } = this;
-    const picture: DrawContext = { context, colours: this.#colours, view, size: this.size };
+    const picture: DrawContext = { context, colours: this.#colours, view, size: this.#size };
     if (!this.#isCacheValid) {
       cacheContext.setTransform(ratio, 0, 0, ratio, 0, 0);
       cacheContext.clearRect(0, 0, width, height);
@@ -279,11 +308,11 @@ export class MemberMap {
     if (!this.#isArranged) this.#arrange();
     const isMoving = this.field.advance(elapsedMs, this.#reducedMotion.matches);
     const chosen = this.field.dots.get(this.#chosen ?? "");
-    if (chosen !== undefined && !this.isCircle) drawRings(picture, chosen);
+    const hasRings = chosen !== undefined && !this.isCircle && this.#places.has(chosen.name);
+    if (hasRings) drawRings(picture, chosen);
     const isFading = this.#drawDots(picture, nowMs);
-    // Hide the group labels while the RTT rings around the selected member are visible, because the
-    // rings have labels of their own.
-    if (chosen === undefined || this.isCircle) drawGroups(picture, this.#groups);
+    // The rings' labels replace those of the groups, except the one that says a position is not real.
+    drawGroups(picture, hasRings ? this.#groups.filter((each) => each.isWaiting) : this.#groups);
     this.#drawMarks(picture, chosen);
     if (!this.isCircle) drawScale(picture);
     return isMoving || isFading;
@@ -337,11 +366,6 @@ export class MemberMap {
     if (all.length <= NAMED_MEMBERS_LIMIT) named.push(...all);
     drawNames(picture, [...new Set(named)], all, { radius, labels: this.labels });
   }
-}
-
-/** Whether the member has measured an RTT yet. Until it has, its coordinate is at the origin. */
-function isMeasured({ vector }: Coordinate): boolean {
-  return vector.some((seconds) => seconds !== 0);
 }
 
 function inCircle(names: readonly string[]): ReadonlyMap<string, Place> {

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { ClusterModel } from "../../src/model/cluster-model.ts";
-import { areSpreadOut } from "../../src/model/latency-spread.ts";
-import { summaryOf } from "../../src/model/cluster-summary.ts";
+import { summaryOf, titleOf } from "../../src/model/cluster-summary.ts";
+import { rttRangeText } from "../../src/model/member-view.ts";
 import { firstPage } from "../support/history-pages.ts";
 import { record, records } from "../support/member-records.ts";
 
@@ -71,6 +71,21 @@ describe("ClusterModel", () => {
     expect(rate()).toEqual([300, false]);
   });
 
+  it.each([{ kind: "coalesced", name: "tick", payload: "" }, { kind: "gap" }] as const)(
+    "gives the rate as a lower bound for a minute after a $kind record",
+    (fact) => {
+      const model = loaded(1);
+      model.historyRead(firstPage([[100_000, fact]]));
+
+      const isPartial = [159_000, 161_000].map((atMs) => {
+        model.statsRead({}, atMs);
+        return model.statsHistory.isRatePartial;
+      });
+
+      expect(isPartial).toEqual([true, false]);
+    },
+  );
+
   it.each([
     ["suspect", "1 of 3 members is not responding:"],
     ["missing", "1 of 3 members is missing:"],
@@ -109,17 +124,17 @@ describe("ClusterModel", () => {
   });
 
   it.each([
-    ["one network", [0, 0.2, 0.4, 0.9, 0.3], false],
-    ["one network with a busy machine", [0, 0.2, 0.4, 30, 0.3], false],
-    ["one network, seen by an agent that has just started", [0, 20, 20.3, 20.4, 21], false],
-    ["two data centres", [0, 0.2, 0.4, 30, 31], true],
-  ])("shows the map by default only if RTTs vary: %s", (_, places, isWorth) => {
+    ["one member", [10], undefined],
+    ["two members", [10, 40], "30 ms"],
+    ["one distant member", [10, 10.2, 10.4, 235], "0.2 ms to 225 ms"],
+    ["a member that has measured nothing yet", [10, 10.2, 0], "0.2 ms"],
+  ])("gives the range of RTTs with %s", (_, places, text) => {
     const model = loaded(places.length);
     const at = (ms: number) => ({ vector: [ms / 1_000], error: 0.1, adjustment: 0, height: 0 });
     model.statsRead({ agent: { name: "m0" } }, 1_000);
     model.coordinatesRead(new Map(places.map((ms, index) => [`m${index}`, at(ms)])));
 
-    expect(areSpreadOut(model.memberList)).toBe(isWorth);
+    expect(rttRangeText(model.memberList)).toBe(text);
   });
 
   it("warns if the agent has not joined its cluster", () => {
@@ -127,6 +142,14 @@ describe("ClusterModel", () => {
     model.statusRead({ ...model.status, doubt: "no seed answers" });
 
     expect(summaryOf(model).sentence).toBe("This agent has not joined its cluster.");
+  });
+
+  it("does not say that an agent has not joined if it lists other members", () => {
+    const model = loaded(5);
+    model.statusRead({ ...model.status, doubt: "services are still being fetched" });
+
+    expect(summaryOf(model).sentence).toBe("5 members are listed so far.");
+    expect(titleOf(model)).toBe("Incomplete list – Serf");
   });
 
   it("removes members that are no longer listed", () => {

@@ -54,6 +54,28 @@ describe("Headline", () => {
     );
   });
 
+  it("names both members of the last failure, whatever was recorded between them", () => {
+    const changes = [{ kind: "health", service: "web", id: "web", state: "critical" }] as const;
+    const model = modelOf(
+      [record("a"), record("b")],
+      [1_000, { kind: "failed", names: ["a"] }],
+      [2_000, { kind: "health", names: ["m0"], changes, omittedCount: 0 }],
+      [3_000, { kind: "user", name: "deploy", payload: "" }],
+      [4_000, { kind: "failed", names: ["b"] }],
+    );
+
+    expect(textOf(model)).toContain(`Last failure: a, b, noticed from ${clock(1_000)} to`);
+  });
+
+  it("gives each failed member its own age", () => {
+    const model = modelOf([
+      record("a", { status: "failed", sinceMs: 40_000, isSinceExact: true }),
+      record("b", { status: "failed", sinceMs: 52_000, isSinceExact: true }),
+    ]);
+
+    expect(textOf(model)).toContain("have failed: a (20 s ago), b (8 s ago)");
+  });
+
   it("claims neither to have watched during a pause, nor the time of a failure after it", () => {
     const model = modelOf(
       [record("a")],
