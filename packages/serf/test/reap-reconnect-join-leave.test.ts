@@ -534,6 +534,48 @@ describe("LeaveCoordinator (Serf specification §5.4, §6.3)", () => {
     expect(isDone()).toBe(true);
   });
 
+  it.each([
+    [1_999, 450],
+    [2_000, 0],
+  ])("%i ms after its first sync, gives its intent a head start of %i ms", (ageMs, headStartMs) => {
+    const parts = new SerfParts().joined("bar");
+    parts.swim.areAllPeersEager = true;
+    parts.context.firstSync.markSynced(parts.nowMs);
+    parts.advance(ageMs);
+    leaving(parts);
+
+    parts.advance(0);
+    expect(parts.swim.leaves).toHaveLength(headStartMs === 0 ? 1 : 0);
+    parts.advance(headStartMs);
+    expect(parts.swim.leaves).toHaveLength(1);
+  });
+
+  it.each([
+    { answersPings: true, stayMs: 50, resentCount: 0 },
+    { answersPings: false, stayMs: 500, resentCount: 1 },
+  ])("resends direct copies only without an ack: %j", ({ answersPings, stayMs, resentCount }) => {
+    const parts = new SerfParts().joined("bar");
+    Object.assign(parts.swim, { areAllPeersEager: true, answersPings });
+    const { isDone } = leaving(parts);
+
+    parts.advance(stayMs - 1);
+    expect(isDone()).toBe(false);
+    parts.advance(1);
+    expect(isDone()).toBe(true);
+    parts.advance(10_000);
+    expect(parts.swim.resentLeaveCount).toBe(resentCount);
+  });
+
+  it("never resends a leave that it has only gossiped", () => {
+    const parts = new SerfParts().joined("bar");
+    parts.swim.answersPings = false;
+    leaving(parts);
+
+    parts.advance(10_000);
+
+    expect(parts.swim.resentLeaveCount).toBe(0);
+  });
+
   it.each([true, false])("sends direct copies only if all members are eager peers (%s)", (are) => {
     const parts = new SerfParts().joined("bar");
     parts.swim.areAllPeersEager = are;
