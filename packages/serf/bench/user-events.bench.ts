@@ -22,7 +22,7 @@ function member(): Serf {
     address: new Uint8Array([10, 0, 0, 2]),
     port: 7_946,
     meta: new Uint8Array([0xff, 0x80]),
-    versions: new Uint8Array([1, 5, 2, 2, 5, 4]),
+    versions: new Uint8Array([1, 5, 3, 2, 5, 4]),
   });
   serf.handleDatagram({ bytes, source }, 0);
   serf.takeDirectives();

@@ -179,7 +179,8 @@ export class EmulatedMembers {
       address: addressOf(index),
       port: this.#port,
       meta: encodeTags(this.#tagsOf(index, condition), 5),
-      versions: Uint8Array.of(1, 5, 2, 2, 5, 5),
+      // Version 3 advertises eager gossip. Otherwise the agent would forward on their behalf.
+      versions: Uint8Array.of(1, 5, 3, 2, 5, 5),
     };
   }
 
