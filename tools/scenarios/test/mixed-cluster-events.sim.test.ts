@@ -12,10 +12,9 @@ describe("an event from an eager member in a cluster that also uses standard gos
     "reaches all $memberCount members within 10 ms when 1 in $everyNth is eager",
     ({ memberCount, everyNth }) => {
       const usesStandardGossip = (name: string): boolean => Number(name.slice(1)) % everyNth !== 0;
-      const load = new EventLoadCluster(memberCount, 1, usesStandardGossip);
-      // Members learn from pings which peers support eager gossip, so wait until all members have
-      // pinged each other.
-      load.cluster.simulation.runFor(2 * memberCount * 1_000);
+      const load = new EventLoadCluster(memberCount, 1, (name) => ({
+        eagerGossip: !usesStandardGossip(name),
+      }));
 
       load.sendEvents(
         1,

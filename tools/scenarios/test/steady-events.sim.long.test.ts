@@ -13,7 +13,7 @@ describe("steady user events among 16 members", () => {
     perSecond: number,
     usesStandardGossip: boolean,
   ): { datagrams: number; medianMs: number } {
-    const load = new EventLoadCluster(16, 3, () => usesStandardGossip);
+    const load = new EventLoadCluster(16, 3, () => ({ eagerGossip: !usesStandardGossip }));
     load.sendEvents(perSecond, 1);
     const datagrams = load.sendEvents(perSecond, 5);
     load.cluster.simulation.runFor(1_000);

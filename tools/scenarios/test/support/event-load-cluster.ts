@@ -1,5 +1,5 @@
 import { Serf } from "@x/serf";
-import { Cluster } from "../../src/cluster.ts";
+import { Cluster, type SwimKnobs } from "../../src/cluster.ts";
 
 /** A converged cluster that generates user events and records their arrival times. */
 export class EventLoadCluster {
@@ -7,18 +7,14 @@ export class EventLoadCluster {
   readonly names: readonly string[];
   readonly #events = new Map<string, { sentMs: number; heardMs: Map<string, number> }>();
 
-  /** @param usesStandardGossip - selects members that gossip only in rounds, like memberlist. */
-  constructor(
-    memberCount: number,
-    seed: number,
-    usesStandardGossip = (_name: string): boolean => false,
-  ) {
+  /** @param swimOf - returns a member's SWIM options. */
+  constructor(memberCount: number, seed: number, swimOf = (_name: string): SwimKnobs => ({})) {
     this.cluster = new Cluster({
       seed,
       layer: "serf",
       digest: false,
       keepEvents: 8,
-      swimOf: (name) => (usesStandardGossip(name) ? { eagerGossip: false } : {}),
+      swimOf,
       onEvent: (name, event, nowMs) => {
         if (event.kind === "user") this.#events.get(event.name)?.heardMs.set(name, nowMs);
       },
