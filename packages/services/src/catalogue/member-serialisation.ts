@@ -27,6 +27,8 @@ export interface SerialisedMember<Member extends TaggedMember> {
   readonly forgotten?: readonly string[] | undefined;
   /** The IDs of instances that failed a connection test while the agent was not isolated. */
   readonly refused?: readonly string[] | undefined;
+  /** Whether this failed member was only suspected when the agent became isolated. */
+  readonly wasSuspectedAlone?: boolean | undefined;
   /**
    * Whether the member is missing, meaning that the agent has not seen it since restarting. The
    * field must keep this name, because the name appears in state files and RPC messages.
