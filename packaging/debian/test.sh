@@ -48,6 +48,7 @@ echo "ok: it has the licence of JavaScriptCore"
 for file in haproxy.cfg.liquid serf.rules.yml; do
   [ -s /usr/share/serf/$file ] || fail "it has $file"
 done
+[ -x /usr/share/serf/reload-haproxy.sh ] || fail "it has an executable reload-haproxy.sh"
 for unit in serf-drain@web serf-render@haproxy serf-resolved; do
   [ "$(systemctl is-enabled $unit)" = disabled ] || fail "it has the unit $unit, and does not enable it"
 done

@@ -2,7 +2,6 @@
  * Runs the rolling deployment recipe on three servers behind the nginx recipe, under constant load.
  * Each test continues from the state that the previous one leaves.
  */
-import { once } from "node:events";
 import {
   cpSync,
   existsSync,
@@ -12,10 +11,9 @@ import {
   rmSync,
   writeFileSync,
 } from "node:fs";
-import { createServer, get, type IncomingMessage, type Server } from "node:http";
+import { createServer, type Server } from "node:http";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { text } from "node:stream/consumers";
 import { freePort, until, waitTimeoutMs } from "@x/test-support";
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
 import { AgentGroup, type AgentProcess } from "@x/test-support/agent-process";
@@ -29,6 +27,7 @@ import {
   startCluster,
 } from "@x/test-support/recipe-cluster";
 import { RunningProgram } from "@x/test-support/running-program";
+import { DistantClient } from "../../src/distant-client.ts";
 
 const ours = ourProgram();
 const nginx = programOnPath("nginx", "nginx");
@@ -58,7 +57,7 @@ describe.skipIf(!canRun)("a rolling deployment", { timeout: 2 * DEPLOYMENT_TIMEO
   const servers = new ServerGroup();
   const applications: Server[] = [];
   let directory: string;
-  let proxyPort: number;
+  let client: DistantClient;
   let balancer: AgentProcess;
   let webAgents: AgentProcess[];
 
@@ -90,7 +89,9 @@ describe.skipIf(!canRun)("a rolling deployment", { timeout: 2 * DEPLOYMENT_TIMEO
   }
 
   async function startNginx(): Promise<void> {
-    proxyPort = await freePort();
+    const proxyPort = await freePort();
+    // nginx closes idle connections at a reload, as its recipe says.
+    client = await DistantClient.open("127.0.0.1", proxyPort, { keepAlive: false });
     mkdirSync(join(directory, "conf.d"));
     const listen = { "listen 8080": `listen 127.0.0.1:${proxyPort}` };
     adapted("nginx/web.conf", listen, join(directory, "conf.d/web.conf"));
@@ -106,16 +107,7 @@ describe.skipIf(!canRun)("a rolling deployment", { timeout: 2 * DEPLOYMENT_TIMEO
     servers.start(ours.executable, [...ours.words, ...words]);
   }
 
-  /** Sends a request on a new connection, and returns the status and body, or the error. */
-  async function request(): Promise<string> {
-    try {
-      const sent = get({ host: "127.0.0.1", port: proxyPort, agent: false });
-      const [response] = (await once(sent, "response")) as [IncomingMessage];
-      return `${response.statusCode} ${await text(response)}`;
-    } catch (error) {
-      return String(error);
-    }
-  }
+  const request = (): Promise<string> => client.post();
 
   /** Waits until nginx sends requests to exactly these servers, which all run the version. */
   async function expectServing(names: readonly string[], version: string): Promise<void> {
@@ -146,17 +138,16 @@ describe.skipIf(!canRun)("a rolling deployment", { timeout: 2 * DEPLOYMENT_TIMEO
   ): Promise<Record<string, unknown>> {
     const log = join(directory, "installed");
     writeFileSync(log, "");
-    const requests = [request()];
-    const load = setInterval(() => requests.push(request()), 20);
     const script = startScript(version);
-    try {
-      await meanwhile?.(script);
-      await script.ends(DEPLOYMENT_TIMEOUT_MS);
-    } finally {
-      clearInterval(load);
-      await script.kill();
-    }
-    expect((await Promise.all(requests)).filter((each) => !each.startsWith("200 "))).toEqual([]);
+    const failures = await client.failuresDuring(20, async () => {
+      try {
+        await meanwhile?.(script);
+        await script.ends(DEPLOYMENT_TIMEOUT_MS);
+      } finally {
+        await script.kill();
+      }
+    });
+    expect(failures).toEqual([]);
     const installed = readFileSync(log, "utf8").split("\n").slice(0, -1);
     return { code: script.exitCode, output: script.output, installed };
   }
@@ -174,6 +165,7 @@ describe.skipIf(!canRun)("a rolling deployment", { timeout: 2 * DEPLOYMENT_TIMEO
   });
 
   afterAll(async () => {
+    client[Symbol.dispose]();
     servers.close();
     await group.close();
     for (const application of applications) application.close();

@@ -17,7 +17,7 @@ const DEBOOTSTRAP_ARGUMENTS = [
   "--variant=minbase",
   // The containers run the host's `node`, and Node 26 needs libatomic1.
   // debootstrap cannot resolve the virtual package through which Ansible needs python3-cffi-backend.
-  "--include=systemd,systemd-sysv,systemd-resolved,dbus,haproxy,procps,openssl,curl,iproute2,sudo,libatomic1,ansible-core,python3-cffi-backend,openssh-server,python3-apt",
+  "--include=systemd,systemd-sysv,systemd-resolved,dbus,haproxy,socat,procps,openssl,curl,iproute2,sudo,libatomic1,ansible-core,python3-cffi-backend,openssh-server,python3-apt",
   "bookworm",
 ];
 /**
