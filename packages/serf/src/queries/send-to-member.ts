@@ -1,5 +1,5 @@
 /** Sends a query or response to one member, over UDP if it fits and otherwise over TCP. */
-import { SwimError, type Recipient } from "@x/swim";
+import { SwimError, type Recipient, type StreamFailure } from "@x/swim";
 import type { SerfContext } from "../serf-context.ts";
 
 /**
@@ -17,6 +17,8 @@ export interface SendOptions {
    * message is dropped.
    */
   readonly isWanted?: (() => boolean) | undefined;
+  /** Called when the recipient has read a message from its TCP connection, or sending has failed. */
+  readonly onRead?: (() => void) | undefined;
   /** Called with the error message if sending is known to have failed. */
   readonly failed: (reason: string) => void;
 }
@@ -38,24 +40,22 @@ export function sendToMember(
   context: SerfContext,
   recipient: Recipient,
   message: Uint8Array,
-  { path, nowMs, failed, isWanted }: SendOptions,
+  { path, nowMs, failed, isWanted, onRead }: SendOptions,
 ): void {
   try {
     if (path === "any" && fitsDatagram(context, message)) {
       context.swim.sendBestEffort(recipient, message, nowMs);
       return;
     }
-    context.swim.sendReliable(
-      recipient,
-      message,
-      nowMs,
-      ({ failure }) => {
-        if (failure !== undefined) failed(failure.message);
-      },
-      isWanted,
-    );
+    const settled = ({ failure }: { readonly failure?: StreamFailure }): void => {
+      if (failure !== undefined) failed(failure.message);
+      onRead?.();
+    };
+    if (onRead !== undefined) context.swim.sendUntilRead(recipient, message, nowMs, settled);
+    else context.swim.sendReliable(recipient, message, nowMs, settled, isWanted);
   } catch (error) {
     if (!(error instanceof SwimError)) throw error;
     failed(error.message);
+    onRead?.();
   }
 }

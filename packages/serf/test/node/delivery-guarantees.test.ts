@@ -72,7 +72,10 @@ it("a consumer is notified of the number of missed events, and gets the rest in 
   const overflows: unknown[] = [];
   await using network: SerfTestNetwork = new TestNetwork(
     (given: StartSerfOptions, host) =>
-      startInProcessSerf({ ...given, ...host }, (one) => overflows.push(one)),
+      startInProcessSerf(
+        { ...given, ...host },
+        { onOverflow: (one) => overflows.push(one), finishHandlers: () => false },
+      ),
     { latencyMs: 1 },
   );
   const { serf } = await start(network, "web-1", { eventBufferSlots: 1 });
