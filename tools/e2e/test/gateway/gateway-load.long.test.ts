@@ -14,7 +14,7 @@ const eventCount = 2_000;
 const requestCount = 10_000;
 const clientCount = 16;
 /**
- * The memory growth limit documented in `docs/reference/limits.md`. Half of it is V8's young
+ * The memory growth that 200 stalled streams may cause. Half of it is V8's young
  * generation, which any sustained load grows to its maximum of 64 MiB.
  */
 const memoryBoundMib = 128;
