@@ -1,3 +1,4 @@
+import { anchorTagFilters } from "@x/support";
 import { describe, expect, it } from "vitest";
 import { encodeFilters } from "../../src/wire/filter-codec.ts";
 import { QueryFlag, type QueryMessage } from "../../src/wire/message.ts";
@@ -57,6 +58,14 @@ describe("the CPU budget for incoming query filters", () => {
     for (let id = 0; id < 300; id += 1) member.receive(query(id, expensive(0)));
 
     expect(deliveredIds(member)).toHaveLength(300);
+  });
+
+  it("does not limit a burst of different plain words", () => {
+    const member = new SerfParts().joined("bar");
+    for (let id = 0; id < 600; id += 1)
+      member.receive(query(id, anchorTagFilters({ role: `tenant-${id}` })["role"] ?? ""));
+
+    expect(member.reported("query-filter-unreadable")).toEqual([]);
   });
 
   it("lets an ignored query run once when it is retransmitted later", () => {

@@ -421,6 +421,19 @@ describe("Queries, expected responders", () => {
     expect(byTag.handle.expected).toEqual(["web"]);
   });
 
+  it("anchors a plain tag filter, except for the RPC server", () => {
+    const parts = withTwoPeers();
+    for (const role of ["prod", "preprod", "db,prod"])
+      parts.joined(role, { meta: new TextEncoder().encode(role) });
+    const expected = (role: string, hasRawFilters = false): readonly string[] =>
+      new SentQuery(parts, { filterTags: { role }, hasRawFilters }).handle.expected;
+
+    expect(expected("prod")).toEqual(["prod", "db,prod"]);
+    expect(() => expected("")).toThrow('the filter for the tag "role" is empty');
+    expect(expected("prod", true)).toEqual(["prod", "preprod", "db,prod"]);
+    expect(expected("", true)).toHaveLength(6);
+  });
+
   it("expects leaving members, but not the local member in a name conflict vote", () => {
     const parts = withTwoPeers().leaveIntent("bar", 5n);
 

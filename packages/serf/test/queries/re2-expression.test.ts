@@ -22,6 +22,11 @@ describe("compileRe2", () => {
     ["[[:alpha:]]", "1a", true],
     ["\\Qa.b\\E", "a.b", true],
     ["\\Qa.b\\E", "axb", false],
+    ["(^|[ ,;])(web)($|[ ,;])", "webdb,web", true],
+    ["(^|[ ,;])(web)($|[ ,;])", "web\n", false],
+    ["(^|[ ,;])(w.b)($|[ ,;])", "db web", true],
+    ["(^|[ ,;])(^web)($|[ ,;])", "db web", false],
+    ["(^|[ ,;])()($|[ ,;])", "web", false],
   ])("supports RE2 syntax: %j in %j (§3.6)", (pattern, text, wanted) => {
     expect(compileRe2(pattern).test(text)).toBe(wanted);
   });

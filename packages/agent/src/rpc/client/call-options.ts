@@ -34,8 +34,9 @@ export interface RpcQuery {
   /** The names of the members to query. An empty array is an error. Default: all members. */
   readonly filterNodes?: readonly string[] | undefined;
   /**
-   * Selects the members to query by tag. Maps tag names to RE2 expressions that their values must
-   * match. Default: no filter.
+   * Selects the members to query by tag. Maps tag names to RE2 expressions that must not be empty. A
+   * plain word must match a whole value or list item, and a pattern matches anywhere in the value.
+   * Default: no filter.
    */
   readonly filterTags?: RpcTags | undefined;
   /** Ask every member for an ack. Default false. */
