@@ -15,8 +15,8 @@ async function connect(stallsAt?: number) {
 
 const HANG = new RpcError("timed-out", "the agent hangs");
 
-// The first two requests are the handshake and `stats`. The others use a second connection.
-it.each([3, 4])("closing a client fails a call that hangs at request %i", async (request) => {
+// The first request is the handshake, and the second is `stats`.
+it.each([2, 3])("closing a client fails a call that hangs at request %i", async (request) => {
   const { proxy, client } = await connect(request);
   const outcome = client.readiness().catch((error: unknown) => error);
   await proxy.stalled;
@@ -26,7 +26,7 @@ it.each([3, 4])("closing a client fails a call that hangs at request %i", async 
   expect(await outcome).toMatchObject({ code: "client-closed" });
 });
 
-it.each([2, 3, 4])("aborting a client fails a call that hangs at request %i", async (request) => {
+it.each([2, 3])("aborting a client fails a call that hangs at request %i", async (request) => {
   const { proxy, client } = await connect(request);
   const outcome = client.readiness().catch((error: unknown) => error);
   await proxy.stalled;
@@ -44,4 +44,16 @@ it("a hang does not outlive its connection", async () => {
   client.abort(HANG);
 
   await expect(client.stats()).rejects.toMatchObject({ code: "client-closed" });
+});
+
+it("asks for the agent's type once, and opens no other connection", async () => {
+  const { proxy, client } = await connect();
+
+  await client.readiness();
+  await client.config();
+  await client.readiness();
+  await client.close();
+
+  // The handshake, `stats` and the three calls.
+  expect(proxy.requestCount).toBe(5);
 });
