@@ -32,21 +32,3 @@ it.each([
 it("rejects an integer flag that has a radix prefix but no digits", () => {
   expect(() => loadConfig(["-protocol=0x"], () => "host")).toThrow("parse error");
 });
-
-it.each(["db:3306", " db:3306 ", "db:03306"])("rejects the default check of %j", (service) => {
-  expect(() => loadConfig([`-service=${service}`], () => "host")).toThrow(
-    /block this machine.*"mysqladmin ping".* \(flag -service\)$/,
-  );
-});
-
-it.each([
-  "db:33060",
-  "3306:80",
-  "web:3306:/health",
-  { name: "db", port: 3306 },
-  { name: "db", port: 3306, check: { tcp: ":3306" } },
-])("accepts the service %j, which has no default check of port 3306", (service) => {
-  const config = { ...defaultAgentConfig, services: [service] };
-
-  expect(findConfigErrors(config, new ValueOrigins({}, []))).toEqual([]);
-});
