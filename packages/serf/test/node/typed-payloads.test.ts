@@ -150,7 +150,7 @@ describe("a typed event", () => {
     expect(() => decodeValue(payload, undefined)).toThrow("__proto__");
   });
 
-  it("sends no number as an ASCII digit, and still receives that form", () => {
+  it("sends no number as an ASCII digit, and reads no lone digit as a number", () => {
     const hex = (value: unknown): string => Buffer.from(encodeValue(value)).toString("hex");
 
     expect([47, 48, 57, 58, [53], "5"].map(hex)).toEqual([
@@ -163,7 +163,11 @@ describe("a typed event", () => {
     ]);
     for (const number of [48, 52.5, 57])
       expect(decodeValue(encodeValue(number), undefined)).toBe(number);
-    expect(decodeValue(Uint8Array.of(50), undefined)).toBe(50);
+    for (const digit of "0123456789")
+      expect(() => decodeValue(Buffer.from(digit), undefined)).toThrow(`the text "${digit}" or`);
+    expect([5, 47, 58].map((byte) => decodeValue(Uint8Array.of(byte), undefined))).toEqual([
+      5, 47, 58,
+    ]);
   });
 
   it("carries values from another realm, and 64-bit integers from other languages", async () => {
