@@ -38,7 +38,7 @@ export class ValueOrigins {
   }
 
   /**
-   * Returns warnings about settings whose value is 0, `false` or `""`. Legacy settings treat such a
+   * Returns warnings about settings whose value is 0 or `""`. Legacy settings treat such a
    * value as unset, which can surprise the user. A warning is returned in two cases:
    *
    * - The value was meant to override an earlier value, which stays in effect.

@@ -60,7 +60,7 @@ export interface Setting<Value = unknown> {
    * Returns true if a value should be treated as unset. Such a value overrides neither the default
    * nor a value from an earlier file.
    *
-   * {@link legacySetting} uses this to ignore 0, `false` and `""`. HashiCorp Serf ignores these
+   * {@link legacySetting} uses this to ignore 0 and `""`. HashiCorp Serf ignores these
    * values, and existing configuration files rely on that. Omit it for new settings.
    */
   readonly ignores?: (value: unknown) => boolean;
@@ -99,7 +99,7 @@ export function setting<Kind extends SettingKind>(
 }
 
 /**
- * Declares a setting that treats 0, `false` and `""` as unset, as HashiCorp Serf does. Use
+ * Declares a setting that treats 0 and `""` as unset, as HashiCorp Serf does. Use
  * {@link setting} for new settings, so that those values can override earlier ones.
  */
 export const legacySetting: typeof setting = (key, kind, defaultValue, details) =>

@@ -73,23 +73,26 @@ describe("a flag that would be lost", () => {
   });
 
   it.each(flags)("is an error if %s lacks its dash, or has a space after =", (name) => {
-    for (const words of [[`${name}=secret`], [`-${name}=`, "secret"]]) {
-      const [error] = errorsOf(...words);
+    const errors = [...errorsOf(`${name}=secret`), ...errorsOf(`-${name}=`, "secret")];
 
-      expect(error).toContain(`-${name} would be ignored`);
-      expect(error).not.toContain("secret");
-    }
+    expect(errors).toContainEqual(expect.stringContaining(`Write -${name} with a plain dash`));
+    expect(errors).toContainEqual(expect.stringContaining(`Remove the space after -${name}=`));
+    expect(errors.join()).not.toContain("secret");
   });
 
   it("is an error if it starts with a typographic dash", () => {
-    expect(errorsOf("–encrypt=secret")).toEqual([expect.stringContaining("would be ignored")]);
+    expect(errorsOf("–encrypt=secret")).toEqual([
+      expect.stringContaining("Write -encrypt with a plain dash"),
+    ]);
   });
 
   it.each([
     [["-role", "-rejoin"], "-rejoin would be ignored: -role has no value"],
     [["-role", "-encrypt="], "-encrypt would be ignored: -role has no value"],
     [["-rejoin", "true", "-syslog"], "-syslog would be ignored"],
-    [["-rejoin", "false"], "-rejoin would be turned on"],
+    [["-rejoin", "true", "-encrypt="], "-encrypt would be ignored"],
+    [["", "-encrypt=secret"], "-encrypt would be ignored"],
+    [["-bind=127.0.0.1", "127.0.0.2", "-encrypt=secret"], "-encrypt would be ignored"],
   ])("is an error in %j", (words, error) => {
     expect(errorsOf(...words)).toEqual([expect.stringContaining(error)]);
   });
@@ -123,15 +126,51 @@ describe("a flag that would be lost", () => {
     expect(errorsOf(flag, "-role", flag)).toHaveLength(1);
   });
 
-  it.each([
-    [["-rejoin", "true", "-encrypt="]],
-    [["-rejoin", "true", "-encrypt", ""]],
-    [["-rejoin", "true"]],
-    [["-tag=a=", "stray"]],
-    [["-role=-rejoin"]],
-    [["-encrypt=", "-encrypt="]],
-  ])("is not missed in %j", (words) => {
+  it.each([[["-role=-rejoin"]], [["-encrypt=", "-encrypt="]]])("is not missed in %j", (words) => {
     expect(load(...words).encryptKey).toBe("");
+  });
+});
+
+describe("a stray argument", () => {
+  it.each([
+    [["secret.json"], "Put a flag before it, such as -config-file"],
+    [["-join", "a", "secret"], "Repeat -join for each value"],
+    [["-service", "web:80", "secret:81"], "Repeat -service for each value"],
+    [["-tag=a=", "secret"], "Repeat -tag for each value, or add quotes"],
+    [["-node=a", "secret"], "Put its own flag before it"],
+    [["-node=a", "true"], "Put its own flag before it"],
+    [["-node=a", "127.0.0.2"], "Put its own flag before it"],
+    [["-bind=127.0.0.1", "127.0.0.2:8000"], "Put its own flag before it"],
+    [["-advertise=127.0.0.1", "-bind=", "127.0.0.1"], "Remove the space after -bind="],
+    [["-rejoin", "no"], "write -rejoin=true or -rejoin=false"],
+    [["-rejoin", "false"], "write -rejoin=true or -rejoin=false"],
+    [["-rejoin=false", "true"], "write -rejoin=true or -rejoin=false"],
+    [["-rejoin", "true", "secret"], "write -rejoin=true or -rejoin=false"],
+  ])("is an error that names the remedy in %j", (words, remedy) => {
+    const errors = errorsOf(...words);
+
+    expect(errors).toEqual([expect.stringContaining(remedy)]);
+    expect(errors.join()).not.toContain("secret");
+  });
+
+  it("is an error if a glob has expanded to two files", () => {
+    const files = [file("a.json", {}), file("b.json", { encrypt_key: "AAAA" })];
+
+    expect(errorsOf("-config-file", ...files)).toEqual([
+      expect.stringContaining("Repeat -config-file for each value"),
+    ]);
+  });
+
+  it.each([
+    [["", ""], {}],
+    [["-rejoin", "true"], { rejoinAfterLeave: true }],
+    [["-bind=127.0.0.1", "127.0.0.2"], { bind: "127.0.0.1" }],
+    [["-advertise", "127.0.0.1", "::1", "127.0.0.3", ""], { advertise: "127.0.0.1" }],
+  ])("only causes a warning in %j, which loses nothing", (words, expected) => {
+    const { config, notices } = loadConfig(words, () => "h");
+
+    expect(config).toMatchObject(expected);
+    expect(notices).toContainEqual(expect.stringContaining("is not a flag, and is ignored"));
   });
 });
 
@@ -215,12 +254,12 @@ describe("loadConfig (agent specification §1, §2)", () => {
       nodeName: "two",
       tags: { a: "1", b: "2", c: "3" },
       startJoin: ["x", "y", "z"],
-      leaveOnTerminate: true,
+      leaveOnTerminate: false,
       protocol: 4,
     });
   });
 
-  it("treats 0, false and an empty string as unset only for the documented settings", () => {
+  it("treats 0 and an empty string as unset only for the documented settings", () => {
     const first = file("1.json", {
       label: "a",
       disable_rpc: true,
@@ -247,8 +286,8 @@ describe("loadConfig (agent specification §1, §2)", () => {
 
     expect(config).toMatchObject({
       label: "a",
-      disableRpc: true,
-      dnsTtlSeconds: 5,
+      disableRpc: false,
+      dnsTtlSeconds: 0,
       packetSizeBytes: 1400,
       retryIntervalMs: 30_000,
       dnsPreferredTag: "",
@@ -260,6 +299,33 @@ describe("loadConfig (agent specification §1, §2)", () => {
       ` (key 'label' in '${first}')`,
       ` (key 'dns_prefer' in '${second}')`,
     ]);
+  });
+
+  it.each(fieldKeys.filter(({ kind }) => kind === "boolean"))(
+    "lets a later file turn $key off",
+    ({ key, field }) => {
+      const flags = [true, false].map((value, index) => {
+        const content = key
+          .split(".")
+          .reduceRight<unknown>((inner, name) => ({ [name]: inner }), value);
+        return `-config-file=${file(`${index}.json`, content)}`;
+      });
+
+      expect(load(...flags)[field]).toBe(false);
+    },
+  );
+
+  it("lets a later zero turn dns_ttl and handler_timeout off, but not empty text", () => {
+    const flagFor = (value: string): string =>
+      `-config-file=${file(`${value}.json`, { dns_ttl: value, handler_timeout: value })}`;
+    const first = flagFor("30s");
+
+    expect(load(first, flagFor("0s"))).toMatchObject({ dnsTtlSeconds: 0, handlerTimeoutMs: 0 });
+    expect(load(first, "-dns-ttl=0s").dnsTtlSeconds).toBe(0);
+    expect(load(first, flagFor(""), "-dns-ttl=")).toMatchObject({
+      dnsTtlSeconds: 30,
+      handlerTimeoutMs: 30_000,
+    });
   });
 
   it("reads gateway settings from files and flags, with the TTL in seconds or as a duration", () => {
@@ -310,7 +376,7 @@ describe("loadConfig (agent specification §1, §2)", () => {
 
     const errors = errorsOf(`-config-file=${path}`);
 
-    expect(errors).toEqual([expect.stringMatching(/a\.json.*line 1.*Running agents ignore/)]);
+    expect(errors).toEqual([expect.stringMatching(/a\.json.*line 1.*HashiCorp Serf ignores/)]);
     expect(String(errors)).not.toContain("hunter2");
   });
 
@@ -347,7 +413,6 @@ describe("loadConfig (agent specification §1, §2)", () => {
     expect(noticesOf(...files, "-syslog=false", "-retry-interval=0s")).toEqual([
       `Warning: "" (key 'http_addr' in '${host}') is treated as unset, so the earlier value (key 'http_addr' in '${site}') applies`,
       "Warning: 0 (flag -retry-interval) is treated as unset, so the default applies",
-      `Warning: false (flag -syslog) is treated as unset, so the earlier value (key 'enable_syslog' in '${site}') applies`,
     ]);
     expect(noticesOf(...files, "-http-addr=:9000")).toEqual([]);
   });
