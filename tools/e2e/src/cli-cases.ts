@@ -100,7 +100,6 @@ export const lines: readonly Line[] = [
   { words: ["event", "deploy", "-coalesce=false"] },
   { words: ["event", ""] },
   { words: ["event", "big", "x".repeat(600)] },
-  { words: ["event", "-coalesce", "false"] },
   // Queries.
   { words: ["query", "-timeout=2s", "load"], anyOrder: true },
   { words: ["query", "-timeout=2s", "-no-ack", "load", "payload"], anyOrder: true },

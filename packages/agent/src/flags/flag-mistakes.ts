@@ -2,7 +2,7 @@
  * Finds flags that the parser does not read as flags. Only the names of known flags are reported,
  * because any other text may be a key or token.
  *
- * Deviation: HashiCorp Serf parses these command lines in the same way, but without a warning.
+ * Deviation: HashiCorp Serf parses these command lines in the same way, and then runs the command.
  */
 import type { FlagSpec } from "./flag-syntax.ts";
 

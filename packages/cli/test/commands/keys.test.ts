@@ -44,11 +44,11 @@ describe("serf keys (CLI specification §5.11)", () => {
   });
 
   it("rejects a key after -rotate, without printing it", async () => {
-    const { exitCode, stdout } = await agent.serf(["keys", "-rotate", key]);
+    const { exitCode, stdout, stderr } = await agent.serf(["keys", "-rotate", key]);
 
     expect([exitCode, agent.asked]).toEqual([1, []]);
-    expect(stdout).toContain("-rotate takes no argument");
-    expect(stdout).not.toContain(key);
+    expect(stderr).toContain("-rotate generates its key");
+    expect(stdout + stderr).not.toContain(key);
   });
 
   it("does not print the key of -rotate=KEY", async () => {

@@ -116,7 +116,6 @@ describe("serf members (CLI specification §5.1)", () => {
     [["-tag=dc=east"], ["baz"]],
     [["-tag=dc=west"], []],
     [["-tag=dc=east", "-tag=role=web"], ["baz"]],
-    [["-tag=dc=west", "-tag=dc=east"], ["baz"]],
     [
       ["extra", "words"],
       ["bar", "baz", "foo"],

@@ -3,7 +3,7 @@ import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { queryCommand } from "../../src/commands/query.ts";
 import { runCli } from "../../src/main.ts";
 import { usage } from "../../src/usage.ts";
-import { ack, FakeAgent, response } from "../support/fake-agent.ts";
+import { ack, FakeAgent, member, response } from "../support/fake-agent.ts";
 
 let agent: FakeAgent;
 beforeEach(async () => {
@@ -37,7 +37,7 @@ describe("serf query (CLI specification §5.6)", () => {
       name: "load",
       payload: new TextEncoder().encode("1"),
       filterNodes: ["a", "b"],
-      filterTags: { dc: "east" },
+      filterTags: { dc: "(^|[ ,;])(east)($|[ ,;])" },
       ack: false,
       relayFactor: 2,
       timeoutMs: 1500,
@@ -154,5 +154,41 @@ describe("serf query (CLI specification §5.6)", () => {
         "\u001b[1A\r\u001b[JTotal Acks: 1\n" +
         "Total Responses: 0\n",
     );
+  });
+});
+
+describe("a plain tag filter of serf query", () => {
+  beforeEach(() => {
+    agent.memberList = [
+      { ...member("exact"), tags: { dc: "us-east", role: "web" } },
+      { ...member("listed"), tags: { dc: "eu,us-east", role: "web" } },
+      { ...member("web-1"), tags: { dc: "us-east-1", role: "web" } },
+      { ...member("db-1"), tags: { dc: "old-us-east", role: "db" } },
+      { ...member("gone"), tags: { dc: "us-east-2", role: "web" }, status: "left" },
+    ];
+  });
+
+  it.each([
+    ["-tag=dc=us-east", "db-1, web-1"],
+    ["-tag=dc=us-east -tag=role=^web", "web-1"],
+    ["-tag=dc=us-east -node=exact -node=db-1", "db-1"],
+    ["-tag=dc=us.east|eu -format=json", "db-1, web-1"],
+    ["-tag=dc=^us-east$", undefined],
+    ["-tag=role=db", undefined],
+    ["-tag=dc=us-east -tag=role=[", undefined],
+  ])("warns about the live members that %s matches only in part", async (flags, names) => {
+    const { exitCode, stderr } = await agent.serf(["query", ...flags.split(" "), "load"]);
+
+    expect([exitCode, /value of (.*), so the query did not run/.exec(stderr)?.[1]]).toEqual([
+      0,
+      names,
+    ]);
+  });
+
+  it("must not be empty", async () => {
+    const { exitCode, stdout } = await agent.serf(["query", "-tag=env=", "load"]);
+
+    expect([exitCode, agent.asked]).toEqual([1, []]);
+    expect(stdout).toContain('the filter for the tag "env" is empty: give a value');
   });
 });

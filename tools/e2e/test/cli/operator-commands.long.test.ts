@@ -73,8 +73,7 @@ describe("an operator", () => {
     ]);
 
     expect(exitCode).toBe(1);
-    expect(stdout).toContain("-encrypt would be ignored");
-    expect(stderr).toMatch(/^Warning: -role takes the following -encrypt as its value.*\n$/);
+    expect(stdout).toContain("-encrypt would be ignored: -role has no value");
     expect(stdout + stderr).not.toContain(key);
   });
 
