@@ -1,7 +1,10 @@
+import { oneLine } from "./untrusted-text.ts";
+
 /**
  * Lists the first `limit` items and counts the rest.
  *
- * @param format - formats each item that is listed.
+ * @param format - formats each item that is listed. By default, newlines are escaped, so that a
+ *   member's name cannot split a message.
  *
  * @example
  * truncatedList(["a", "b", "c", "d"], 2); // => "a, b and 2 more"
@@ -9,7 +12,7 @@
 export function truncatedList(
   items: readonly string[],
   limit: number,
-  format: (item: string) => string = String,
+  format: (item: string) => string = oneLine,
 ): string {
   const listed = items
     .slice(0, limit)
