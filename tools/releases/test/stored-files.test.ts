@@ -83,6 +83,7 @@ const SETS = {
   "0.6.0": { name: "n17", date: "2027-01-04T21:35Z", holds: WITH_FAILED_MEMBER },
   "0.7.0": { name: "n18", date: "2027-01-05T15:12Z", holds: WITH_FAILED_MEMBER },
   "0.8.0": { name: "n19", date: "2027-01-08T15:13Z", holds: WITH_FAILED_MEMBER },
+  "0.9.0": { name: "n20", date: "2027-01-10T03:28Z", holds: WITH_FAILED_MEMBER },
 };
 
 /** Starts an agent on a copy of a set. Heartbeats and remembered members expire, so it sets the date. */

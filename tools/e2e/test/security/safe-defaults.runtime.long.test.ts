@@ -121,8 +121,8 @@ describe.skipIf(!canRun)("an agent without a key", () => {
     }
   });
 
-  it("is upgraded from 0.8.0 at a public address with the documented setting, and rolled back", async () => {
-    const released = await releasedProgram("0.8.0");
+  it("is upgraded from 0.9.0 at a public address with the documented setting, and rolled back", async () => {
+    const released = await releasedProgram("0.9.0");
     const hosts = await Host.pair(["203.0.113.1/24"], ["203.0.113.2/24"]);
     const flagsOf = (index: number): string[] => [
       `-node=n${index}`,
