@@ -1,7 +1,7 @@
 /** Finds the services that a drain leaves without a usable instance. */
 import { emptyServices } from "@x/agent/internal";
 import type { DrainTarget } from "@x/services";
-import { quoteIfNeeded } from "@x/services/internal";
+import { emptyServiceWarning } from "@x/services/internal";
 import type { FollowedServices } from "@x/services/node";
 
 /**
@@ -24,7 +24,7 @@ export function lastInstanceWarnings(services: FollowedServices, target: DrainTa
       "not all instances of this member are known yet: run 'serf services' to see which instances remain usable.",
     ];
   }
-  return emptyServices(services, { ...target, member: self }).map(
-    (name) => `the service ${quoteIfNeeded(name)} has no usable instance left.`,
+  return emptyServices(services, { ...target, member: self }).map((name) =>
+    emptyServiceWarning(name),
   );
 }

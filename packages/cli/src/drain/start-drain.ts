@@ -2,7 +2,7 @@
 import { userInfo } from "node:os";
 import { type RpcClient, RpcError } from "@x/agent/rpc-client";
 import type { DrainTarget } from "@x/services";
-import { describeTarget } from "@x/services/internal";
+import { describeTarget, loneDrainWarnings } from "@x/services/internal";
 import { escapeControls, messageOf } from "@x/support";
 import { longDelay } from "@x/support/node";
 import { booleanFlag, type Invocation, numberFlag, textFlag } from "../command.ts";
@@ -45,9 +45,8 @@ export async function startDrain(
   // If -confirm-node or -confirm-tag selects members to confirm the drain, skip the warnings about
   // the rest of the cluster, unless -strict is set.
   const checksWholeCluster = confirmers === undefined || isStrict;
-  const warnings = checksWholeCluster
-    ? unreachableWarnings(await findUnreachable(client), "this drain")
-    : [];
+  const unreachable = checksWholeCluster ? await findUnreachable(client) : undefined;
+  const warnings = unreachableWarnings(unreachable, "this drain");
   const isVerified = confirmers !== undefined || isStrict;
   const rejected = new AbortController();
   // Load the service catalogue only after announcing the drain, so that a slow load does not delay
@@ -57,6 +56,8 @@ export async function startDrain(
     onRejection: (reason) => (isVerified ? rejected.abort(reason) : warn(terminal, [reason])),
   });
   if (checksWholeCluster) warnings.push(...lastInstanceWarnings(services, target));
+  // A cluster may consist of one member, so this warning does not count for -strict.
+  if (checksWholeCluster) warn(terminal, loneDrainWarnings(unreachable, services.members().length));
   warn(terminal, warnings);
   if (isStrict && warnings.length > 0)
     return fail(terminal, `${STRICT_ERROR} ${stillActiveNotice(target)}`);

@@ -18,6 +18,8 @@ import {
   findTarget,
   type NamedInstance,
   planDrainEnd,
+  restartWarnings,
+  SURVIVES_KEY,
 } from "@x/services/internal";
 import { type AskCluster, isChecked } from "./check-output-query.ts";
 
@@ -48,24 +50,7 @@ export function tagDrains(agent: TagAgent): Pick<ServiceCalls, "drain" | "endDra
   };
 }
 
-/** The statistics key that reports whether the current drains would survive a restart. */
-export const SURVIVES_KEY = "drain_survives_restart";
-
-/**
- * Returns a warning if a drain may be lost when the agent restarts.
- *
- * @param survives - the value of {@link SURVIVES_KEY} in the agent's statistics, or `undefined` if
- *   the agent does not report it.
- */
-export function restartWarnings(survives: string | undefined): readonly string[] {
-  if (survives === "true") return [];
-  return [
-    survives === "false"
-      ? "the drain will be lost if the agent restarts. To persist drains, give the agent a " +
-        "writable -snapshot or -tags-file."
-      : "the drain will be lost if this agent is reloaded, or restarts without a -tags-file.",
-  ];
-}
+export { restartWarnings, SURVIVES_KEY };
 
 /** Creates the error for a feature that the connected agent does not support. */
 export function unsupported(what: string): ServiceError {
