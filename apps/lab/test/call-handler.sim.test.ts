@@ -4,6 +4,11 @@ import { handleCall } from "../src/call-handler.ts";
 import { LabCluster } from "../src/lab-cluster.ts";
 import type { Call, WorkerUpdate } from "../src/worker-messages.ts";
 
+const rotation = (...assumeGone: string[]): Call => ({
+  kind: "rotate-key",
+  assumed: { assumeKeyring: [], assumeGone },
+});
+
 /** Advances the simulation until the call has ended. */
 async function outcomeOf(lab: LabCluster, call: Call): Promise<WorkerUpdate> {
   const updates: WorkerUpdate[] = [];
@@ -19,7 +24,7 @@ describe("a call whose member is killed", () => {
   const question = { name: "uptime", payload: "", nodes: [], tags: {}, timeoutMs: undefined };
 
   it.each<Call>([
-    { kind: "rotate-key" },
+    rotation(),
     { kind: "list-keys" },
     { kind: "ask", question },
     { kind: "force-leave", name: "web-2", prune: false },
@@ -36,7 +41,7 @@ describe("a call whose member is killed", () => {
       lab.advance(20_000);
     }
 
-    expect(await outcomeOf(lab, { kind: "rotate-key" })).toEqual({ kind: "result", id: 1 });
+    expect(await outcomeOf(lab, rotation())).toEqual({ kind: "result", id: 1 });
     expect(updates.filter(({ kind }) => kind !== "answer")).toEqual([
       { kind: "refused", id: 7, reason: "web-1 was killed. Your request may still take effect." },
     ]);
@@ -44,17 +49,23 @@ describe("a call whose member is killed", () => {
 });
 
 describe("a key rotation in the lab", () => {
-  it("stops for a failed member, and names a way out that the dashboard has", async () => {
+  it("stops for a failed member, names a way out, and asks once it has left", async () => {
     const lab = new LabCluster({ memberCount: 6, seed: 1 }, 0, () => {});
     lab.advance(5_000);
     lab.kill(["web-2"]);
     lab.advance(20_000);
 
-    expect(await outcomeOf(lab, { kind: "rotate-key" })).toMatchObject({
+    expect(await outcomeOf(lab, rotation())).toMatchObject({
       reason: expect.stringMatching(/web-2 \(failed\).*'Mark as left'/),
     });
     await outcomeOf(lab, { kind: "force-leave", name: "web-2", prune: false });
+    const keys = () => lab.core?.swim.keyring?.keys;
+    const oldKeys = structuredClone(keys());
 
-    expect(await outcomeOf(lab, { kind: "rotate-key" })).toEqual({ kind: "result", id: 1 });
+    const doubts = { assumeKeyring: [], assumeGone: ["web-2"] };
+    expect(await outcomeOf(lab, rotation())).toEqual({ kind: "result", id: 1, doubts });
+    expect(keys()).toEqual(oldKeys);
+    expect(await outcomeOf(lab, rotation("web-2"))).toEqual({ kind: "result", id: 1 });
+    expect(keys()).not.toEqual(oldKeys);
   });
 });
