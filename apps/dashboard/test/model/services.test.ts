@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { ClusterModel } from "../../src/model/cluster-model.ts";
 import { memberFilter } from "../../src/model/member-filter.ts";
-import { problemsOf } from "../../src/model/services.ts";
+import { detailsKey, problemsOf } from "../../src/model/services.ts";
 import { caveatsOf, factsOf, serviceFactsOf, titleOf } from "../../src/model/cluster-summary.ts";
 import { record, servicesJson, type TestMember } from "../support/member-records.ts";
 
@@ -110,6 +110,32 @@ describe("services in the dashboard", () => {
       "500",
       undefined,
     ]);
+  });
+
+  const stopped = { tags: { ...restarting.tags, ...critical.tags } };
+  it.each<[string, Fields[], Fields[]]>([
+    ["a held instance fails again", [held], [critical]],
+    ["a critical instance is held", [critical], [held]],
+    ["a standby fails", [standby], [critical]],
+    ["a drained application is back", [stopped], [restarting]],
+    ["it is back but gets no traffic", [stopped, passing], [restarting, passing]],
+  ])("drop a check's output, and ask for it again, when %s", (_, before, after) => {
+    const model = modelOf(...before);
+    const keyOf = () => model.services.instancesOn("m0").map(detailsKey).join();
+    const servicesOf = (all: Fields[]) =>
+      servicesJson(all.map((more, at) => record(`m${at}`, more)));
+    for (const web of servicesOf(before))
+      model.detailsRead({
+        ...web,
+        instances: web.instances.map((each) => ({ ...each, output: "old" })),
+      });
+    const key = keyOf();
+    expect(model.services.instancesOn("m0")[0]?.output).toBe("old");
+
+    model.servicesListed(servicesOf(after));
+
+    expect(model.services.instancesOn("m0")[0]?.output).toBeUndefined();
+    expect(keyOf()).not.toBe(key);
   });
 
   it("match a search whether a service tag or a role tag announces them", () => {
