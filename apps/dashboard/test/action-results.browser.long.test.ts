@@ -23,6 +23,16 @@ async function request(method: string, url: URL, body: object): Promise<boolean>
   return response.ok;
 }
 
+/** Expects the open panel to show exactly the warnings that the command prints. */
+async function warnsAs(page: Page, agent: AgentProcess, words: string[]): Promise<void> {
+  const { stderr } = await agent.command(ourProgram(), words);
+  const printed = stderr.match(/Warning: .*/g)?.toSorted();
+  const alerts = page.getByRole("dialog").getByRole("alert");
+  await expect
+    .poll(async () => (await alerts.allInnerTexts()).toSorted(), { timeout: 30_000 })
+    .toEqual(printed);
+}
+
 describe.skipIf(chromiumPath === undefined)("the results of the dashboard's actions", () => {
   const directory = mkdtempSync(join(tmpdir(), "serf-action-results-"));
   const agents = new AgentGroup();
@@ -66,22 +76,33 @@ describe.skipIf(chromiumPath === undefined)("the results of the dashboard's acti
     return `-rpc-auth-file=${join(directory, token)}`;
   }
 
-  it("warns, as serf drain does, that a drain may not reach a failed member", async () => {
+  it("warns, as the commands do, that an action may not reach a failed member", async () => {
     const { own, url } = await serve("-profile=local", "-tag=role=web");
-    const balancer = await start("lb-1", "-profile=local", `-join=${own.bind}`);
+    const balancer = await start("lb-1", "-profile=local", "-tag=role=lb", `-join=${own.bind}`);
     const page = await open(`${url}#member=own`);
     await headline(page, "Both members are alive.");
     balancer.signal("SIGSTOP");
     await headline(page, /has failed: lb-1/);
 
     await press(page, "Drain this member");
-    await sees(page, "cannot reach lb-1 (failed), so traffic from there may continue.");
+    await sees(page, "cannot reach lb-1 (failed), so this drain may not propagate there.");
+    await sees(page, "the service web will have no usable instance left.");
     await press(page, "Drain it");
     await sees(page, "The member is drained.");
-    const { stderr } = await own.command(ourProgram(), ["drain", "-wait=0s"]);
-    expect(stderr).toContain(await page.getByRole("alert").innerText());
+    await warnsAs(page, own, ["drain", "-wait=0s"]);
     await press(page, "End the drain");
     await sees(page, "cannot reach lb-1 (failed), so the end of this drain may not have");
+
+    await page.goto(`${url}#panel=event`);
+    await page.getByPlaceholder("deploy").fill("deploy");
+    await page.keyboard.press("Enter");
+    await warnsAs(page, own, ["event", "deploy"]);
+
+    await page.goto(`${url}#panel=query`);
+    await page.getByPlaceholder("uptime").fill("uptime");
+    await page.keyboard.press("Enter");
+    await sees(page, "1 of 2 members acknowledged");
+    await sees(page, "cannot reach lb-1 (failed), so this query may not have propagated there.");
   });
 
   it("warns of a drain on an agent that has not reached its cluster", async () => {
@@ -92,6 +113,18 @@ describe.skipIf(chromiumPath === undefined)("the results of the dashboard's acti
     await press(page, "Drain it");
 
     await sees(page, "cannot reach the cluster that it is configured to join, so this drain");
+  });
+
+  it("warns, as serf drain does, of a drain on a seed that knows no other member", async () => {
+    const { own, url } = await serve();
+    const page = await open(`${url}#member=own`);
+
+    await press(page, "Drain this member");
+    await press(page, "Drain it");
+
+    await sees(page, "The member is drained.");
+    await sees(page, "the agent knows no other member.");
+    await warnsAs(page, own, ["drain", "-wait=0s"]);
   });
 
   it("matches a query's tag filter against whole values, and keeps it visible", async () => {
@@ -164,7 +197,7 @@ describe.skipIf(chromiumPath === undefined)("the results of the dashboard's acti
     await headline(page, /has failed: hung/);
     await press(page, "List again");
 
-    await sees(page, /could not reach hung \(failed\), so this list may be incomplete/);
+    await sees(page, "cannot reach hung (failed). The keys of unreachable members are not listed.");
   });
 
   it("recommends serf init for a cluster without encryption", async () => {

@@ -73,6 +73,7 @@ describe.skipIf(chromiumPath === undefined)("the dashboard's actions", () => {
   it.each(FORMS)("sends an unchanged %s at most once a second", async (kind, result) => {
     const { page, panel, sent, enter, tap } = await open(`panel=${kind}`);
     const submit = panel.locator("[type=submit]");
+    const name = page.getByLabel("Name", { exact: true });
     await page.keyboard.type("a");
 
     for (const press of [
@@ -83,10 +84,8 @@ describe.skipIf(chromiumPath === undefined)("the dashboard's actions", () => {
       () => tap(submit, 1_600),
       () => tap(submit, 3_000, 2),
       () => enter(5_000, true),
-      () => page.getByLabel("Name", { exact: true }).fill("b"),
-      () => enter(6_000),
-      () => page.keyboard.type("c"),
-      () => enter(6_100),
+      () => name.fill("b").then(() => enter(6_000)),
+      () => page.keyboard.type("c").then(() => enter(6_100)),
     ]) {
       await press();
       await panel.getByText(result).waitFor();
@@ -105,6 +104,78 @@ describe.skipIf(chromiumPath === undefined)("the dashboard's actions", () => {
 
     await panel.getByText(result).waitFor();
     expect(await sent()).toMatchObject([{ name: "two words" }]);
+  });
+
+  it.each(FORMS)("clears the %s's result when the input changes", async (kind, result) => {
+    const { page, panel, enter } = await open(`panel=${kind}`);
+    await page.keyboard.type("a");
+    await enter(0);
+    await panel.getByText(result).waitFor();
+
+    await page.keyboard.type("b");
+
+    await panel.getByText(result).waitFor({ state: "detached" });
+  });
+
+  it("shows no success under a name that was typed after the event was sent", async () => {
+    const { page, panel, enter } = await open("panel=event");
+    const held = Promise.withResolvers<Route>();
+    await page.route("**/v1/events", held.resolve);
+    await page.keyboard.type("a");
+    await enter(0);
+    await panel.getByText("Working").waitFor();
+
+    await page.keyboard.type("b");
+    await (await held.promise).continue();
+
+    await expect.poll(() => panel.locator("[role=status]").textContent()).toBe("");
+  });
+
+  it.each([
+    ["event", "Send event", "Sent to 3 members."],
+    ["query", "Send query", "acknowledged."],
+    ["doctor", /Run the checks|Check again/, "1 problem:"],
+    ["keys", "List", "Listed at"],
+    ["keys", "Rotate the key", "The key was rotated."],
+  ])("clears results in the %s panel (%s) with their connection", async (kind, name, result) => {
+    const { page, panel, tap } = await open(`panel=${kind}`);
+    const button = panel.getByRole("button", { name });
+    if (kind === "event" || kind === "query") await page.keyboard.type("a");
+    if (name === "Rotate the key") await tap(panel.getByRole("button", { name: "List" }), 0);
+    await tap(button, 2_000);
+    await panel.getByText(result).waitFor();
+
+    await page.route("**/v1/**", (route) => route.abort());
+    await panel.getByText(result).waitFor({ state: "detached" });
+    // The button for a rotation has gone with the list of keys.
+    if (name === "Rotate the key") return;
+    await tap(button, 4_000);
+    const failure = panel.getByText("The agent is not responding");
+    await failure.waitFor();
+    await page.unrouteAll();
+
+    await failure.waitFor({ state: "detached" });
+  });
+
+  it("has room for 'not responding' on a laptop and on a phone", async () => {
+    const { page } = await open("panel=help");
+    await page.route("**/changes*", async (route) => {
+      const body = await (await route.fetch()).text();
+      await route.fulfill({
+        body: body.replaceAll('"condition":"alive"', '"condition":"suspect"'),
+      });
+    });
+    await closePanel(page);
+    await page.reload();
+    const label = page.locator("td.column-status .condition-suspect").first();
+
+    for (const width of [1_280, 375]) {
+      await page.setViewportSize({ width, height: 800 });
+      const [text, cell] = [await label.boundingBox(), await label.locator("..").boundingBox()];
+      expect(text?.height).toBeLessThan(30);
+      expect(text?.width).toBeLessThanOrEqual((cell?.width ?? 0) - 20);
+    }
+    await page.unrouteAll({ behavior: "ignoreErrors" });
   });
 
   it("does not take a second Enter for the confirmation of a drain", async () => {

@@ -96,9 +96,9 @@ describe.skipIf(chromiumPath === undefined)("the dashboard during operations", (
     const result = () => panel.getByRole("status").allInnerTexts();
     const drain = async (): Promise<void> => {
       await panel.getByRole("button", { name: "Drain this member" }).click();
-      await panel.getByRole("form").getByText("A restart of the agent ends the drain.").waitFor();
+      await panel.getByRole("form").getByText("will be lost if the agent restarts.").waitFor();
       await panel.getByRole("button", { name: "Drain it" }).click();
-      await expect.poll(result).toEqual(["The member is drained and gets no new traffic."]);
+      await expect.poll(result).toEqual(["The member is drained."]);
     };
     await openMember(page, "own");
     await drain();

@@ -2,36 +2,30 @@
  * Runs the checks of `serf doctor`, and lists each problem with its evidence and a suggested fix.
  */
 import type { ComponentChild } from "preact";
-import { useEffect, useState } from "preact/hooks";
+import { useEffect } from "preact/hooks";
 import { countText, shortClockText } from "../model/format-time.ts";
-import type { ClusterSource, Diagnosis } from "../source/cluster-source.ts";
+import type { Diagnosis } from "../source/cluster-source.ts";
 import { ActionResult } from "./action-result.tsx";
-import { useAction } from "./action-state.ts";
+import { type ActionDrawerProps, useAction } from "./action-state.ts";
 import { Drawer } from "./drawer.tsx";
 
 const EMPTY_DIAGNOSIS: Diagnosis = { findings: [], unchecked: [] };
 
-interface DoctorDrawerProps {
-  readonly source: ClusterSource;
-  readonly close: () => void;
+interface DoctorDrawerProps extends Omit<ActionDrawerProps, "model"> {
   /** If set, the checks wait for a click, because they probe members. */
   readonly waitsForClick: boolean;
 }
 
 export function DoctorDrawer({ source, close, waitsForClick }: DoctorDrawerProps): ComponentChild {
-  const [{ findings, unchecked }, setDiagnosis] = useState(EMPTY_DIAGNOSIS);
-  const [checkedMs, setCheckedMs] = useState(0);
-  const [state, run] = useAction();
-  const examine = (): void => {
-    void run(async () => {
-      setDiagnosis(EMPTY_DIAGNOSIS);
-      const found = (await source.examine?.()) ?? EMPTY_DIAGNOSIS;
-      setDiagnosis(found);
-      setCheckedMs(source.nowMs());
-      if (found.findings.length > 0) return `${countText(found.findings.length, "problem")}:`;
-      return found.unchecked.length === 0 ? "No problems found." : "Some checks could not be run.";
-    });
-  };
+  const { state, run } = useAction<Diagnosis & { readonly checkedMs: number }>();
+  const { findings, unchecked } = state.result ?? EMPTY_DIAGNOSIS;
+  const examine = (): void =>
+    run(async () => ({
+      ...EMPTY_DIAGNOSIS,
+      ...(await source.examine?.()),
+      checkedMs: source.nowMs(),
+    }));
+  const allClear = unchecked.length === 0 ? "No problems found." : "Some checks could not be run.";
   useEffect(() => {
     if (!waitsForClick) examine();
   }, [waitsForClick]);
@@ -41,7 +35,9 @@ export function DoctorDrawer({ source, close, waitsForClick }: DoctorDrawerProps
         The agent probes members directly and indirectly, which can take several seconds. “Here”
         means this agent's machine.
       </p>
-      <ActionResult state={state} />
+      <ActionResult state={state}>
+        {findings.length > 0 ? `${countText(findings.length, "problem")}:` : allClear}
+      </ActionResult>
       {findings.map(({ problem, evidence, fix }, index) => (
         <section key={index} class="finding">
           <h3>
@@ -63,7 +59,9 @@ export function DoctorDrawer({ source, close, waitsForClick }: DoctorDrawerProps
           {state.kind === "idle" ? "Run the checks" : "Check again"}
         </button>{" "}
         {state.kind === "done" && (
-          <span class="soft">Checked at {shortClockText(checkedMs, source.nowMs())}.</span>
+          <span class="soft">
+            Checked at {shortClockText(state.result.checkedMs, source.nowMs())}.
+          </span>
         )}
       </p>
     </Drawer>

@@ -36,3 +36,28 @@ it("counts the members that match a filter which only RE2 can evaluate", () => {
   tally.add({ kind: "done", missing: ["m1"] });
   expect(tally.expectedCount).toBe(2);
 });
+
+it.each([
+  [{}, ["db", "lost", "web"], 4],
+  [{ role: "^web$" }, ["web"], 2],
+  // The page cannot evaluate this filter, so it cannot rule any member out.
+  [{ role: "(?i)web" }, ["db", "lost", "web"], 1],
+])("remembers the unreachable members that %j may select", (tags, names, expectedCount) => {
+  const members = [
+    record("own", { tags: { role: "web" } }),
+    record("db", { tags: { role: "db" }, status: "failed" }),
+    record("lost", { condition: "missing" }),
+    record("retired", { tags: { role: "web" }, status: "left" }),
+    record("web", { tags: { role: "web" }, status: "failed" }),
+  ];
+  const model = new ClusterModel();
+  model.membersListed(members, 0);
+  const query = { name: "load", payload: "", nodes: [], tags, timeoutMs: undefined };
+  const tally = new QueryTally(query, model.members);
+
+  tally.add({ kind: "ack", from: "own" });
+  tally.add({ kind: "done", missing: [] });
+
+  expect(tally.unheard.map(({ name }) => name)).toEqual(names);
+  expect(tally.expectedCount).toBe(expectedCount);
+});

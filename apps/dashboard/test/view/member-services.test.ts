@@ -10,10 +10,14 @@ import { fakeSessionStorage } from "../support/fake-session-storage.ts";
 import { record } from "../support/member-records.ts";
 
 /** Renders the drain controls of a drained local member. */
-function textOf(others: readonly SourceMember[], hasReachedNoPeer = false): string {
+function textOf(
+  others: readonly SourceMember[],
+  hasReachedNoPeer = false,
+  stats: Record<string, string> = { drain_survives_restart: "true" },
+): string {
   const model = new ClusterModel();
   const own = record("own", { tags: { [drainTagName()]: "maintenance" } });
-  model.statsRead({ agent: { name: "own" } }, 0);
+  model.statsRead({ agent: { name: "own", ...stats } }, 0);
   model.membersListed([own, ...others], 0);
   model.statusRead({ ...model.status, hasReachedNoPeer });
   const member = { ...own, coordinate: undefined, rttMs: undefined };
@@ -32,8 +36,15 @@ describe("the warning of a drain", () => {
     );
   });
 
-  it("appears for a member without peers only if the agent expects some", () => {
-    expect(textOf([], true)).toContain("cannot reach the cluster that it is configured to join");
-    expect(textOf([])).not.toContain("Warning");
+  it("tells an agent that expects peers from one that knows none", () => {
+    expect(textOf([], true).match(/Warning: [^,.]*/g)).toEqual([
+      "Warning: the agent cannot reach the cluster that it is configured to join",
+    ]);
+    expect(textOf([])).toContain("the agent knows no other member");
+    expect(textOf([record("other")])).not.toContain("Warning");
+  });
+
+  it("says that a reload ends the drain of a HashiCorp Serf member", () => {
+    expect(textOf([record("other")], false, {})).toContain("lost if this agent is reloaded");
   });
 });
