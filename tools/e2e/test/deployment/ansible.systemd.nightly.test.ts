@@ -101,7 +101,8 @@ describe.skipIf(!canBootHosts)("the Ansible recipe", { timeout: 900_000 }, () =>
     await lb1.eventually("serf doctor | grep 'No problems found among 4 members'");
     expect(await versions()).toEqual(["v1", "v1"]);
     const header = '"Authorization: Bearer $(cat /etc/serf/read-token)"';
-    expect(await lb1.run(`curl -fs web-1:8373/metrics -H ${header}`)).toMatch(/^serf_agent_up 1$/m);
+    const metrics = await lb1.run(`curl -fsS ${web1.address}:8373/metrics -H ${header}`);
+    expect(metrics).toMatch(/^serf_agent_up 1$/m);
     await lb1.run("systemctl start serf-resolved; resolvectl query web.service.serf");
     const [key] = JSON.parse(await lb1.run("cat /var/lib/serf/keyring")) as [string];
     for (const machine of machines)
