@@ -82,7 +82,13 @@ async function startSite(changes: Readonly<Record<string, string>> = {}) {
   await until("HAProxy responds", async () => (await client.post()).startsWith("200"));
   await haproxy.sees("Loading success");
   return {
-    ...{ blue, blueAgent, config, haproxy, client, connect, render },
+    blue,
+    blueAgent,
+    config,
+    haproxy,
+    client,
+    connect,
+    render,
     reload: () => new RunningProgram("sh", [script], env).ends(),
     reloadCount: (): number => readFileSync(path("reloads"), "utf8").length,
   };
