@@ -27,6 +27,8 @@ const FADE_IN_MS = 400;
 const NAMED_MEMBERS_LIMIT = 40;
 const PULSE_LIMIT = 60;
 const ZOOM_STEP = 1.5;
+/** A dot counts as in view if it is this far from each edge, so that its label fits too. */
+const LABEL_ROOM_PX = 28;
 /**
  * A new member is placed on the map once its network coordinate has converged, which means that the
  * coordinate's error estimate is within a limit. The limit is this value or twice the median error
@@ -196,7 +198,7 @@ export class MemberMap {
 
   #isInView({ targetX, targetY }: MemberDot): boolean {
     const [x, y] = [targetX + this.view.offsetX, targetY + this.view.offsetY];
-    return Math.min(x, y, this.#size.width - x, this.#size.height - y) >= this.field.radius;
+    return Math.min(x, y, this.#size.width - x, this.#size.height - y) >= LABEL_ROOM_PX;
   }
 
   #pulse(pulse: Pulse): void {
