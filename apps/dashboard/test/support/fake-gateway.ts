@@ -69,7 +69,7 @@ export class FakeGateway {
       catalogue: this.#catalogue,
       events: this.#feeds.events,
       // The clock stands still, so that a busy machine adds no pause to the history.
-      watchedMs: () => 0,
+      clockMs: () => 0,
     });
     this.#update(members);
     this.#server = createServer(({ headers, url = "" }, response) => {

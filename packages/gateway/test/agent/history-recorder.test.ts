@@ -7,9 +7,10 @@ import { RecordFeed } from "../../src/records/record-feed.ts";
 import { member } from "../support/members.ts";
 
 function start() {
-  const [catalogue, events, clock] = [new Catalogue<ClusterMember>(), new RecordFeed(1), { ms: 0 }];
-  const watchedMs = (): number => clock.ms;
-  const recorder = new HistoryRecorder({ recorder: "agent", catalogue, events, watchedMs });
+  const [catalogue, events] = [new Catalogue<ClusterMember>(), new RecordFeed(1)];
+  const clock = { ms: 0, waitedMs: 0 };
+  const times = { clockMs: () => clock.ms, waitedMs: () => clock.waitedMs };
+  const recorder = new HistoryRecorder({ recorder: "agent", catalogue, events, ...times });
   onTestFinished(() => recorder.close());
   const { cursor } = recorder.history.after("");
   return {
@@ -64,6 +65,32 @@ describe("HistoryRecorder", () => {
       { kind: "first-seen" },
       { kind: "query" },
     ]);
+  });
+
+  it("records a pause once, before an event that overtakes the agent's response", () => {
+    const { catalogue, events, clock, records } = start();
+
+    Object.assign(clock, { ms: 30_000, waitedMs: 29_900 });
+    events.push(query("uptime"));
+    clock.waitedMs = 0;
+    catalogue.update({ members: [member("a")] }, 0);
+
+    expect(records()).toMatchObject([
+      { kind: "paused" },
+      { kind: "query", mayBeLate: true },
+      { kind: "first-seen" },
+    ]);
+  });
+
+  it("does not take a stream of events for a response", () => {
+    const { events, clock, records } = start();
+
+    for (const ms of [2_000, 4_000]) {
+      Object.assign(clock, { ms, waitedMs: ms });
+      events.push(query("uptime"));
+    }
+
+    expect(records().map(({ kind }) => kind)).toEqual(["query", "paused", "query"]);
   });
 
   it("records a pause during which nothing has changed", async () => {
