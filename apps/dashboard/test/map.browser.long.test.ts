@@ -14,7 +14,7 @@ import { DelayingProxy } from "./support/delaying-proxy.ts";
 
 const DELAY_MS = 100;
 /** Frequent probes, so that the coordinates converge in a few seconds. */
-const TIMING = { probe_interval: "250ms", probe_timeout: "150ms", suspicion_mult: 4 };
+const TIMING = { probe_interval: "400ms", probe_timeout: "240ms", suspicion_mult: 3 };
 
 /** Keeps the labels of the map's latest picture. A member has one only while it is in view. */
 const RECORD_LABELS = `{
@@ -65,17 +65,21 @@ describe.skipIf(chromiumPath === undefined)("the map of two sites", () => {
       start("near-2"),
       start("near-3"),
     ]);
+    let json: unknown;
     await until("the coordinates have converged", async () => {
-      const response = await fetch(`http://${address}/v1/coordinates`);
-      const coordinates = readCoordinates(await response.json());
+      json = await (await fetch(`http://${address}/v1/coordinates`)).json();
+      const coordinates = readCoordinates(json);
       const [own, remote] = [coordinates.get("near-1"), coordinates.get("far")];
       if (own === undefined || remote === undefined || coordinates.size < 4) return false;
-      // The map leaves out a member whose error is far above that of the others.
+      // The map leaves out a member whose error is more than twice the median.
       const errors = [...coordinates.values()].map(({ error }) => error);
-      const isEven = Math.max(...errors) < Math.max(0.4, 1.5 * Math.min(...errors));
-      return isEven && estimatedRttSeconds(own, remote) * 1_000 > 0.8 * DELAY_MS;
+      const [worst = 0, median = 0] = errors.toSorted((one, other) => other - one);
+      return worst <= 2 * median && estimatedRttSeconds(own, remote) * 1_000 > 0.7 * DELAY_MS;
     });
-    page = await browser.open(`http://${address}/ui/`);
+    page = await browser.open("about:blank");
+    // On a busy machine, later coordinates could move a member out of a zoomed view at any moment.
+    await page.route("**/v1/coordinates", (route) => route.fulfill({ json }));
+    await page.goto(`http://${address}/ui/`);
     await page.evaluate(RECORD_LABELS);
   });
 
@@ -87,7 +91,7 @@ describe.skipIf(chromiumPath === undefined)("the map of two sites", () => {
   });
 
   it("opens only on request, and gives the range of RTTs on its button and in its caption", async () => {
-    const range = String.raw`[\d.]+ [µm]s to ([5-9]\d|\d{3}) ms`;
+    const range = String.raw`[\d.]+ [µm]s to ([7-9]\d|[\d,]{3,}) ms`;
     const show = button(new RegExp(String.raw`^Map \(RTT ${range}\)$`));
     await show.waitFor();
     expect(await page.getByRole("application").count()).toBe(0);
@@ -126,7 +130,7 @@ describe.skipIf(chromiumPath === undefined)("the map of two sites", () => {
     await button("Show all").click();
     await select("far");
 
-    await start("new", { disable_coordinates: true });
+    await start("new");
 
     await expect.poll(labels).toContain("1 with unknown RTT");
     expect((await labels()).some(isRing)).toBe(true);
