@@ -40,8 +40,12 @@ export async function validateConfig(
   // also 0 if a file was given but could not be read, and that failure has its own error message.
   const lacksFile =
     options.expectsFile === true && read.fileCount === 0 && read.faults.length === 0;
+  const ignored = read.ignoredFiles.map(
+    (file) =>
+      `Warning: '${file}' is ignored, because only *.json and *.hcl files are loaded from a directory`,
+  );
   return {
     faults: [...loadErrors, ...errors],
-    notices: lacksFile ? [...warnings, NO_FILE_WARNING] : warnings,
+    notices: [...warnings, ...ignored, ...(lacksFile ? [NO_FILE_WARNING] : [])],
   };
 }

@@ -1,6 +1,8 @@
 import { execFileSync } from "node:child_process";
+import { open } from "node:fs/promises";
+import { join } from "node:path";
 import { until } from "@x/test-support";
-import { describe, expect, it } from "vitest";
+import { describe, expect, it, onTestFinished } from "vitest";
 import { Machine } from "../support/agent-process.ts";
 
 /** Runs until the test creates the file `go`, or removes the directory. */
@@ -160,6 +162,26 @@ describe("stopping the agent", () => {
     expect(await drained).toBe("unknown");
     expect(agent.output()).toContain("before the agent's files were saved");
   });
+
+  it.each([
+    ["SIGINT", 0],
+    ["SIGTERM", 1],
+  ] as const)(
+    "on %s keeps the exit code %i while a reload waits for the disk",
+    async (signal, code) => {
+      const machine = new Machine({});
+      const agent = await machine.start();
+      execFileSync("mkfifo", ["pipe"], { cwd: machine.directory });
+      machine.write("agent.json", { services_token_file: "pipe" });
+      agent.child.kill("SIGHUP");
+      // Opening the pipe succeeds once the agent has opened it too. Its read then blocks.
+      const writer = await open(join(machine.directory, "pipe"), "w");
+      onTestFinished(() => writer.close());
+      expect(await agent.client.members()).toHaveLength(1);
+
+      expect(await agent.stop(signal)).toBe(code);
+    },
+  );
 
   it("during the first health check never starts the member", async () => {
     const check = { script: `kill $PPID; ${WAIT}`, timeout: "1m" };

@@ -14,6 +14,9 @@ const WELL_KNOWN_PORTS: ReadonlyMap<string, number> = new Map([
   ["ssh", 22],
 ]);
 
+/** Read only once, as in Go, so that a reload or the doctor does not block on the disk. */
+let systemServices: string | undefined;
+
 /**
  * Looks up the TCP port of a service name such as `http`.
  *
@@ -22,7 +25,9 @@ const WELL_KNOWN_PORTS: ReadonlyMap<string, number> = new Map([
  */
 export function servicePort(name: string): number | undefined {
   const wanted = name.toLowerCase();
-  return findService(readServices(), wanted) ?? WELL_KNOWN_PORTS.get(wanted);
+  return (
+    findService((systemServices ??= readServices()) ?? "", wanted) ?? WELL_KNOWN_PORTS.get(wanted)
+  );
 }
 
 /**
@@ -42,7 +47,7 @@ export function findService(services: string, wanted: string): number | undefine
   return undefined;
 }
 
-function readServices(): string {
+function readServices(): string | undefined {
   const windowsRoot = process.env["SystemRoot"];
   const path =
     process.platform === "win32" && windowsRoot !== undefined
@@ -51,6 +56,6 @@ function readServices(): string {
   try {
     return readFileSync(path, "utf8");
   } catch {
-    return "";
+    return undefined;
   }
 }

@@ -93,6 +93,16 @@ describe.skipIf(process.platform !== "linux")("inspecting an agent's process", (
     ]);
   });
 
+  it("still checks the limits if the configuration is invalid, and says why it skips the files", async () => {
+    writeFileSync(join(directory, "agent.json"), '{"tags_file": "tags",}');
+    const { rpcPort, cluster } = await start("agent", "-config-file=agent.json");
+
+    const host = await (await watchHost(await processAt(rpcPort)))(cluster);
+
+    expect(host.openFiles?.count).toBeGreaterThan(0);
+    expect(host.unchecked).toEqual([expect.stringContaining("run serf validate")]);
+  });
+
   it("counts drops at the agent's socket, and reports what could not be read", async () => {
     const { child, rpcPort, cluster } = await start("agent");
     const check = await watch(await processAt(rpcPort));

@@ -38,7 +38,7 @@ beforeEach(async () => {
     log() {},
     onChange: (change) => follower.afterChange(change, ADVERTISED),
     scriptContext: () => ({ environment: {}, secrets: [] }),
-    loadChecks: () => ({ RunningCheck: ManualCheck as never, definitionWarnings: () => [] }),
+    loadChecks: () => ({ RunningCheck: ManualCheck as never, definitionWarnings: async () => [] }),
   });
   const follower = new LateAddressFollower(driver, () => {});
   const services = [
