@@ -297,6 +297,26 @@ describe.skipIf(chromiumPath === undefined)("the dashboard's actions", () => {
     expect(await panel.getByRole("listitem").innerText()).toContain("new…");
   });
 
+  it("shows that a second wrong token was checked, and rejected too", async () => {
+    const server = await FakeGateway.start(crowd(3), "secret");
+    onTestFinished(() => server.close());
+    const page = await browser.open(server.url);
+    onTestFinished(() => page.context().close());
+    await page.getByLabel("Token").fill("wrong");
+    await page.keyboard.press("Enter");
+    await page.getByRole("alert").waitFor();
+    const rejection = Promise.withResolvers<void>();
+    server.rejection = rejection.promise;
+
+    await page.keyboard.type("worse\n");
+
+    await page.getByRole("button", { name: "Checking" }).waitFor();
+    expect(await page.getByRole("alert").count()).toBe(0);
+    rejection.resolve();
+    await page.getByRole("alert").waitFor();
+    expect(await page.getByLabel("Token").inputValue()).toBe("worse");
+  });
+
   it("logs no browser errors", () => {
     expect(browser.faults).toEqual([]);
   });

@@ -1,20 +1,30 @@
 /** The form that asks for the agent's API token. The token is stored until the tab is closed. */
 import type { ComponentChild } from "preact";
-import { useLayoutEffect, useRef } from "preact/hooks";
+import { useLayoutEffect, useRef, useState } from "preact/hooks";
+import type { Connection } from "../source/cluster-source.ts";
 
 interface TokenFormProps {
-  readonly wasRefused: boolean;
+  /** Each response of the agent is a new object. */
+  readonly connection: Extract<Connection, { kind: "locked" }>;
   readonly unlock: (key: string) => void;
 }
 
-export function TokenForm({ wasRefused, unlock }: TokenFormProps): ComponentChild {
+export function TokenForm({ connection, unlock }: TokenFormProps): ComponentChild {
   const field = useRef<HTMLInputElement>(null);
-  useLayoutEffect(() => field.current?.focus(), [wasRefused]);
+  const [sentOn, setSentOn] = useState<Connection | "edited">();
+  const isChecking = sentOn === connection;
+  const wasRefused = connection.wasRefused && !isChecking && sentOn !== "edited";
+  useLayoutEffect(() => {
+    field.current?.focus();
+    if (wasRefused) field.current?.select();
+  }, [wasRefused]);
   return (
     <form
       class="panel unlock"
+      onInput={() => setSentOn("edited")}
       onSubmit={(event) => {
         event.preventDefault();
+        setSentOn(connection);
         unlock(field.current?.value ?? "");
       }}
     >
@@ -34,7 +44,7 @@ export function TokenForm({ wasRefused, unlock }: TokenFormProps): ComponentChil
         </p>
       )}
       <button type="submit" class="main">
-        Open
+        {isChecking ? "Checking …" : "Open"}
       </button>
     </form>
   );
