@@ -50,8 +50,6 @@ export function tagDrains(agent: TagAgent): Pick<ServiceCalls, "drain" | "endDra
   };
 }
 
-export { restartWarnings, SURVIVES_KEY };
-
 /** Creates the error for a feature that the connected agent does not support. */
 export function unsupported(what: string): ServiceError {
   const text = `${what} is not supported by this agent, which may be HashiCorp Serf`;
