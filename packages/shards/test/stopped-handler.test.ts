@@ -37,6 +37,38 @@ it("the handler of new shards replaces that of closed ones", async () => {
   expect([await network.until(pair.query.ask(pair.key, null)), runCount]).toEqual(["new", 1]);
 });
 
+it("the handler of open shards takes over from that of newer, closed ones", async () => {
+  await using pair = await startPair();
+  void followShards(pair.owner)
+    .query("work")
+    .answer(() => "old");
+  const closed = followShards(pair.owner);
+  let hasEnded = false;
+  const answering = closed
+    .query("work")
+    .answer(() => "new")
+    .then(() => (hasEnded = true));
+
+  closed.close();
+
+  expect(await pair.network.until(pair.query.ask(pair.key, null))).toBe("old");
+  expect(hasEnded).toBe(false);
+  await pair.owner.close();
+  await answering;
+});
+
+it("a request that arrives between two handlers is answered by the second", async () => {
+  await using pair = await startPair();
+  const work = followShards(pair.owner).query("work");
+  await work.answer(() => "old", { signal: AbortSignal.abort() });
+  const answer = pair.query.ask(pair.key, null);
+  await pair.network.advance(50);
+
+  void work.answer(() => "new");
+
+  expect(await pair.network.until(answer)).toBe("new");
+});
+
 it("an older handler takes over from a stopped one", async () => {
   await using pair = await startPair();
   const work = followShards(pair.owner).query("work");

@@ -1,38 +1,53 @@
 /**
- * Counts the responses that are on their way over TCP. A leave waits for them, because its datagrams
+ * Tracks the responses that are on their way over TCP. A leave waits for them, because its datagrams
  * would overtake them, and the requester would then take the request to another member.
  */
 import type { SerfContext } from "../serf-context.ts";
 
+/** The wait ends if no response is read for this long, because the requesters may be gone. */
+const STALL_LIMIT_MS = 2_000;
+
+interface UnreadResponse {
+  onRead?: () => void;
+}
+
 /** The responses that their requesters have yet to read. */
 export class UnreadResponses {
   readonly #context: SerfContext;
-  #count = 0;
-  #onAllRead: (() => void) | undefined;
+  readonly #responses = new Set<UnreadResponse>();
 
   constructor(context: SerfContext) {
     this.#context = context;
   }
 
   get isEmpty(): boolean {
-    return this.#count === 0;
+    return this.#responses.size === 0;
   }
 
-  /** Counts a response until its query's deadline, or until the returned function is called. */
-  add(deadlineMs: number): () => void {
-    this.#count += 1;
-    return this.#context.timers.waitFor(deadlineMs, () => {
-      this.#count -= 1;
-      if (this.#count > 0) return;
-      const onAllRead = this.#onAllRead;
-      this.#onAllRead = undefined;
-      onAllRead?.();
+  /** Tracks a response. Call the result when the response has been read, or could not be sent. */
+  add(): () => void {
+    const response: UnreadResponse = {};
+    this.#responses.add(response);
+    return () => {
+      this.#responses.delete(response);
+      response.onRead?.();
+    };
+  }
+
+  /** Waits for the responses that are unread now. Later ones do not extend the wait. */
+  waitUntilRead(settled: () => void): void {
+    if (this.isEmpty) return settled();
+    const { timers, nowMs } = this.#context;
+    const awaited = new Set(this.#responses);
+    const timer = timers.set(nowMs + STALL_LIMIT_MS, () => {
+      awaited.clear();
+      settled();
     });
-  }
-
-  /** Calls `onAllRead` as soon as no response is unread. Only one caller can wait at a time. */
-  waitUntilRead(onAllRead: () => void): void {
-    if (this.isEmpty) onAllRead();
-    else this.#onAllRead = onAllRead;
+    for (const response of awaited) {
+      response.onRead = () => {
+        if (!awaited.delete(response)) return;
+        timers.move(timer, this.#context.nowMs + (awaited.size > 0 ? STALL_LIMIT_MS : 0));
+      };
+    }
   }
 }

@@ -71,10 +71,9 @@ describe("a leave", () => {
   });
 
   it("does not wait for requests that arrive after its announcement", async () => {
-    await using pair = await startPair();
-    pair.handle(() => pair.sleep(500));
-    for (let ms = 0; ms < 3_000; ms += 100)
-      pair.network.clock.startTimer(() => void pair.ask(), ms);
+    await using pair = await startPair(10);
+    pair.handle(() => pair.sleep(500).then(() => "x".repeat(5_000)));
+    for (let ms = 0; ms < 3_000; ms += 25) pair.network.clock.startTimer(() => void pair.ask(), ms);
     await pair.network.advance(1_000);
 
     expect(await pair.timeLeave()).toBeLessThan(700);
@@ -108,6 +107,32 @@ describe("a leave", () => {
     await network.until(handled.promise.then(() => server.leave()).then(() => server.close()));
 
     expect(new Set(await network.until(answers))).toEqual(new Set(["x".repeat(60_000)]));
+  });
+
+  it("gives up on a large response whose caller cannot be reached", async () => {
+    await using pair = await startPair();
+    pair.handle(() => (pair.network.partition(["caller"]), "x".repeat(5_000)));
+    void pair.ask();
+    await pair.network.advance(100);
+
+    expect(await pair.timeLeave()).toBeLessThan(3_000);
+  });
+
+  it("still waits for a handler that has made another member leave", async () => {
+    await using pair = await startPair();
+    const other = await pair.network.start({ name: "other" });
+    pair.handle(() =>
+      other
+        .leave()
+        .then(() => pair.sleep(3_000))
+        .then(() => "done"),
+    );
+    const answer = pair.ask();
+    await pair.network.advance(1_000);
+
+    await pair.network.until(pair.server.leave().then(() => pair.server.close()));
+
+    expect(await pair.network.until(answer)).toBe("done");
   });
 
   it("is interrupted by close, whatever handlers are running", async () => {
