@@ -324,6 +324,33 @@ describe("address diagnosis", () => {
   });
 });
 
+describe("a cluster that was joined over a VPN", () => {
+  const vpn = { ...network, sourceAddress: undefined, seedSource: "100.64.0.3" };
+  const silent = { udp: "lost", tcp: "unanswered" } as const;
+
+  it.each([
+    ["alone at its site", all(silent)],
+    ["at a site with another member", [path(b), path(c, silent), path(d, silent)]],
+  ])("names the LAN address of an agent that is %s, and advises no join", (_, paths) => {
+    expect(brief({ paths, network: vpn })).toEqual([
+      "unreachable-address a: serf agent -advertise=100.64.0.3:7946 ...",
+    ]);
+    expect(find({ paths, network: vpn })[0]?.problem).toContain("10.0.0.1:7946");
+  });
+
+  it.each<[string, Partial<DoctorFacts>]>([
+    ["the user has set it", { settings: { bind: "", advertise: "10.0.0.1", keyringFile: "" } }],
+    ["the seed is reached from it", { network: { ...vpn, seedSource: self.address } }],
+    ["the other machines refuse connections", { paths: all({ udp: "lost", tcp: "refused" }) }],
+    ["the seed's ack arrives", { paths: [path(b, { ...silent, seedAddress: "100.64.0.1:7946" })] }],
+    ["every member responds", { paths: all({}) }],
+  ])("does not blame the agent's address if %s", (_, change) => {
+    expect(brief({ paths: all(silent), network: vpn, ...change }).join()).not.toContain(
+      "unreachable-address a:",
+    );
+  });
+});
+
 describe("IP family diagnosis", () => {
   const onIpv6 = (to: ObservedMember): ObservedMember => ({ ...to, address: `fd00::${to.name}` });
   const having = (...addresses: string[]): DoctorFacts["network"] => ({
