@@ -33,8 +33,8 @@ it("rejects an empty filter", () => {
   );
 });
 
-it("changes nothing in a second call", () => {
-  fc.assert(
+it("changes nothing in a second call", async () => {
+  await fc.assert(
     fc.property(fc.string({ minLength: 1 }), (filter) => {
       expect(anchored(anchored(filter))).toBe(anchored(filter));
     }),
@@ -42,10 +42,10 @@ it("changes nothing in a second call", () => {
   );
 });
 
-it("matches a word without an engine exactly as its anchored form does", () => {
+it("matches a word without an engine exactly as its anchored form does", async () => {
   const unit = fc.constantFrom(..."ab ,;\n");
   const words = fc.stringMatching(/^[ab][ab ,;]{0,2}$/);
-  fc.assert(
+  await fc.assert(
     fc.property(words, fc.string({ unit, maxLength: 8 }), (word, value) => {
       expect(withoutItemAnchors(anchored(word))).toBe(word);
       expect(hasListItem(value, word)).toBe(new RegExp(anchored(word)).test(value));
