@@ -9,12 +9,17 @@ import { EventRateLimiter } from "../../src/events/event-rate-limiter.ts";
 import { LocalSession } from "../../src/events/local-session.ts";
 import { JoinTimes } from "../../src/events/start-offset/join-times.ts";
 import { SerfContext } from "../../src/serf-context.ts";
-import { runRandomHistory } from "./random-history.ts";
+import {
+  joinLooksLikeMerge,
+  membersThatMissedMergeMeet,
+  senderCrashesAfterJoin,
+} from "./loss-histories.ts";
+import { runRandomHistory, runScriptedHistory } from "./random-history.ts";
 
 const campaign = new Campaign({
   file: "packages/serf/test/simulation/random-history.sim.nightly.test.ts",
   seedCount: 20,
-  keptSeeds: [23, 43, 111, 150, 165, 261, 306, 368, 470, 474],
+  keptSeeds: [23, 43, 150, 165, 368, 470, 474],
 });
 
 function runAllSeeds(): void {
@@ -65,13 +70,22 @@ it("the checker fails if the handoff on leave is disabled", () => {
 });
 
 it.each([
-  { seed: 111, cause: "a sender crashes just after its join" },
-  { seed: 261, cause: "a join through a standard-gossip peer is taken for a merge" },
-  { seed: 306, cause: "two members that missed a merge meet after the partition" },
-])("the checker fails if the loss is not reported when $cause", ({ seed }) => {
+  { script: senderCrashesAfterJoin, seed: 3, cause: "a sender crashes just after its join" },
+  {
+    script: joinLooksLikeMerge,
+    seed: 1,
+    cause: "a join through a standard-gossip peer is taken for a merge",
+  },
+  {
+    script: membersThatMissedMergeMeet,
+    seed: 1,
+    cause: "two members that missed a merge meet after the partition",
+  },
+])("the checker fails if the loss is not reported when $cause", ({ script, seed }) => {
+  runScriptedHistory(script, seed);
   vi.spyOn(SerfContext.prototype, "reportLostEvents").mockReturnValue();
 
-  expect(() => runRandomHistory(seed)).toThrow(/ lacks /);
+  expect(() => runScriptedHistory(script, seed)).toThrow(/ lacks /);
 });
 
 it("the checker fails if a restart without a cluster ID drops one event too many", () => {

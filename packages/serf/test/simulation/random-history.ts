@@ -43,7 +43,49 @@ const SETTLE_MS = 150_000;
  */
 export function runRandomHistory(seed: number): ReadonlyMap<string, number> {
   const history = new History(seed);
-  const problems = history.run();
+  history.playRandomActions();
+  return check(history);
+}
+
+/** The actions of a scripted history. */
+export interface HistoryActions {
+  /** Starts a member. Unless it is the first, it joins through `via` or a random member. */
+  readonly start: (via?: string) => Life;
+  /** Starts a standard-gossip peer, and returns its name. */
+  readonly startStandardPeer: () => string;
+  /** Starts a separate cluster of two, whose first member joins through `via` after `delayMs`. */
+  readonly startIsland: (kind: IslandKind, join: IslandJoin) => readonly [Life, Life];
+  /** Makes two members that have joined earlier exchange their state. */
+  readonly introduce: (life: Life, other: Life) => void;
+  readonly send: (life: Life) => void;
+  readonly crash: (life: Life) => void;
+  /** Cuts the named members off from all others, which replaces any earlier partition. */
+  readonly partition: (side: readonly string[], forMs: number) => void;
+  readonly wait: (ms: number) => void;
+  readonly waitForJoin: (life: Life) => void;
+}
+
+/**
+ * Runs a fixed sequence of actions on a network without loss. This reaches a situation that only
+ * one in hundreds of random histories does. The seed still determines the latencies.
+ *
+ * @throws {Error} if a delivery guarantee is violated.
+ */
+export function runScriptedHistory(script: (actions: HistoryActions) => void, seed: number): void {
+  const history = new History(seed, { isScripted: true });
+  history.playScript(script);
+  check(history);
+}
+
+type IslandKind = "chain" | "merger";
+
+interface IslandJoin {
+  readonly delayMs: number;
+  readonly via: string;
+}
+
+function check(history: History): ReadonlyMap<string, number> {
+  const problems = history.settle();
   if (problems.length === 0) return history.checker.counts;
   throw new Error([...problems.slice(0, 5), "history:", ...history.lines].join("\n"));
 }
@@ -59,14 +101,14 @@ class History {
   #partition: { readonly side: readonly string[]; readonly outage: Outage } | undefined;
   readonly #recorder: DatagramReplayer;
   readonly #poorNetwork: PoorNetwork | undefined;
-  #mayBeAbsent: boolean;
+  #mayBeAbsent = false;
   #isSending = true;
   #quietUntilMs = 0;
 
-  constructor(seed: number) {
+  constructor(seed: number, { isScripted } = { isScripted: false }) {
     const random = new SeededRandom(seed).fork("history");
-    const maxMs = random.pick([1, 1, 10, 40, 150]);
-    const lossRatio = random.pick([0, 0, 0.03]);
+    const maxMs = isScripted ? 150 : random.pick([1, 1, 10, 40, 150]);
+    const lossRatio = isScripted ? 0 : random.pick([0, 0, 0.03]);
     this.#random = random;
     this.lines.push(`latency up to ${maxMs} ms, loss ${lossRatio}`);
     this.#cluster = new Cluster({
@@ -82,6 +124,7 @@ class History {
       },
     });
     this.#recorder = new DatagramReplayer(this.#cluster, random.fork("recorder"));
+    if (isScripted) return;
     this.#mayBeAbsent = random.chance(0.15);
     this.checker.hasStandardPeer = random.chance(0.2);
     const networks = random.fork("network");
@@ -97,7 +140,7 @@ class History {
     return this.#cluster.simulation.nowMs;
   }
 
-  run(): readonly string[] {
+  playRandomActions(): void {
     const random = this.#random;
     const { simulation } = this.#cluster;
     for (let count = 2 + random.below(3); count > 0; count -= 1) this.#startNew();
@@ -108,6 +151,33 @@ class History {
       simulation.runFor(random.between(0, random.pick([50, 2_000, 10_000, 60_000])));
       this.#act();
     }
+  }
+
+  playScript(script: (actions: HistoryActions) => void): void {
+    const { simulation } = this.#cluster;
+    this.#watch();
+    script({
+      start: (via) => this.#start(this.#newName(), undefined, via),
+      startStandardPeer: () => {
+        this.checker.hasStandardPeer = true;
+        this.#startStandardPeer();
+        return STANDARD_PEER;
+      },
+      startIsland: (kind, join) => this.#startIsland(kind, join),
+      introduce: (life, other) => this.#cluster.join(life.name, other.name),
+      send: (life) => this.#send(life),
+      crash: (life) => this.#stop(life, "crashes"),
+      partition: (side, forMs) => this.#cut(side, forMs),
+      wait: (ms) => simulation.runFor(ms),
+      waitForJoin: (life) =>
+        simulation.runUntil(() => life.joinedMs < Infinity, { withinMs: 100_000 }),
+    });
+  }
+
+  /** Lets the cluster recover, and returns all violations. */
+  settle(): readonly string[] {
+    const random = this.#random;
+    const { simulation } = this.#cluster;
     simulation.runUntil(() => this.#partition?.outage.isOver !== false, { withinMs: 400_000 });
     simulation.runFor(random.between(0, 5_000));
     this.#isSending = false;
@@ -207,7 +277,7 @@ class History {
    * the first member has been trying to join the main cluster since it started. In a `merger`, the
    * join is only requested later.
    */
-  #startIsland(kind: "chain" | "merger"): void {
+  #startIsland(kind: IslandKind, planned?: IslandJoin): readonly [Life, Life] {
     const { simulation } = this.#cluster;
     const island: Island = { mergedMs: Infinity };
     const first = this.#launch(this.#newName(), undefined);
@@ -223,9 +293,10 @@ class History {
     this.checker.count(`${kind}s`);
     const join = (): void => {
       if (Math.max(first.metMs, second.metMs) === Infinity) return simulation.after(1_000, join);
-      this.#join(first, () => (island.mergedMs = second.joinedMs = this.#nowMs));
+      this.#join(first, () => (island.mergedMs = second.joinedMs = this.#nowMs), planned?.via);
     };
-    simulation.after(this.#random.pick([500, 8_000, 20_000, 80_000]), join);
+    simulation.after(planned?.delayMs ?? this.#random.pick([500, 8_000, 20_000, 80_000]), join);
+    return [first, second];
   }
 
   #restartLater(life: Life, leastMs: number): void {
@@ -250,14 +321,14 @@ class History {
    *
    * @param previous - the earlier process whose snapshot the new process restores.
    */
-  #start(name: string, previous: Life | undefined): Life {
+  #start(name: string, previous: Life | undefined, via?: string): Life {
     const isFirst = this.#lives.size === 0;
     const life = this.#launch(name, previous);
     this.#recorder.listenTo(name);
     if (isFirst) life.joinedMs = life.metMs = this.#nowMs;
     else {
       this.#cluster.call(name, (core, nowMs) => core.expectCluster(nowMs));
-      this.#join(life);
+      this.#join(life, undefined, via);
     }
     if (this.#random.chance(0.5)) this.#send(life);
     return life;
@@ -284,20 +355,20 @@ class History {
   }
 
   /** Joins through an established member, and retries on failure like `retryJoin`. */
-  #join(life: Life, joined?: () => void): void {
+  #join(life: Life, joined?: () => void, via?: string): void {
     const cluster = this.#cluster;
     if (life.endMs < Infinity || cluster.core(life.name).state !== "alive") return;
-    const again = (): void => cluster.simulation.after(2_000, () => this.#join(life, joined));
+    const again = (): void => cluster.simulation.after(2_000, () => this.#join(life, joined, via));
     const seeds = this.#living().filter((other) => other !== life && other.joinedMs < Infinity);
     if (seeds.length === 0) return again();
-    const isThroughStandardPeer = cluster.names.includes(STANDARD_PEER) && this.#random.chance(0.5);
-    const seed = isThroughStandardPeer ? STANDARD_PEER : this.#random.pick(seeds).name;
+    const prefersStandardPeer = cluster.names.includes(STANDARD_PEER) && this.#random.chance(0.5);
+    const seed = via ?? (prefersStandardPeer ? STANDARD_PEER : this.#random.pick(seeds).name);
     const target = { endpoint: cluster.core(seed).localMember.endpoint, text: seed };
     cluster.call(life.name, (core, nowMs) =>
       core.join([target], { ignoreOldEvents: true }, nowMs, ({ joinedCount }) => {
         if (joinedCount === 0 || life.endMs < Infinity) return again();
         life.joinedMs = this.#nowMs;
-        if (isThroughStandardPeer)
+        if (seed === STANDARD_PEER)
           life.cutOffFromSeed = cluster.names.filter(
             (one) => cluster.status(seed, one) !== "alive",
           );
@@ -327,16 +398,20 @@ class History {
     const random = this.#random;
     const side = this.#cluster.names.filter(() => random.chance(0.4));
     const forMs = random.between(5_000, random.pick([20_000, 90_000, 300_000]));
-    this.#note(`cut of ${Math.round(forMs)} ms: ${side.join(" ")}`);
-    this.checker.disturb(this.#nowMs, this.#nowMs + forMs);
-    this.#applyPartition(side);
-    this.#cluster.simulation.after(forMs, () => this.#partition?.outage.heal());
+    this.#cut(side, forMs);
     // Send events just before and just after the partition heals, which is the hardest case for
     // event delivery.
     for (const life of this.#living()) {
       const atMs = forMs + random.between(-5_000, 2_000);
       this.#cluster.simulation.after(atMs, () => this.#send(life));
     }
+  }
+
+  #cut(side: readonly string[], forMs: number): void {
+    this.#note(`cut of ${Math.round(forMs)} ms: ${side.join(" ")}`);
+    this.checker.disturb(this.#nowMs, this.#nowMs + forMs);
+    this.#applyPartition(side);
+    this.#cluster.simulation.after(forMs, () => this.#partition?.outage.heal());
   }
 
   #applyPartition(side: readonly string[]): void {
