@@ -107,7 +107,7 @@ describe("an operator", () => {
     const agent = new RunningProgram(ours.executable, [...ours.words, ...words], env);
     onTestFinished(async () => void (await agent.kill()));
 
-    await agent.sees("EventMemberJoin");
+    await agent.sees("NODE_TLS_REJECT_UNAUTHORIZED");
     await agent.kill("SIGTERM");
 
     expect(
