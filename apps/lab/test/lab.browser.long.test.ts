@@ -50,6 +50,7 @@ describe.skipIf(chromiumPath === undefined)("the lab by keyboard alone", () => {
 
   it("forms a cluster without a server and changes the simulation speed", async () => {
     await headline(page, "All 10 members are alive.");
+    expect(await page.getByRole("application", { name: "Map of" }).count()).toBe(1);
     await tabTo("Speed");
     await press("ArrowDown", "ArrowDown");
     expect(await page.getByLabel("Speed").inputValue()).toBe("20");
