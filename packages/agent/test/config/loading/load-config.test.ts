@@ -138,6 +138,8 @@ describe("a stray argument", () => {
     [["-service", "web:80", "secret:81"], "Repeat -service for each value"],
     [["-tag=a=", "secret"], "Repeat -tag for each value, or add quotes"],
     [["-node=a", "secret"], "Put its own flag before it"],
+    [["", "-encrypt=secret"], "It is empty, so check for an empty variable in quotes"],
+    [["-rejoin", "", "-node=secret"], "It is empty, so check for an empty variable in quotes"],
     [["-node=a", "true"], "Put its own flag before it"],
     [["-node=a", "127.0.0.2"], "Put its own flag before it"],
     [["-bind=127.0.0.1", "127.0.0.2:8000"], "Put its own flag before it"],
