@@ -8,11 +8,13 @@ import { formatNameList } from "./warnings.ts";
  * also have selected.
  *
  * @param nodes - the query's name filter. If it is empty, any member can be selected.
+ * @param repliers - the members that ran the query, whose handlers may have changed their tags.
  */
 export async function partialMatchWarnings(
   client: RpcClient,
   tags: Readonly<Record<string, string>>,
   nodes: readonly string[],
+  repliers: ReadonlySet<string>,
 ): Promise<string[]> {
   // A plain filter has only groups, `|` and `.`, which JavaScript also reads.
   const anchored = Object.entries(anchorTagFilters(tags))
@@ -28,7 +30,7 @@ export async function partialMatchWarnings(
       throw error;
     });
   const names = candidates
-    .filter(({ name }) => nodes.length === 0 || nodes.includes(name))
+    .filter(({ name }) => !repliers.has(name) && (nodes.length === 0 || nodes.includes(name)))
     .filter((member) => anchored.some(([tag, sent]) => !sent.test(member.tags[tag] ?? "")))
     .map(({ name }) => name);
   if (names.length === 0) return [];

@@ -185,6 +185,12 @@ describe("a plain tag filter of serf query", () => {
     ]);
   });
 
+  it("does not warn about a member that ran the query, and has since changed its tag", async () => {
+    agent.answers = [ack("web-1"), response("db-1", "")];
+
+    expect((await agent.serf(["query", "-tag=dc=us-east", "move"])).stderr).toBe("");
+  });
+
   it("must not be empty", async () => {
     const { exitCode, stdout } = await agent.serf(["query", "-tag=env=", "load"]);
 
