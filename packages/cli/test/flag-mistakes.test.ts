@@ -1,4 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import type { Command } from "../src/command.ts";
+import { runCli } from "../src/main.ts";
 import { FakeAgent } from "./support/fake-agent.ts";
 
 let agent: FakeAgent;
@@ -72,18 +74,21 @@ describe("a repeated target", () => {
     ["members", "name"],
     ["members", "status"],
     ["members", "role"],
+    ["render", "check"],
+    ["render", "heartbeat"],
   ])("is rejected: %s -%s", async (command, flag) => {
     expect(await refusalOf(`${command} -${flag}=secret-1 -${flag} secret-2`)).toContain(
       `-${flag} takes one value: run the command once for each`,
     );
   });
 
-  it.each(["query -tag=role=web -tag=role=db load", "members -tag=role=web -tag=role=db"])(
-    "is rejected: %s",
-    async (line) => {
-      expect(await refusalOf(line)).toContain("write -tag 'role=(A|B)'");
-    },
-  );
+  it.each([
+    "query -tag=role=web -tag=role=db load",
+    "members -tag=role=web -tag=role=db",
+    "members -tag=role=web -role=db",
+  ])("is rejected: %s", async (line) => {
+    expect(await refusalOf(line)).toContain("write -tag 'role=(A|B)'");
+  });
 
   it.each([
     "members -name=web -name=web -tag=a=1 -tag=a=1 -format=json -format=text",
@@ -102,6 +107,7 @@ describe("an argument to a command that takes only flags", () => {
     ["keys -rotate secret", "use -install, -use and -remove"],
     ["keys -remove a secret", "once for each key"],
     ["render -template=a:b:systemctl secret", "quote its command"],
+    ["check -config-file a.json secret.json", "Repeat -service, -config-file or -config-dir"],
     ...[
       "reload",
       "info",
@@ -116,6 +122,25 @@ describe("an argument to a command that takes only flags", () => {
     ].map((name) => [`${name} secret`, `serf ${name} -help`]),
   ])("is rejected: %s", async (line, remedy) => {
     expect(await refusalOf(line)).toContain(remedy);
+  });
+
+  it.each(["[options] FILE", "[options] <file>", "[options] ..."])(
+    "is not assumed of an application's command with the usage %s",
+    async (usageWords) => {
+      const run: Command["run"] = ({ positional }) => Promise.resolve(Number(positional[0]));
+      const command = { name: "own", usageWords, description: "", flags: [], run };
+      const moreCommands = [{ name: "own", load: () => Promise.resolve(command) }];
+
+      expect(await runCli(["own", "7"], agent.terminal(), { moreCommands })).toBe(7);
+    },
+  );
+
+  it("is not quoted by members, which only warns", async () => {
+    const words = ["members", "-rpc-auth=", "secret"];
+    const { stderr } = await agent.serf(words, { isInteractive: true });
+
+    expect(stderr).toContain("members takes only flags");
+    expect(stderr).not.toContain("secret");
   });
 
   it("may be empty, except where it would widen a drain", async () => {

@@ -36,7 +36,9 @@ describe("an unexpected argument", () => {
       const interactive = await agent.serf(["members", "alive"], { isInteractive: true });
       const script = await agent.serf(["members", "alive"]);
 
-      expect(interactive.stderr).toBe('Ignored: "alive". `members` takes only flags.\n');
+      expect(interactive.stderr).toBe(
+        "Warning: members takes only flags, and ignores its arguments.\n",
+      );
       expect(script).toEqual({ exitCode: 0, stdout: interactive.stdout, stderr: "" });
     } finally {
       await agent.close();

@@ -10,8 +10,6 @@ import { flagsIn } from "@x/agent/client/internal";
 import type { Invocation } from "../command.ts";
 import { lateFlags, lateFlagText } from "./late-flags.ts";
 
-/** Matches a usage line that names no argument. */
-const ONLY_FLAGS = /^\[options\](?! \[?[a-z])/;
 const BOOLEAN_WORD = /^(?:true|false)$/i;
 /** These can also be a name, so they count as a boolean only if another argument follows. */
 const SHORT_BOOLEAN_WORD = /^(?:[01tf]|yes|no|on|off)$/i;
@@ -48,7 +46,8 @@ function lateTextFlagError(invocation: Invocation): string | undefined {
 /** An empty word, as from a quoted variable that is unset, loses nothing. */
 function strayError({ command, positional }: Invocation): string | undefined {
   const { name, usageWords, strayAdvice, ignoresStrayWords } = command;
-  if (!ONLY_FLAGS.test(usageWords) || ignoresStrayWords === true) return undefined;
+  const takesOnlyFlags = usageWords === "[options]" || strayAdvice !== undefined;
+  if (!takesOnlyFlags || ignoresStrayWords === true) return undefined;
   if (positional.every((word) => word === "")) return undefined;
   const advice = strayAdvice ?? `Remove the argument, or find its flag with: serf ${name} -help`;
   return `${name} takes only flags. ${advice}`;
