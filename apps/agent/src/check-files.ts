@@ -1,4 +1,5 @@
 /** Finds out, for the doctor, whether a running agent's files would let it start again. */
+import { access } from "node:fs/promises";
 import type { AgentConfig } from "@x/agent";
 import { Diagnostics, type NodeTokens, prepareTokens, readTags } from "@x/agent/internal";
 import { prepareGateway } from "@x/gateway/node/internal";
@@ -15,17 +16,11 @@ interface ValidFiles {
   readonly config: AgentConfig;
   readonly tokens: NodeTokens;
   readonly readToken: string | undefined;
-  /** Whether `config` has the key from startup, because the key file cannot be read again. */
-  readonly isKeyAssumed: boolean;
+  /** Whether the encryption key or the certificate was skipped, because it cannot be read again. */
+  readonly isPartial: boolean;
 }
 
-const SECRET_FILES = [
-  "rpcAuthFile",
-  "servicesTokenFile",
-  "httpReadTokenFile",
-  "httpCertFile",
-  "httpKeyFile",
-] as const;
+const TOKEN_FILES = ["rpcAuthFile", "servicesTokenFile", "httpReadTokenFile"] as const;
 
 /**
  * Reads the configuration, key, token, certificate and tags files, one at a time. The keyring is
@@ -47,13 +42,24 @@ export async function checkFiles(
   const diagnostics = new Diagnostics("start");
   const verdict = () => verdictOf(diagnostics.errors.map(({ cause }) => cause));
   await diagnostics.check("invalid", "tagsFile", () => readTags(config, () => {}));
-  for (const field of SECRET_FILES)
+  for (const field of TOKEN_FILES)
     await diagnostics.check("invalid", field, () => refusePipe(config[field]));
   if (diagnostics.errors.length > 0) return verdict();
   const tokens = await prepareTokens(config, diagnostics);
-  const { readToken } = await prepareGateway(config, tokens, diagnostics);
+  // The comparison needs no certificate, so a deleted one must not hide a changed setting.
+  const skipsTls = (await isGone(config.httpCertFile)) || (await isGone(config.httpKeyFile));
+  const checked = skipsTls ? { ...config, httpCertFile: "", httpKeyFile: "" } : config;
+  const { readToken } = await prepareGateway(checked, tokens, diagnostics);
   if (diagnostics.errors.length > 0) return verdict();
-  return { config, tokens, readToken, isKeyAssumed: keyError !== undefined };
+  return { config, tokens, readToken, isPartial: skipsTls || keyError !== undefined };
+}
+
+/** Whether a configured file is a pipe, or has been deleted. */
+async function isGone(path: string): Promise<boolean> {
+  if (path === "") return false;
+  return refusePipe(path)
+    .then(() => access(path))
+    .then(() => false, isInconclusive);
 }
 
 function verdictOf(errors: readonly unknown[]): "invalid" | "unknown" {
