@@ -10,13 +10,15 @@ import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { runAgentProgram } from "../src/agent-program.ts";
 import { FakeWorld } from "./support/fake-world.ts";
 
-async function start() {
+async function start({ hasDamagedFile = false } = {}) {
   const root = mkdtempSync(join(tmpdir(), "stalled-"));
   const [etc, lib] = [join(root, "etc"), join(root, "lib")];
   for (const directory of [etc, lib]) mkdirSync(directory);
   const config = { keyring_file: join(lib, "keyring"), snapshot_path: join(lib, "snapshot") };
   writeFileSync(config.keyring_file, JSON.stringify([Buffer.alloc(32, 1).toString("base64")]));
   writeFileSync(join(etc, "a.json"), JSON.stringify(config));
+  const damaged = `${config.snapshot_path}.instances.damaged`;
+  if (hasDamagedFile) writeFileSync(damaged, "");
   const world = new FakeWorld();
   const words = ["-node=foo", "-bind=127.0.0.1:", "-rpc-addr=127.0.0.1:0", `-config-dir=${etc}`];
   const running = runAgentProgram(words, world);
@@ -28,7 +30,7 @@ async function start() {
     await running;
     rmSync(root, { recursive: true });
   });
-  return { client, etc, lib, world };
+  return { client, damaged, etc, lib, world };
 }
 
 /** Holds back the calls on paths that start with `prefix`. Each would occupy an I/O thread. */
@@ -52,7 +54,26 @@ function stall(prefix: string) {
   return { end, held };
 }
 
+it("the first statistics after the deletion of a damaged file omit it", async () => {
+  const { client, damaged } = await start({ hasDamagedFile: true });
+  expect(JSON.stringify(await client.stats())).toContain(damaged);
+
+  rmSync(damaged);
+
+  expect(JSON.stringify(await client.stats())).not.toContain(damaged);
+});
+
 describe("while a disk stalls", () => {
+  it("the statistics keep a damaged file, and look for it with one call", async () => {
+    const { client, damaged } = await start({ hasDamagedFile: true });
+    const { held } = stall(damaged);
+
+    for (let run = 0; run < 3; run += 1)
+      expect(JSON.stringify(await client.stats())).toContain(damaged);
+
+    expect(held).toHaveLength(1);
+  });
+
   it("the doctor says what it skipped, blames no file, starts no further reads, and recovers", async () => {
     const { client, etc } = await start();
     const { unchecked: usual = [] } = await diagnose(client);

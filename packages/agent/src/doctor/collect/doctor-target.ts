@@ -1,7 +1,7 @@
 /** The doctor's interface to an agent, implemented both in-process and over RPC. */
 import type { FollowedServices } from "@x/services/node";
 import type { Readiness } from "../../readiness.ts";
-import type { TcpOutcome, PathTests, ObservedMember } from "../facts/doctor-facts.ts";
+import type { DoctorFacts, TcpOutcome, PathTests, ObservedMember } from "../facts/doctor-facts.ts";
 import type { Acks, Ask } from "./reachability-query.ts";
 import type { Prober } from "./prober.ts";
 import type { AgentProcess } from "./host-resources.ts";
@@ -33,6 +33,8 @@ export interface DoctorTarget {
   readonly ask: Ask;
   /** Absent if the doctor runs outside the agent's process. */
   readonly probe?: Prober;
+  /** Compares the agent's files with its settings. Absent outside the agent's process. */
+  compareFiles?(): Promise<DoctorFacts["unapplied"]>;
   members(): Promise<readonly ObservedMember[]>;
   stats(): Promise<Readonly<Record<string, Readonly<Record<string, string>>>>>;
   /** Returns the catalogue, after waiting up to `waitMs` for service documents. */

@@ -79,6 +79,8 @@ export interface Backend extends CallHost {
    */
   updateTags(change: { readonly set: Tags; readonly deleted: readonly string[] }): Promise<void>;
   stats(): BackendStats;
+  /** Like `stats`, but may first look for the files that the statistics name. @internal */
+  currentStats?(): BackendStats | Promise<BackendStats>;
   coordinate(name: string): Coordinate | undefined;
   /**
    * Subscribes to the agent's events. The handler is called synchronously, in event order, and must
