@@ -6,6 +6,7 @@
  */
 import { RpcError } from "@x/agent/rpc-client";
 import { Re2Error, RequestFilters } from "@x/serf/node/internal";
+import { anchorTagFilters } from "@x/support";
 import type { ClusterMember, ClusterQuery } from "./cluster-agent.ts";
 
 /**
@@ -48,8 +49,8 @@ export function filterMembers(
 }
 
 /**
- * Returns the names of the live members that match a query's name and tag filters. A tag expression
- * is not anchored, so it can match any part of the tag's value.
+ * Returns the names of the live members that match a query's name and tag filters. A plain tag
+ * filter matches a whole value or list item, and a pattern matches any part of the value.
  *
  * @throws {RpcError} `remote` if an expression is invalid or the CPU budget is exceeded.
  */
@@ -61,7 +62,7 @@ export function queryTargets(
   const alive = members.filter(
     ({ name, status }) => status === "alive" && (named.size === 0 || named.has(name)),
   );
-  return matching(alive, tagTests(tags)).map(({ name }) => name);
+  return matching(alive, tagTests(anchorTagFilters(tags))).map(({ name }) => name);
 }
 
 interface StringPredicate {
