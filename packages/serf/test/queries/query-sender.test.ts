@@ -1,5 +1,5 @@
 import type { Swim } from "@x/swim";
-import { describe, expect, it } from "vitest";
+import { describe, expect, it, vi } from "vitest";
 import { MAX_HOLD_MS } from "../../src/core/first-sync-barrier.ts";
 import { SerfError } from "../../src/errors.ts";
 import type { QueryParameters } from "../../src/queries/query-parameters.ts";
@@ -425,13 +425,21 @@ describe("Queries, expected responders", () => {
     const parts = withTwoPeers();
     for (const role of ["prod", "preprod", "db,prod"])
       parts.joined(role, { meta: new TextEncoder().encode(role) });
-    const expected = (role: string, hasRawFilters = false): readonly string[] =>
-      new SentQuery(parts, { filterTags: { role }, hasRawFilters }).handle.expected;
+    const expected = (role: string, isUnanchored = false): readonly string[] =>
+      new SentQuery(parts, { filterTags: { role }, isUnanchored }).handle.expected;
 
     expect(expected("prod")).toEqual(["prod", "db,prod"]);
     expect(() => expected("")).toThrow('the filter for the tag "role" is empty');
     expect(expected("prod", true)).toEqual(["prod", "preprod", "db,prod"]);
     expect(expected("", true)).toHaveLength(6);
+  });
+
+  it("does not suggest the RPC server's option in place of `filters`", () => {
+    using warned = vi.spyOn(process, "emitWarning").mockReturnValue();
+    const parameters = { filterTags: { role: "web" }, filters: { dc: "east" } };
+
+    expect(new SentQuery(withTwoPeers(), parameters).handle.expected).toEqual([]);
+    expect(warned.mock.calls.join()).toContain("filterNodes or filterTags");
   });
 
   it("expects leaving members, but not the local member in a name conflict vote", () => {
