@@ -1,28 +1,46 @@
+import { Resolver } from "node:dns/promises";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { until } from "@x/test-support";
-import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { beforeEach, describe, expect, it, onTestFinished } from "vitest";
 import { overviewLines } from "../../src/commands/top.ts";
 import { runCli } from "../../src/main.ts";
 import { FakeAgent, member } from "../support/fake-agent.ts";
-
-let agent: FakeAgent;
-let directory: string;
-beforeEach(async () => {
-  agent = await FakeAgent.start("secret");
-  agent.memberList = [member("b", { tags: { role: "web" } }), member("a", { status: "failed" })];
-  agent.statsGroups = { agent: { name: "b" }, serf: { health_score: "2", intent_queue: "7" } };
-  directory = mkdtempSync(join(tmpdir(), "gateway-commands-"));
-});
-afterEach(async () => {
-  await agent.close();
-  rmSync(directory, { recursive: true, force: true });
-});
+import { type RealAgent, realAgent } from "../support/real-agent.ts";
 
 const authorized = { environment: { SERF_RPC_AUTH: "secret" } };
 
-describe("serf top", () => {
+/** Starts the member `b`, which requires a token and has one instance of `web`. */
+function webAgent(): Promise<RealAgent> {
+  const services = [{ name: "web", id: "blue", port: 80, weight: 7 }];
+  return realAgent("b", { services }, { token: "secret" });
+}
+
+it("serf top follows the agent's services and events, and exits on Ctrl-C", async () => {
+  const agent = await webAgent();
+  const terminal = agent.terminal({ ...authorized, isInteractive: true });
+  const ends = runCli(["top"], terminal);
+  await until("the overview is shown", () => terminal.stdout.includes("web 1/1"));
+
+  await agent.agent.services.drain();
+
+  await until("the drain is shown", () => terminal.stdout.includes("web 0/1"));
+  await agent.serf(["event", "deploy"], authorized);
+  await until("the event is shown", () => terminal.stdout.includes("user  deploy"));
+  terminal.pressInterrupt();
+  expect(await ends).toBe(0);
+});
+
+describe("serf top with HashiCorp Serf's agent", () => {
+  let agent: FakeAgent;
+  beforeEach(async () => {
+    agent = await FakeAgent.start("secret");
+    agent.memberList = [member("b", { tags: { role: "web" } }), member("a", { status: "failed" })];
+    agent.statsGroups = { agent: { name: "b" }, serf: { health_score: "2", intent_queue: "7" } };
+    return () => agent.close();
+  });
+
   it("shows members with problems first, and prints once if the output is not a terminal", async () => {
     const { exitCode, stdout } = await agent.serf(["top"], authorized);
 
@@ -95,7 +113,27 @@ describe("serf top", () => {
 });
 
 describe("serf ui and serf dns", () => {
-  it("print their address, require the agent's token, and exit on Ctrl-C", async () => {
+  let agent: RealAgent;
+  beforeEach(async () => {
+    agent = await webAgent();
+  });
+
+  it("serf dns prints its address, resolves the agent's services, and exits on Ctrl-C", async () => {
+    const terminal = agent.terminal(authorized);
+    const ends = runCli(["dns", "-dns-addr=127.0.0.1:0"], terminal);
+    await until("the address is printed", () => terminal.stdout.includes("DNS for"));
+    const resolver = new Resolver();
+    resolver.setServers([terminal.stdout.trim().split(" ").at(-1) ?? ""]);
+
+    await expect
+      .poll(() => resolver.resolveSrv("web.service.serf."))
+      .toMatchObject([{ port: 80, weight: 7 }]);
+
+    terminal.pressInterrupt();
+    expect(await ends).toBe(0);
+  });
+
+  it("serf ui prints its address, requires the agent's token, and exits on Ctrl-C", async () => {
     const terminal = agent.terminal(authorized);
 
     const ends = runCli(["ui", "-http-addr=127.0.0.1:0"], terminal);
@@ -129,10 +167,15 @@ describe("serf ui and serf dns", () => {
 });
 
 describe("serf render", () => {
+  let agent: RealAgent;
+  let directory: string;
   const source = (): string => join(directory, "in");
   const target = (): string => join(directory, "out");
-  beforeEach(() => {
-    writeFileSync(source(), "{% for m in members %}{{ m.name }} {{ m.status }}\n{% endfor %}");
+  beforeEach(async () => {
+    agent = await webAgent();
+    directory = mkdtempSync(join(tmpdir(), "gateway-commands-"));
+    writeFileSync(source(), "{% for s in services.web %}{{ s.id }} {{ s.weight }}\n{% endfor %}");
+    return () => rmSync(directory, { recursive: true, force: true });
   });
 
   it("writes a file, and runs the command only after a change", async () => {
@@ -142,8 +185,20 @@ describe("serf render", () => {
     expect((await agent.serf(words, authorized)).exitCode).toBe(0);
     expect((await agent.serf(words, authorized)).exitCode).toBe(0);
 
-    expect(readFileSync(target(), "utf8")).toBe("a failed\nb alive\n");
+    expect(readFileSync(target(), "utf8")).toBe("blue 7\n");
     expect(readFileSync(join(directory, "log"), "utf8")).toBe("done\n");
+  });
+
+  it("renders the members of HashiCorp Serf's agent", async () => {
+    const fake = await FakeAgent.start();
+    onTestFinished(() => fake.close());
+    fake.memberList = [member("b"), member("a", { status: "failed" })];
+    fake.statsGroups = { agent: { name: "b" } };
+    writeFileSync(source(), "{% for m in members %}{{ m.name }} {{ m.status }}\n{% endfor %}");
+
+    const { stdout } = await fake.serf(["render", "-dry", `-template=${source()}:${target()}`]);
+
+    expect(stdout).toBe(`> ${target()}\na failed\nb alive\n\n`);
   });
 
   it("reads a UTF-16 template, as saved by PowerShell", async () => {
@@ -152,7 +207,7 @@ describe("serf render", () => {
 
     const words = ["render", "-dry", `-template=${source()}:${target()}`];
 
-    expect((await agent.serf(words, authorized)).stdout).toBe(`> ${target()}\n2\n`);
+    expect((await agent.serf(words, authorized)).stdout).toBe(`> ${target()}\n1\n`);
   });
 
   it("prints the rendered output and writes no file with -dry", async () => {
@@ -160,7 +215,7 @@ describe("serf render", () => {
 
     const { stdout } = await agent.serf(words, authorized);
 
-    expect(stdout).toBe(`> ${target()}\na failed\nb alive\n\n`);
+    expect(stdout).toBe(`> ${target()}\nblue 7\n\n`);
     expect(() => readFileSync(target())).toThrow(/ENOENT/);
   });
 
@@ -176,7 +231,7 @@ describe("serf render", () => {
   });
 
   it("writes no file if the agent is unreachable", async () => {
-    await agent.close();
+    await agent.agent.close();
 
     const { exitCode } = await agent.serf(["render", "-once", `-template=${source()}:${target()}`]);
 
