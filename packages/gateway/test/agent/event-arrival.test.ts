@@ -1,23 +1,18 @@
 /** Tests when a real agent's user events enter the dashboard's history. */
-import { AgentLog, Metrics } from "@x/agent";
-import { afterEach, describe, expect, it, onTestFinished, vi } from "vitest";
-import { RunningAgents } from "../../../agent/test/support/running-agents.ts";
+import { describe, expect, it, onTestFinished, vi } from "vitest";
+import { startAgent } from "../../../agent/test/support/running-agents.ts";
 import { LocalAgent, type LocalAgentParts } from "../../src/index.ts";
 
 const patience = { timeout: 30_000 };
-const agents = new RunningAgents();
-afterEach(() => agents.close());
 
-function gatewayOf(agent: LocalAgentParts["agent"]): LocalAgent {
-  const now = (): Date => new Date(0);
-  const log = new AgentLog({ level: "ERR", format: "text", writeTerminal: () => {}, now });
-  const gateway = new LocalAgent({ agent, log, metrics: new Metrics(() => Date.now(), "host") });
+function gatewayOf(parts: LocalAgentParts): LocalAgent {
+  const gateway = new LocalAgent(parts);
   onTestFinished(() => gateway.close());
   return gateway;
 }
 
-function recording(agent: LocalAgentParts["agent"]) {
-  const gateway = gatewayOf(agent);
+function recording(parts: LocalAgentParts) {
+  const gateway = gatewayOf(parts);
   const history = gateway.history();
   return {
     gateway,
@@ -33,7 +28,7 @@ function recording(agent: LocalAgentParts["agent"]) {
 
 describe("the history of an agent", () => {
   it("lists each user event once, before its effect, while the feed stays coalesced", async () => {
-    const { gateway, send, recorded } = recording((await agents.start("own")).agent);
+    const { gateway, send, recorded } = recording((await startAgent("own")).parts);
     const streamed = (): readonly string[] =>
       gateway.events.from(0).flatMap(({ json }) => /"(v\d)"/.exec(json)?.[1] ?? []);
 
@@ -48,10 +43,10 @@ describe("the history of an agent", () => {
   });
 
   it("watches nothing in a gateway that serves no dashboard", async () => {
-    const { agent } = await agents.start("own");
+    const { agent, parts } = await startAgent("own");
     const watch = vi.spyOn(agent.serf as Required<typeof agent.serf>, "watchUserEvents");
 
-    const gateway = gatewayOf(agent);
+    const gateway = gatewayOf(parts);
     expect(watch).not.toHaveBeenCalled();
 
     gateway.history();
@@ -59,8 +54,8 @@ describe("the history of an agent", () => {
   });
 
   it("is independent of another gateway's history", async () => {
-    const { agent } = await agents.start("own");
-    const [first, second] = [recording(agent), recording(agent)];
+    const { parts } = await startAgent("own");
+    const [first, second] = [recording(parts), recording(parts)];
 
     await first.send("v1", true);
     await second.gateway.close();

@@ -1,11 +1,12 @@
 import { until } from "@x/test-support";
 import { expect, it } from "vitest";
-import { failingCallback, startAgent, watchers } from "../support/failing-watchers.ts";
+import { startAgent } from "../../../agent/test/support/running-agents.ts";
+import { failingCallback, watchers } from "../support/failing-watchers.ts";
 import { pausable } from "../support/pausable-proxy.ts";
 
 it.each(watchers)("%s survives a callback that throws while the agent hangs", async (_, watch) => {
   const { fail, warningCount } = failingCallback();
-  const agent = await startAgent("127.0.0.1:0");
+  const { agent } = await startAgent("own");
   const proxy = await pausable(agent.rpcPort ?? expect.unreachable());
   const catalogue = await watch(`127.0.0.1:${proxy.port}`, fail);
 

@@ -2,6 +2,7 @@ import { ServiceError } from "@x/services";
 import { describe, expect, it } from "vitest";
 import { rejectionLine } from "../../src/consul/rejected-registrations.ts";
 import { startConsulAgent } from "../support/consul-agent.ts";
+import { places } from "../support/real-agent.ts";
 
 const SECRET_URL = "redis://:s3cret@db.internal:6379";
 
@@ -10,33 +11,30 @@ function line(what: string, reason: string): string {
 }
 
 describe("a rejected registration", () => {
-  it.each(["agent", "sidecar"] as const)(
-    "is logged by the %s with its name, field and reason",
-    async (place) => {
-      const { put, lines } = await startConsulAgent(place);
-      const Check = { CheckID: "s3cret", TTL: "1m" };
-      expect(await put("service/register", { Name: "web", Check })).toBe(200);
+  it.each(places)("is logged by the %s with its name, field and reason", async (place) => {
+    const { put, lines } = await startConsulAgent(place);
+    const Check = { CheckID: "s3cret", TTL: "1m" };
+    expect(await put("service/register", { Name: "web", Check })).toBe(200);
 
-      await put("service/register", { Name: "db", Check });
-      await put("service/register", { Name: "db", Port: SECRET_URL });
-      await put("service/register", { Name: "db", Check: { Args: ["mysql", "-ps3cret"] } });
-      await put("service/register", { Name: "db", Connect: { Native: true } });
-      await put("service/register", { Name: SECRET_URL });
-      await put("check/register", { Name: "disk", TTL: "1m", ServiceID: "s3cret" });
+    await put("service/register", { Name: "db", Check });
+    await put("service/register", { Name: "db", Port: SECRET_URL });
+    await put("service/register", { Name: "db", Check: { Args: ["mysql", "-ps3cret"] } });
+    await put("service/register", { Name: "db", Connect: { Native: true } });
+    await put("service/register", { Name: SECRET_URL });
+    await put("check/register", { Name: "disk", TTL: "1m", ServiceID: "s3cret" });
 
-      expect(lines).toEqual([
-        line('service "db"', "'check_id' is already used by another instance or by the member"),
-        line('service "db"', "'port' must be an integer from 1 to 65535"),
-        line('service "db"', "script checks are only allowed in the agent's configuration"),
-        line('service "db"', "'connect' is not supported"),
-        line(
-          "a service",
-          "'name' must be 1 to 63 letters, digits, - and _, optionally separated by single dots",
-        ),
-        line('check "disk"', "'service_id' is not an instance on this member"),
-      ]);
-    },
-  );
+    expect(lines).toEqual([
+      line('service "db"', "'check_id' is already used by another instance or by the member"),
+      line('service "db"', "'port' must be an integer from 1 to 65535"),
+      line('service "db"', "script checks are only allowed in the agent's configuration"),
+      line('service "db"', "'connect' is not supported"),
+      line(
+        "a service",
+        "'name' must be 1 to 63 letters, digits, - and _, optionally separated by single dots",
+      ),
+      line('check "disk"', "'service_id' is not an instance on this member"),
+    ]);
+  });
 
   it("is logged if the member has reached a limit", async () => {
     const { put, lines } = await startConsulAgent();

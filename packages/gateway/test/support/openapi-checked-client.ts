@@ -1,7 +1,9 @@
 import { Ajv2020 } from "ajv/dist/2020.js";
 import { Readable } from "node:stream";
+import { expect } from "vitest";
+import type { ClusterAgent } from "../../src/agent/cluster-agent.ts";
 import type { RequestHeaders } from "../../src/http/request-response.ts";
-import type { HttpApp } from "../../src/http/server/http-app.ts";
+import { HttpApp } from "../../src/http/server/http-app.ts";
 
 interface Content {
   readonly schema: object;
@@ -124,4 +126,10 @@ export class OpenApiCheckedClient {
       throw new Error(`${where} is not as described: ${ajv.errorsText(validate.errors)}`);
     }
   }
+}
+
+/** Returns a client of an agent's API without tokens. An internal server error fails the test. */
+export function apiOf(agent: ClusterAgent): OpenApiCheckedClient {
+  const onFault = (text: string): void => expect.fail(text);
+  return new OpenApiCheckedClient(new HttpApp({ agent, token: "", names: [], onFault }));
 }

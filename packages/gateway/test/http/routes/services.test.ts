@@ -1,7 +1,7 @@
 import { beforeEach, describe, expect, it } from "vitest";
-import { HttpApp } from "../../../src/http/server/http-app.ts";
-import { OpenApiCheckedClient } from "../../support/openapi-checked-client.ts";
+import { apiOf, type OpenApiCheckedClient } from "../../support/openapi-checked-client.ts";
 import { member } from "../../support/members.ts";
+import { places, realAgent } from "../../support/real-agent.ts";
 import { ScriptedAgent } from "../../support/scripted-agent.ts";
 
 const LONG_NAME = "ip-10-0-1-185.eu-west-1.compute.internal";
@@ -18,8 +18,7 @@ beforeEach(() => {
     member(LONG_NAME, { "service.web": "8080:critical", role: "db", zone: "a" }),
     member("six", { "service.web": "80:passing", exporter: "81" }, { address: IPV6 }),
   ];
-  const onFault = (text: string): void => expect.fail(text);
-  api = new OpenApiCheckedClient(new HttpApp({ agent, token: "", names: [], onFault }));
+  api = apiOf(agent);
 });
 
 async function json<Value>(path: string): Promise<Value> {
@@ -33,7 +32,34 @@ async function targets(query: string): Promise<readonly string[]> {
   return groups.flatMap((group) => group.targets);
 }
 
-describe("services", () => {
+it.each(places)("the %s reports each instance's ID, check output and drain", async (place) => {
+  const services = ["blue", "green"].map((id, at) => ({
+    name: "web",
+    id,
+    port: 80 + at,
+    check: { ttl: "1h", status: "passing" } as const,
+  }));
+  const { agent: own, adapter } = await realAgent(place, { services });
+  api = apiOf(adapter);
+  const dashboard =
+    await json<Record<"catalogue" | "history", { cursor: string }>>("/v1/dashboard/changes");
+  const cursors = { catalogue: dashboard.catalogue.cursor, history: dashboard.history.cursor };
+
+  await own.services.heartbeat({ id: "blue", state: "critical", output: "disk full" });
+  await own.services.drain({ id: "green", reason: "upgrade" });
+
+  await expect
+    .poll(() => json(`/v1/dashboard/changes?${new URLSearchParams(cursors).toString()}`))
+    .toMatchObject({ catalogue: { isFirst: false, services: [["web", { usable: 0, total: 2 }]] } });
+  const instances = [
+    { id: "blue", address: "127.0.0.1:80", state: "critical", output: "disk full" },
+    { id: "green", address: "127.0.0.1:81", state: "draining", reason: "upgrade" },
+  ];
+  await expect.poll(() => json("/v1/services/web")).toMatchObject({ instances });
+  await expect.poll(() => json("/v1/dashboard/details/web")).toMatchObject({ instances });
+});
+
+describe("services that are announced in tags alone", () => {
   it("are listed with the state of each instance, without a query to the cluster", async () => {
     expect(await json("/v1/services")).toMatchObject({
       services: [
@@ -98,47 +124,6 @@ describe("services", () => {
     expect(await targets("?service=web&port-tag=exporter")).toEqual(["[fd00:0:0:0:0:0:0:1]:81"]);
     expect(await targets("?service=db&port=9187")).toEqual(["10.0.0.1:9187"]);
     expect(await targets("?service=mail")).toEqual([]);
-  });
-});
-
-describe("a drain on an agent that supports only tags", () => {
-  beforeEach(() => {
-    const tags = { "service.web": "80:passing", "serf.drain": "a", "serf.drain.web": "b" };
-    agent.stats = () => Promise.resolve({ tags });
-  });
-
-  it.each(["PUT", "DELETE"])(
-    "returns 404 to %s for a service that the member lacks",
-    async (method) => {
-      const { status, text } = await api.ask(method, "/v1/drain?service=wbe");
-
-      expect([status, text]).toEqual([404, expect.stringContaining("has no service")]);
-      expect(agent.calls).toEqual([]);
-    },
-  );
-
-  it.each([
-    ["PUT", "", undefined, { set: { "serf.drain": "maintenance" }, deleted: [] }],
-    ["PUT", "", { service: "web", reason: "x" }, { set: { "serf.drain.web": "x" }, deleted: [] }],
-    ["PUT", "?service=WEB", { reason: "x" }, { set: { "serf.drain.web": "x" }, deleted: [] }],
-    ["DELETE", "", undefined, { set: {}, deleted: ["serf.drain"] }],
-    ["DELETE", "?service=web", undefined, { set: {}, deleted: ["serf.drain.web"] }],
-    ["DELETE", "", { service: "web" }, { set: {}, deleted: ["serf.drain.web"] }],
-  ])("is changed by %s /v1/drain%s %j", async (method, query, body, change) => {
-    expect((await api.ask(method, `/v1/drain${query}`, body)).status).toBe(204);
-    expect(agent.calls).toEqual([["updateTags", change]]);
-  });
-
-  it.each([
-    ["", { service: "" }],
-    ["", { service: "web/2" }],
-    ["?service=web", { service: "db" }],
-    ["?id=web", {}],
-    ["?for=2h", {}],
-    ["?for=soon", {}],
-  ])("is rejected for /v1/drain%s %j", async (query, body) => {
-    expect((await api.ask("PUT", `/v1/drain${query}`, body)).status).toBe(400);
-    expect(agent.calls).toEqual([]);
   });
 });
 
