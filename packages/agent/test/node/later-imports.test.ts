@@ -80,8 +80,8 @@ describe.skipIf(process.platform === "win32")("Node still resolves symbolic link
     expect(resolve("link/later.js")).toBe(path("real/later.js"));
   });
 
-  it("after the trust store has been read from a pipe", () => {
-    loadTrustStore({ SSL_CERT_FILE: pipe() }, []);
+  it("after the trust store has been read from a pipe", async () => {
+    await loadTrustStore({ SSL_CERT_FILE: pipe() }, []);
 
     expect(resolve("link/later.js")).toBe(path("real/later.js"));
   });
@@ -90,7 +90,7 @@ describe.skipIf(process.platform === "win32")("Node still resolves symbolic link
     const server = await listen("socket");
     onTestFinished(() => void server.close());
 
-    loadTrustStore({ SSL_CERT_DIR: directory }, []);
+    await loadTrustStore({ SSL_CERT_DIR: directory }, []);
 
     expect(resolve("link/later.js")).toBe(path("real/later.js"));
   });
