@@ -1,7 +1,8 @@
 import fs from "node:fs";
+import { createRequire } from "node:module";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { describe, expect, it, onTestFinished, vi } from "vitest";
+import { beforeAll, describe, expect, it, onTestFinished, vi } from "vitest";
 import { bundleProgram, checkBundles, replaceFile } from "../../bundle/bundle.mjs";
 
 /** Describes a bundle as esbuild does, given the files that it loads or contains. */
@@ -42,15 +43,31 @@ describe("the build", () => {
       "agent.cjs contains a copy of mdns.cjs",
     );
   });
+});
+
+describe("the bundles of serf", () => {
+  let directory: string;
+
+  beforeAll(async () => {
+    directory = fs.mkdtempSync(join(tmpdir(), "bundle-"));
+    await bundleProgram("serf", directory);
+    return () => fs.rmSync(directory, { recursive: true });
+  });
+
+  it("export every name that the commands import from the gateway", async () => {
+    const sources = {
+      ...(await import("../../../../packages/gateway/src/index.ts")),
+      ...(await import("../../../../packages/gateway/src/internal.ts")),
+    };
+
+    const bundled = createRequire(import.meta.url)(join(directory, "gateway.cjs")) as object;
+
+    expect(Object.keys(sources).filter((name) => !(name in bundled))).toEqual([]);
+  });
 
   // V8 keeps a bundle's source in memory, and one character beyond Latin-1 doubles its size.
   // esbuild escapes such characters except in regular expressions and tagged templates.
-  it("emits only ASCII in the bundles that agents and commands load at startup", async () => {
-    const directory = fs.mkdtempSync(join(tmpdir(), "bundle-"));
-    onTestFinished(() => fs.rmSync(directory, { recursive: true }));
-
-    await bundleProgram("serf", directory);
-
+  it("contain only ASCII if agents and commands load them at startup", () => {
     for (const name of ["serf.cjs", "agent.cjs"]) {
       const source = fs.readFileSync(join(directory, name), "utf8");
       expect(source.match(/\P{ASCII}.{0,60}/gu)).toBeNull();
