@@ -1,12 +1,12 @@
 /** Reads the configuration of a running agent again, without blocking its event loop. */
-import { readEncryptWord } from "@x/agent/client/internal";
+import { readEncryptArg } from "@x/agent/client/internal";
 import { type ConfigSources, readConfigSourcesAsync } from "@x/agent/internal";
 import { errorCode, messageOf } from "@x/support";
 import { isSpecialFile, readSmallFileAsync } from "@x/support/node";
 import type { ReadConfig } from "./read-config.ts";
 
 /** The command line of a running agent. */
-export type CommandLine = Pick<ReadConfig, "args" | "words">;
+export type CommandLine = Pick<ReadConfig, "args" | "resolvedArgs">;
 
 /** A configuration that was read again. */
 export interface RereadConfig extends ConfigSources {
@@ -26,19 +26,19 @@ const INCONCLUSIVE_CODES = new Set(["ESPIPE", "ENOENT", "EMFILE", "ENFILE", "ENO
  * @param read - replaces the function that reads one configuration file.
  */
 export async function rereadConfig(
-  { args, words }: CommandLine,
+  { args, resolvedArgs }: CommandLine,
   hostName: () => string,
   read?: (path: string) => Promise<Buffer>,
 ): Promise<RereadConfig> {
   let keyError: Error | undefined;
   let isFromInput = false;
-  const current = await readEncryptWord(args, (path) => {
+  const current = await readEncryptArg(args, (path) => {
     isFromInput = path === "-";
     return isFromInput ? Promise.reject(pipeError(path)) : readUnlessPipe(path);
   }).catch((cause: unknown) => {
     if (!isFromInput)
       keyError = new Error(`Error reading the encryption key: ${messageOf(cause)}`, { cause });
-    return words;
+    return resolvedArgs;
   });
   return { ...(await readConfigSourcesAsync(current, hostName, read)), keyError };
 }

@@ -21,12 +21,12 @@ async function outcomeOf(lab: LabCluster, call: Call): Promise<WorkerUpdate> {
 }
 
 describe("a call whose member is killed", () => {
-  const question = { name: "uptime", payload: "", nodes: [], tags: {}, timeoutMs: undefined };
+  const query = { name: "uptime", payload: "", nodes: [], tags: {}, timeoutMs: undefined };
 
   it.each<Call>([
     rotation(),
     { kind: "list-keys" },
-    { kind: "ask", question },
+    { kind: "query", query },
     { kind: "force-leave", name: "web-2", prune: false },
   ])("fails once if it is $kind, and does not block a later rotation", async (call) => {
     const lab = new LabCluster({ memberCount: 6, seed: 1 }, 0, () => {});
@@ -42,7 +42,7 @@ describe("a call whose member is killed", () => {
     }
 
     expect(await outcomeOf(lab, rotation())).toEqual({ kind: "result", id: 1 });
-    expect(updates.filter(({ kind }) => kind !== "answer")).toEqual([
+    expect(updates.filter(({ kind }) => kind !== "reply")).toEqual([
       { kind: "refused", id: 7, reason: "web-1 was killed. Your request may still take effect." },
     ]);
   });

@@ -43,7 +43,7 @@ describe("DNS", () => {
     const listener = await listenTcp({
       host: "127.0.0.1",
       port: 0,
-      answer,
+      respond: answer,
       onError: (error) => expect.fail(error.message),
     });
     onTestFinished(() => listener.close());

@@ -53,7 +53,7 @@ export interface SwimDelegate {
   judgeUserMessage?(payload: Uint8Array, nowMs: number): NewsVerdict;
   /**
    * Lets the delegate respond to a user message received over TCP, such as a request that a peer
-   * sent with `Swim.askReliable`.
+   * sent with `Swim.requestReliable`.
    *
    * @returns the response to send on the same connection, or `undefined` to pass the message on to
    *   `judgeUserMessage` or `handleUserMessage`.

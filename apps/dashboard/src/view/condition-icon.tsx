@@ -1,6 +1,6 @@
 /** Shows a member's condition as an icon and a label, since colour alone is not accessible. */
 import type { ComponentChild } from "preact";
-import { type Condition, conditionWords } from "../model/member-view.ts";
+import { type Condition, conditionLabels } from "../model/member-view.ts";
 
 const SHAPES: Readonly<Record<Condition, ComponentChild>> = {
   alive: <circle cx="8" cy="8" r="4.5" fill="currentColor" />,
@@ -35,7 +35,7 @@ export function ConditionText({ condition }: { readonly condition: Condition }):
   return (
     <span class={`condition condition-${condition}`}>
       <ConditionIcon condition={condition} />
-      {conditionWords[condition]}
+      {conditionLabels[condition]}
     </span>
   );
 }

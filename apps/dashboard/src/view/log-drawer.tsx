@@ -11,7 +11,7 @@ import {
 } from "../model/log-buffer.ts";
 import { Drawer } from "./drawer.tsx";
 
-const LEVEL_WORDS: Readonly<Record<LogLevel, string>> = {
+const LEVEL_LABELS: Readonly<Record<LogLevel, string>> = {
   INFO: "All",
   WARN: "Warnings and errors",
   ERR: "Errors",
@@ -46,7 +46,7 @@ export function LogDrawer({ model, close }: LogDrawerProps): ComponentChild {
             aria-pressed={each === level}
             onClick={() => setLevel(each)}
           >
-            {LEVEL_WORDS[each]}
+            {LEVEL_LABELS[each]}
           </button>
         ))}
         <button

@@ -61,7 +61,7 @@ function readProcSelf(file: "cmdline" | "comm"): string | undefined {
  * @param readFile - reads a file. Default: `readInputFile`.
  * @throws if the key cannot be read, is empty, or is neither UTF-8 nor UTF-16.
  */
-export async function readEncryptWord(
+export async function readEncryptArg(
   words: readonly string[],
   readFile?: (path: string, limitBytes: number) => Promise<Uint8Array>,
 ): Promise<readonly string[]> {

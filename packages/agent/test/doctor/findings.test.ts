@@ -221,7 +221,7 @@ describe("address diagnosis", () => {
 
   it("treats an unresponsive member as down unless there is evidence of a wrong address", () => {
     const docker = member("b", 2, { address: "172.17.0.2" });
-    const seen = { unknownTcpPeers: ["10.0.0.7"], answeringAddresses: new Set(["10.0.0.7:7946"]) };
+    const seen = { unknownTcpPeers: ["10.0.0.7"], respondingAddresses: new Set(["10.0.0.7:7946"]) };
     const members = [self, { ...b, status: "failed" }, c, d];
 
     expect(brief({ members, paths: onlyB(silent) }, "127.0.0.1:7374")).toEqual([
@@ -579,7 +579,7 @@ describe("join diagnosis", () => {
     const address = "[fd00::2]:7946";
     const joinAttempts = [{ ...attempt("joined"), address }];
 
-    expect(brief({ joinAttempts, answeringAddresses: new Set([address]) })).toEqual([]);
+    expect(brief({ joinAttempts, respondingAddresses: new Set([address]) })).toEqual([]);
   });
 
   it("adds a note instead of a finding for an agent that is alone", () => {
@@ -599,7 +599,7 @@ describe("join diagnosis", () => {
     const joinAttempts = [{ ...attempt("refused"), address: "10.0.0.8:7946" }];
 
     expect(brief({ joinAttempts })).toEqual([]);
-    expect(brief({ joinAttempts, answeringAddresses: new Set(["10.0.0.8:7946"]) })).toEqual([
+    expect(brief({ joinAttempts, respondingAddresses: new Set(["10.0.0.8:7946"]) })).toEqual([
       "split a: serf join 10.0.0.8:7946",
     ]);
   });
@@ -640,7 +640,7 @@ describe("log diagnosis", () => {
     const own = logOf(conflict.replace("for b.", "for a."));
 
     expect(find(own)).toEqual([]);
-    expect(find({ ...own, answeringAddresses: new Set(["10.0.0.9:7946"]) })).toMatchObject([
+    expect(find({ ...own, respondingAddresses: new Set(["10.0.0.9:7946"]) })).toMatchObject([
       { kind: "duplicate-name" },
     ]);
   });
@@ -690,7 +690,7 @@ describe("log diagnosis", () => {
 describe("a seed that advertises another address than the one that was joined", () => {
   const address = "10.9.0.2:7946";
   const joinAttempts: JoinAttempt[] = [{ text: "seed", address, kind: "joined", message: "" }];
-  const joined = { joinAttempts, answeringAddresses: new Set([address]) };
+  const joined = { joinAttempts, respondingAddresses: new Set([address]) };
   const silent = { tcp: "unanswered", udp: "lost" } as const;
 
   it.each([

@@ -21,7 +21,7 @@ async function writeTagsFile(to: string, tags: Record<string, string>): Promise<
     path: to,
     written: undefined,
     content: () => formatTagsFile(tags),
-    onFault() {},
+    onError() {},
   }).close();
 }
 

@@ -57,7 +57,7 @@ export function diagnosis(change: Partial<DoctorFacts> = {}, rpcAddress?: string
     healthScore: 0,
     readiness: undefined,
     joinAttempts: [],
-    answeringAddresses: new Set(),
+    respondingAddresses: new Set(),
     unknownTcpPeers: [],
     network,
     host: { isLinux: true, pid: 1, userId: 0, unwritable: [], unchecked: [] },

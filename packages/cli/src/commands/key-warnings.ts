@@ -1,6 +1,6 @@
 /** Warns about members that a key rotation would lock out of the cluster. */
 import type { RpcClient, RpcKeyOutcome } from "@x/agent/rpc-client";
-import { askForPrograms } from "../connection/member-programs.ts";
+import { queryPrograms } from "../connection/member-programs.ts";
 import type { Terminal } from "../terminal.ts";
 import { formatNameList } from "../warnings.ts";
 
@@ -17,7 +17,7 @@ const LEFT_NAME_LIMIT = 10;
  */
 export async function keyringWarnings(client: RpcClient, terminal: Terminal): Promise<string[]> {
   const names = (await client.membersFiltered({ status: "alive" })).map(({ name }) => name);
-  const programs = await askForPrograms(client, terminal, names);
+  const programs = await queryPrograms(client, terminal, names);
   const silent = names.filter((name) => !programs.has(name));
   const withoutKeyringFile = names.filter(
     (name) => (programs.get(name)?.keys ?? "file") !== "file",

@@ -6,18 +6,18 @@ import type { Terminal } from "../terminal.ts";
 import { formatNameList } from "../warnings.ts";
 
 /** Like `fetchPrograms`, but a terminal shows which of the members have yet to respond. */
-export function askForPrograms(
+export function queryPrograms(
   client: RpcClient,
   terminal: Terminal,
   names: readonly string[],
 ): Promise<ReadonlyMap<string, MemberProgram>> {
   const pending = new Set(names);
-  async function* ask(query: AckedQuery): AsyncIterable<RpcAnswer> {
-    for await (const answer of client.query(query)) {
-      if (answer.kind === "response") pending.delete(answer.from);
-      yield answer;
+  async function* sendQuery(query: AckedQuery): AsyncIterable<RpcAnswer> {
+    for await (const reply of client.query(query)) {
+      if (reply.kind === "response") pending.delete(reply.from);
+      yield reply;
     }
   }
   const subject = (): string => `a response from ${formatNameList([...pending]) || "the agent"}`;
-  return withWaitingNotice(terminal, subject, fetchPrograms(ask, names));
+  return withWaitingNotice(terminal, subject, fetchPrograms(sendQuery, names));
 }

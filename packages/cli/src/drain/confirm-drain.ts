@@ -26,16 +26,12 @@ export async function confirmDrain(
   { services, target, confirmers }: DrainToConfirm,
   terminal: Terminal,
 ): Promise<readonly string[]> {
-  const { asked: groups, faults: unmatched } = chooseMembers(confirmers, services);
+  const { groups, errors: unmatched } = chooseMembers(confirmers, services);
   const known = emptyServiceErrorsIfComplete(services, target);
   if (unmatched.length + known.length > 0) return [...unmatched, ...known];
   const request = { ...target, member: services.self };
-  const {
-    confirmed,
-    acknowledged,
-    faults: errors,
-  } = await awaitConfirmations(request, groups, {
-    ask: (query) => client.query(query),
+  const { confirmed, acknowledged, errors } = await awaitConfirmations(request, groups, {
+    sendQuery: (query) => client.query(query),
     statusOf: (name) => statusIn(services, name),
     nowMs: () => performance.now(),
     pause: delay,

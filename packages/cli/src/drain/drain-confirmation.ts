@@ -72,7 +72,7 @@ export interface ConfirmerGroup {
 /** The agent and clock dependencies of `awaitConfirmations`, injected for testing. */
 interface ConfirmationPorts {
   /** Sends a query. Breaking out of the iteration cancels the query. */
-  readonly ask: (query: RpcQuery) => AsyncIterable<RpcAnswer>;
+  readonly sendQuery: (query: RpcQuery) => AsyncIterable<RpcAnswer>;
   readonly statusOf: (name: string) => string;
   readonly nowMs: () => number;
   readonly pause: (ms: number) => Promise<void>;
@@ -84,18 +84,18 @@ interface ConfirmationPorts {
  * - `confirmed`: the members that confirmed the drain.
  * - `acknowledged`: the members that acked at least `ACK_COUNT` queries but never responded. They
  *   are assumed not to support drain confirmation.
- * - `faults`: error messages about the remaining members.
+ * - `errors`: error messages about the remaining members.
  */
 export interface Confirmation {
   readonly confirmed: readonly string[];
   readonly acknowledged: readonly string[];
-  readonly faults: readonly string[];
+  readonly errors: readonly string[];
 }
 
 /** The ack count and the latest response of one member. */
 interface MemberProgress {
   ackCount: number;
-  answer?: ConfirmResponse;
+  response?: ConfirmResponse;
 }
 
 /** The filters of one query, and the members that are expected to respond. */
@@ -126,7 +126,7 @@ export async function awaitConfirmations(
     const query = { name: CONFIRM_QUERY, payload, ack: true, timeoutMs };
     const silentCounts = await Promise.all(
       batches(groups, new Set(namesWhere(isPending)), availableBytes).map(({ names, ...filters }) =>
-        collect(ports.ask({ ...query, ...filters }), names, progress),
+        collect(ports.sendQuery({ ...query, ...filters }), names, progress),
       ),
     );
     // Do not count the time for which the agent stalled or this process was suspended.
@@ -144,12 +144,12 @@ export async function awaitConfirmations(
   }
   return {
     confirmed: namesWhere(
-      ({ answer }) => answer !== undefined && unconfirmedReason(answer) === undefined,
+      ({ response }) => response !== undefined && unconfirmedReason(response) === undefined,
     ),
     acknowledged: namesWhere(
-      ({ answer, ackCount }) => answer === undefined && ackCount >= ACK_COUNT,
+      ({ response, ackCount }) => response === undefined && ackCount >= ACK_COUNT,
     ),
-    faults: failureMessages(progress, ports.statusOf),
+    errors: failureMessages(progress, ports.statusOf),
   };
 }
 
@@ -162,16 +162,16 @@ function isPending(progress: MemberProgress): boolean {
  * reason is the start of an error message, such as "no response from", to which the caller appends
  * member names.
  */
-function pendingReason({ answer, ackCount }: MemberProgress): string | undefined {
-  if (answer !== undefined) return unconfirmedReason(answer);
+function pendingReason({ response, ackCount }: MemberProgress): string | undefined {
+  if (response !== undefined) return unconfirmedReason(response);
   if (ackCount === 0) return NO_RESPONSE;
   return ackCount < ACK_COUNT
     ? `no confirmation and fewer than ${ACK_COUNT} acknowledgements from`
     : undefined;
 }
 
-function isSilent({ answer, ackCount }: MemberProgress): boolean {
-  return answer === undefined && ackCount === 0;
+function isSilent({ response, ackCount }: MemberProgress): boolean {
+  return response === undefined && ackCount === 0;
 }
 
 /**
@@ -231,7 +231,7 @@ async function collect(
     if (silent.delete(record.from)) member.ackCount += 1;
     const response = record.kind === "response" ? parseConfirmResponse(record.payload) : undefined;
     if (response === undefined) continue;
-    member.answer = response;
+    member.response = response;
     waiting.delete(record.from);
     if (waiting.size === 0) break;
   }

@@ -44,16 +44,16 @@ export function readConfirmers({ lists }: ParsedFlags): Confirmers | undefined {
 export function chooseMembers(
   { names, tags }: Confirmers,
   catalogue: CatalogueView,
-): { readonly asked: readonly ConfirmerGroup[]; readonly faults: readonly string[] } {
+): { readonly groups: readonly ConfirmerGroup[]; readonly errors: readonly string[] } {
   const present = catalogue.members().filter(({ status }) => !["leaving", "left"].includes(status));
   const tagged = tags.map((tag) => ({
     tag,
     names: present.filter(tagFilter(...tag)).map(({ name }) => name),
   }));
-  const faults = tagged
+  const errors = tagged
     .filter((group) => group.names.length === 0)
     .map(({ tag }) => `no known member matches -confirm-tag=${tag.join("=")}.`);
-  return { asked: [...tagged, { names }], faults };
+  return { groups: [...tagged, { names }], errors };
 }
 
 /** Suggests corrections for `-confirm-node` values that match no known member. */

@@ -2,7 +2,7 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { announcement, documentAnswer, instanceFields } from "@x/services/internal";
+import { announcement, documentResponse, instanceFields } from "@x/services/internal";
 import { hashedDocument } from "@x/services/node";
 import { until } from "@x/test-support";
 import { it } from "vitest";
@@ -32,7 +32,7 @@ it.concurrent.for(["-dry", "-once"])(
     const ends = agent.serf(["render", flag, `-template=${source}:${target}`]);
     const queries = () => agent.asked.filter(([method]) => method === "query");
     await until("the first answers are lost", () => queries().length >= LOST_RESPONSES);
-    const page = documentAnswer(Buffer.from(`${document.hash} 0`), document, 1_000);
+    const page = documentResponse(Buffer.from(`${document.hash} 0`), document, 1_000);
     agent.answers = [response("web-1", page ?? "")];
     const { exitCode, stdout } = await ends;
 

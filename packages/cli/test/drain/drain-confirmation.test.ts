@@ -38,7 +38,7 @@ async function confirmDrain(
     nowMs = Math.max(nowMs, sentMs + (query.timeoutMs ?? 0));
   }
   const confirmation = await awaitConfirmations({ member: hostName(0), id: "blue" }, groups, {
-    ask: (query) => (queries.push(query), answers(query, nowMs)),
+    sendQuery: (query) => (queries.push(query), answers(query, nowMs)),
     statusOf: (name) => (name === "dead" ? "failed" : "alive"),
     nowMs: () => nowMs,
     pause: async (ms) => void (nowMs += ms),
@@ -54,7 +54,7 @@ describe("awaitConfirmations", () => {
   it("finishes after one query if every member has applied the drain", async () => {
     const outcome = await confirmDrain({ a: () => APPLIED, b: () => APPLIED });
 
-    expect(outcome).toMatchObject({ confirmed: ["a", "b"], faults: [], tookMs: 0 });
+    expect(outcome).toMatchObject({ confirmed: ["a", "b"], errors: [], tookMs: 0 });
     expect(outcome.queries).toHaveLength(1);
   });
 
@@ -63,7 +63,7 @@ describe("awaitConfirmations", () => {
       a: (nowMs) => ({ ...APPLIED, showsDrain: nowMs > 31_000 }),
     });
 
-    expect(outcome).toMatchObject({ confirmed: ["a"], faults: [] });
+    expect(outcome).toMatchObject({ confirmed: ["a"], errors: [] });
     expect(outcome.queries.length).toBeLessThan(30);
   });
 
@@ -75,8 +75,8 @@ describe("awaitConfirmations", () => {
       if (what === during) suspensionMs = 0;
     };
 
-    const { acknowledged, faults } = await awaitConfirmations({ member: "a" }, [{ names: ["b"] }], {
-      async *ask({ timeoutMs = 0 }) {
+    const { acknowledged, errors } = await awaitConfirmations({ member: "a" }, [{ names: ["b"] }], {
+      async *sendQuery({ timeoutMs = 0 }) {
         yield { kind: "ack", from: "b" };
         wait("query", timeoutMs);
       },
@@ -85,13 +85,13 @@ describe("awaitConfirmations", () => {
       pause: async (ms) => wait("pause", ms),
     });
 
-    expect({ acknowledged, faults }).toEqual({ acknowledged: ["b"], faults: [] });
+    expect({ acknowledged, errors }).toEqual({ acknowledged: ["b"], errors: [] });
   });
 
   it("waits for an agent that restarts", async () => {
     const outcome = await confirmDrain({ a: (nowMs) => (nowMs < 6_000 ? "silent" : APPLIED) });
 
-    expect(outcome).toMatchObject({ confirmed: ["a"], faults: [] });
+    expect(outcome).toMatchObject({ confirmed: ["a"], errors: [] });
   });
 
   it.each([
@@ -101,27 +101,27 @@ describe("awaitConfirmations", () => {
   ])("fails for the response %j", async (change, message) => {
     const outcome = await confirmDrain({ a: () => APPLIED, b: () => ({ ...APPLIED, ...change }) });
 
-    expect(outcome).toMatchObject({ confirmed: ["a"], acknowledged: [], faults: [message] });
+    expect(outcome).toMatchObject({ confirmed: ["a"], acknowledged: [], errors: [message] });
     expect(outcome.tookMs).toBeLessThan(60_000);
   });
 
   it("reports a silent member with its status, and queries confirmed members only once", async () => {
-    const { faults, tookMs, queries } = await confirmDrain({
+    const { errors, tookMs, queries } = await confirmDrain({
       a: () => APPLIED,
       dead: () => "silent",
     });
 
-    expect(faults).toEqual([expect.stringMatching(/^no response from dead \(failed\)\. /)]);
+    expect(errors).toEqual([expect.stringMatching(/^no response from dead \(failed\)\. /)]);
     expect(tookMs).toBeLessThan(20_000);
     expect(queries.filter(({ filterNodes }) => filterNodes?.includes("a"))).toHaveLength(1);
   });
 
   it("gives up after 15 s even if a member's failure has cut one query short", async () => {
-    const { faults, tookMs } = await confirmDrain({
+    const { errors, tookMs } = await confirmDrain({
       lb: (nowMs) => (nowMs === 3_000 ? "fails" : "silent"),
     });
 
-    expect(faults).toEqual([expect.stringContaining("no response from lb")]);
+    expect(errors).toEqual([expect.stringContaining("no response from lb")]);
     expect(tookMs).toBeLessThanOrEqual(16_000);
   });
 
@@ -140,7 +140,7 @@ describe("awaitConfirmations", () => {
   it("counts a member as acknowledged if it only acks or sends unrelated handler output", async () => {
     const outcome = await confirmDrain({ old: () => "ack", handler: () => ({ load: 3 }) });
 
-    expect(outcome).toMatchObject({ confirmed: [], acknowledged: ["old", "handler"], faults: [] });
+    expect(outcome).toMatchObject({ confirmed: [], acknowledged: ["old", "handler"], errors: [] });
     expect(outcome.tookMs).toBeLessThan(5_000);
   });
 
@@ -151,7 +151,7 @@ describe("awaitConfirmations", () => {
       await confirmDrain({ lb: () => (++count <= ackCount ? "ack" : "silent") }),
     ).toMatchObject({
       acknowledged: [],
-      faults: ["no confirmation and fewer than 3 acknowledgements from lb."],
+      errors: ["no confirmation and fewer than 3 acknowledgements from lb."],
     });
   });
 
@@ -161,7 +161,7 @@ describe("awaitConfirmations", () => {
 
     expect(await confirmDrain({ lossy })).toMatchObject({
       acknowledged: [],
-      faults: ["the drain is not applied on lossy."],
+      errors: ["the drain is not applied on lossy."],
     });
   });
 
@@ -174,7 +174,7 @@ describe("awaitConfirmations", () => {
       { names, tag: ["role", "lb"] },
     ]);
 
-    expect([outcome.confirmed.length, outcome.faults]).toEqual([1_000, []]);
+    expect([outcome.confirmed.length, outcome.errors]).toEqual([1_000, []]);
     expect(outcome.queries.map((query) => query.filterTags ?? query.filterNodes?.length)).toEqual([
       { role: "^lb$" },
       8,

@@ -39,7 +39,7 @@ export class QueryRecords implements RecordSource {
     if (this.#isDone) return undefined;
     try {
       const { done, value } = await this.#iterator.next();
-      if (done !== true) return [...this.#gap(), this.#answerRecord(value)];
+      if (done !== true) return [...this.#gap(), this.#replyRecord(value)];
       this.#isDone = true;
       return [...this.#gap(), this.#record("done", this.#summary())];
     } catch (error) {
@@ -61,7 +61,7 @@ export class QueryRecords implements RecordSource {
     return lost === 0 ? [] : [this.#record("gap", { lost, reason: "slow-reader" })];
   }
 
-  #answerRecord(answer: RpcAnswer): FeedRecord {
+  #replyRecord(answer: RpcAnswer): FeedRecord {
     const { from } = answer;
     if (answer.kind === "ack") {
       this.#acks.add(from);

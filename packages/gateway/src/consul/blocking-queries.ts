@@ -16,7 +16,7 @@ export interface BlockingQuery<Change> {
   readonly key: string;
   /** Checks whether a change can affect the response. */
   readonly dependsOn: (change: Change) => boolean;
-  readonly answer: () => Promise<string>;
+  readonly render: () => Promise<string>;
   /** Returns extra state that affects the index but is not part of the response body. */
   readonly hiddenState?: (() => string) | undefined;
 }
@@ -49,13 +49,13 @@ export class BlockingQueries<Change> {
    * Returns the query's response once its index differs from `wait.index`, or after `wait.waitMs`.
    * Rejects if computing the response fails.
    */
-  async read(question: BlockingQuery<Change>, wait: Wait): Promise<IndexedResponse> {
+  async read(query: BlockingQuery<Change>, wait: Wait): Promise<IndexedResponse> {
     wait.disconnected.throwIfAborted();
-    const { key } = question;
+    const { key } = query;
     const watch =
       this.#watches.get(key) ??
-      new Watch(question, this.#indexes, this.#semaphore, () => this.#watches.delete(key));
-    if (!watch.hasReaders) watch.question = question;
+      new Watch(query, this.#indexes, this.#semaphore, () => this.#watches.delete(key));
+    if (!watch.hasReaders) watch.query = query;
     this.#watches.set(key, watch);
     return watch.read(wait);
   }
@@ -67,7 +67,7 @@ export class BlockingQueries<Change> {
 
   noteChange(change: Change): void {
     for (const watch of this.#watches.values()) {
-      if (watch.hasReaders && watch.question.dependsOn(change)) watch.refresh();
+      if (watch.hasReaders && watch.query.dependsOn(change)) watch.refresh();
     }
   }
 }
@@ -119,7 +119,7 @@ interface Reader {
    * The index that the client last saw. The client waits until the response has a different index.
    */
   index: number;
-  readonly resolve: (answer: IndexedResponse) => void;
+  readonly resolve: (response: IndexedResponse) => void;
   readonly reject: (error: unknown) => void;
 }
 
@@ -128,7 +128,7 @@ interface Reader {
  * leaves with each response, would never wait for a cooldown.
  */
 class Watch<Change> {
-  question: BlockingQuery<Change>;
+  query: BlockingQuery<Change>;
   readonly #indexes: QueryIndexes;
   readonly #semaphore: Semaphore;
   readonly #readers = new Set<Reader>();
@@ -140,12 +140,12 @@ class Watch<Change> {
   #endCooldown: (() => void) | undefined;
 
   constructor(
-    question: BlockingQuery<Change>,
+    query: BlockingQuery<Change>,
     indexes: QueryIndexes,
     semaphore: Semaphore,
     onUnused: () => void,
   ) {
-    this.question = question;
+    this.query = query;
     this.#indexes = indexes;
     this.#semaphore = semaphore;
     this.#onUnused = onUnused;
@@ -225,10 +225,10 @@ class Watch<Change> {
     // computation waits for the next one, because this result may predate that client's own write.
     const readers = [...this.#readers];
     try {
-      const body = await this.question.answer();
-      const state = body + (this.question.hiddenState?.() ?? "");
-      const answer = { body, index: this.#indexes.of(this.question.key, state) };
-      for (const reader of readers) if (reader.index !== answer.index) reader.resolve(answer);
+      const body = await this.query.render();
+      const state = body + (this.query.hiddenState?.() ?? "");
+      const response = { body, index: this.#indexes.of(this.query.key, state) };
+      for (const reader of readers) if (reader.index !== response.index) reader.resolve(response);
     } catch (error) {
       for (const reader of readers) reader.reject(error);
     }

@@ -49,7 +49,7 @@ export interface ConsulRoute {
   readonly path: string;
   /** Whether the route supports `?filter`. Other routes reject the parameter. */
   readonly takesFilter?: true;
-  readonly answer: (call: ConsulCall) => Promise<HttpResponse>;
+  readonly handle: (call: ConsulCall) => Promise<HttpResponse>;
 }
 
 /** Creates a 200 JSON response without an `X-Consul-Index` header. */

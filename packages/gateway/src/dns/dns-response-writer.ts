@@ -37,7 +37,7 @@ const OPT_BYTES = 11;
 const FIELD_BYTES = 10;
 /** The largest offset that a name compression pointer can hold in its 14 bits. */
 const MAX_POINTER_OFFSET = 0x3fff;
-const FLAGS = { answer: 0x8000, authoritative: 0x0400, truncated: 0x0200 } as const;
+const FLAGS = { response: 0x8000, authoritative: 0x0400, truncated: 0x0200 } as const;
 
 /** A compression pointer to the name in the question section. */
 export const QUESTION_NAME: Uint8Array = pointerTo(HEADER_BYTES);
@@ -56,7 +56,7 @@ const buffer = Buffer.allocUnsafe(MESSAGE_BYTE_LIMIT);
  * @param client - identifies the client, so that it always gets the same subset of SRV records.
  */
 export function writeResponse(
-  question: DnsQuery,
+  query: DnsQuery,
   { code, records: all = [], isShuffled = false, authority }: DnsResponse,
   {
     ttlSeconds,
@@ -72,12 +72,12 @@ export function writeResponse(
     readonly subsets: StableSubsets;
   },
 ): Buffer {
-  const records = isAddressType(question.type) ? sample(all, aRecordLimit) : all;
-  const isEdns = question.ednsBytes > 0;
-  const writer = new RecordWriter(question, ttlSeconds, limit - (isEdns ? OPT_BYTES : 0));
+  const records = isAddressType(query.type) ? sample(all, aRecordLimit) : all;
+  const isEdns = query.ednsBytes > 0;
+  const writer = new RecordWriter(query, ttlSeconds, limit - (isEdns ? OPT_BYTES : 0));
   let fitting = writer.firstThatFit(records);
   if (isShuffled && fitting.length > 0 && fitting.length < records.length) {
-    fitting = isAddressType(question.type)
+    fitting = isAddressType(query.type)
       ? writer.firstThatFit(shuffled(records))
       : subsets.select(client, records, writer);
   }
@@ -93,13 +93,13 @@ export function writeResponse(
   if (isEdns) writer.writeOpt(code >> 4);
   const isAuthoritative = code === responseCode.ok || code === responseCode.unknownName;
   const flags =
-    FLAGS.answer |
+    FLAGS.response |
     (isAuthoritative ? FLAGS.authoritative : 0) |
     (isTruncated ? FLAGS.truncated : 0) |
     (code & 0xf);
   return writer.finish([
-    question.id,
-    flags | question.flags,
+    query.id,
+    flags | query.flags,
     1,
     fitting.length,
     Number(hasAuthority),
@@ -109,10 +109,10 @@ export function writeResponse(
 
 /** Encodes a header-only error response to a packet that could not be parsed. */
 export function writeErrorResponse(packet: Buffer, code: number): Buffer {
-  const answer = Buffer.alloc(HEADER_BYTES);
-  packet.copy(answer, 0, 0, 2);
-  answer.writeUInt16BE(FLAGS.answer | (packet.readUInt16BE(2) & 0x7900) | code, 2);
-  return answer;
+  const response = Buffer.alloc(HEADER_BYTES);
+  packet.copy(response, 0, 0, 2);
+  response.writeUInt16BE(FLAGS.response | (packet.readUInt16BE(2) & 0x7900) | code, 2);
+  return response;
 }
 
 /**
@@ -144,11 +144,11 @@ class RecordWriter {
   readonly #limit: number;
   #offset: number;
 
-  constructor(question: DnsQuery, ttlSeconds: number, limit: number) {
+  constructor(query: DnsQuery, ttlSeconds: number, limit: number) {
     this.#ttlSeconds = ttlSeconds;
     this.#limit = limit;
-    buffer.set(question.bytes, HEADER_BYTES);
-    this.#offset = HEADER_BYTES + question.bytes.length;
+    buffer.set(query.bytes, HEADER_BYTES);
+    this.#offset = HEADER_BYTES + query.bytes.length;
   }
 
   get freeBytes(): number {

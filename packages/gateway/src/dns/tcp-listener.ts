@@ -14,7 +14,7 @@ interface TcpOptions {
   readonly host: string;
   readonly port: number;
   /** Returns the response, or `undefined` to close the connection. Must not reject. */
-  readonly answer: (
+  readonly respond: (
     packet: Buffer,
     client: string,
   ) => Promise<Buffer | DeferredResponse | undefined>;
@@ -35,7 +35,7 @@ export async function listenTcp(options: TcpOptions): Promise<TcpListener> {
     connections.add(connection);
     connection.on("error", () => connection.destroy());
     connection.on("close", () => connections.delete(connection));
-    serveConnection(connection, options.answer).catch(() => connection.destroy());
+    serveConnection(connection, options.respond).catch(() => connection.destroy());
   });
   server.maxConnections = dnsLimits.connections;
   await once(server.listen(options.port, options.host), "listening");
@@ -52,7 +52,7 @@ export async function listenTcp(options: TcpOptions): Promise<TcpListener> {
 }
 
 /** Responds to the queries on one connection until it ends. Rejects if the connection is lost. */
-async function serveConnection(connection: Socket, answerOf: TcpOptions["answer"]): Promise<void> {
+async function serveConnection(connection: Socket, respond: TcpOptions["respond"]): Promise<void> {
   // Only a complete query resets this timer, so a slow sender cannot hold a connection forever.
   const idle = setTimeout(() => connection.destroy(), dnsLimits.idleMs);
   connection.once("close", () => clearTimeout(idle));
@@ -60,8 +60,8 @@ async function serveConnection(connection: Socket, answerOf: TcpOptions["answer"
   // The responses that are waiting for a host name lookup. They do not block later queries, because
   // responses may be sent out of order. Source: RFC 7766 §6.2.1.1.
   const late = new Set<Promise<unknown>>();
-  const sendLate = (answer: DeferredResponse): void => {
-    const sent: Promise<unknown> = answer.late
+  const sendLate = (response: DeferredResponse): void => {
+    const sent: Promise<unknown> = response.late
       .then((bytes) => send(connection, bytes))
       .catch(() => connection.destroy())
       .finally(() => late.delete(sent));
@@ -77,12 +77,12 @@ async function serveConnection(connection: Socket, answerOf: TcpOptions["answer"
       if (waiting.length < LENGTH_BYTES + length) break;
       // A deferred response keeps its query in memory.
       const query = unshareBytes(waiting.subarray(LENGTH_BYTES, LENGTH_BYTES + length));
-      const answer = await answerOf(query, client);
-      if (answer === undefined || connection.destroyed) return void connection.destroy();
+      const response = await respond(query, client);
+      if (response === undefined || connection.destroyed) return void connection.destroy();
       waiting = waiting.subarray(LENGTH_BYTES + length);
       idle.refresh();
-      if ("late" in answer) sendLate(answer);
-      else send(connection, answer);
+      if ("late" in response) sendLate(response);
+      else send(connection, response);
       await waitUntilWritable(connection);
     }
     waiting = unshareBytes(waiting);
@@ -91,10 +91,10 @@ async function serveConnection(connection: Socket, answerOf: TcpOptions["answer"
   connection.end();
 }
 
-function send(connection: Socket, answer: Buffer): void {
-  const length = Uint8Array.of(answer.length >> 8, answer.length);
+function send(connection: Socket, response: Buffer): void {
+  const length = Uint8Array.of(response.length >> 8, response.length);
   // Thousands of small responses can be queued for a slow client.
-  connection.write(unshareBytes(Buffer.concat([length, answer])));
+  connection.write(unshareBytes(Buffer.concat([length, response])));
 }
 
 /** Yields to the event loop, and then waits until the write buffer can take another response. */

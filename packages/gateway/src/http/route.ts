@@ -62,14 +62,14 @@ interface Definition<Query extends z.ZodObject, Body extends z.ZodObject> {
    * The permission that a client needs. The read token may call every route that needs only `read`.
    */
   readonly needs: RequiredPermission;
-  readonly answer: (call: Call<z.infer<Query>, z.infer<Body>>) => Promise<HttpResponse>;
+  readonly handle: (call: Call<z.infer<Query>, z.infer<Body>>) => Promise<HttpResponse>;
 }
 
 /**
  * A route definition with its schema types erased. The `route` function has already checked them.
  */
-export type Route = Omit<Definition<z.ZodObject, z.ZodObject>, "answer"> & {
-  readonly answer: (call: Call<unknown, unknown>) => Promise<HttpResponse>;
+export type Route = Omit<Definition<z.ZodObject, z.ZodObject>, "handle"> & {
+  readonly handle: (call: Call<unknown, unknown>) => Promise<HttpResponse>;
 };
 
 /** Creates a route, and checks that the types of its handler match its schemas. */

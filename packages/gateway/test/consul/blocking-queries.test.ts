@@ -53,7 +53,7 @@ class Store {
       if (value === "broken") throw new Error("no list");
       return value;
     };
-    const query = { key, answer, dependsOn: (name: string) => name === key };
+    const query = { key, render: answer, dependsOn: (name: string) => name === key };
     return this.reads.read(query, { index, waitMs, disconnected: this.ending.signal });
   }
 }
@@ -167,7 +167,7 @@ describe("after a costly response", () => {
     const read = async (index: number): Promise<number> => {
       const startMs = performance.now();
       const wait = { index, waitMs: 600_000, disconnected: new AbortController().signal };
-      await reads.read({ key: "all", answer, dependsOn: () => true }, wait);
+      await reads.read({ key: "all", render: answer, dependsOn: () => true }, wait);
       return performance.now() - startMs;
     };
     return { reads, read };

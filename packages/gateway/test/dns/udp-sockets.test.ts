@@ -20,7 +20,7 @@ it.runIf(process.platform === "linux")(
       syncBuiltinESMExports();
     });
     const answer = async (): Promise<undefined> => undefined;
-    const options = { address: "0.0.0.0", port, networks, answer };
+    const options = { address: "0.0.0.0", port, networks, respond: answer };
     const sockets = await UdpSockets.open({
       ...options,
       onError: (error) => expect.unreachable(error.message),

@@ -15,7 +15,7 @@ export class SenderSession {
   readonly id: number;
   readonly window: DeliveryWindow;
   readonly timestamps: SessionTimestamps;
-  startOffset: StartOffset | UnknownStartOffset = { state: "asking" };
+  startOffset: StartOffset | UnknownStartOffset = { state: "requesting" };
   /** The hash of the sender's name, if an event included it. */
   senderHash: number | undefined;
   /**
@@ -92,14 +92,14 @@ export class SenderSession {
    * buffered events.
    */
   startsAfter(number: number): boolean {
-    if (this.startOffset.state !== "asking") return number < this.startOffset.number;
+    if (this.startOffset.state !== "requesting") return number < this.startOffset.number;
     const [lowest = Infinity] = this.window.buffered;
     return number < lowest;
   }
 
   /** Returns the next event to deliver and advances the window, if that event has arrived. */
   takeNext(): LoggedEvent | undefined {
-    const number = this.state === "asking" ? undefined : this.window.takeNext();
+    const number = this.state === "requesting" ? undefined : this.window.takeNext();
     return number === undefined ? undefined : this.#events.get(number);
   }
 
@@ -108,7 +108,7 @@ export class SenderSession {
    * buffered event or at the sequence number `before`, whichever is lower.
    */
   skipGap(before: number): number {
-    const count = this.state === "asking" ? 0 : this.window.skipGap(before);
+    const count = this.state === "requesting" ? 0 : this.window.skipGap(before);
     if (count === 0) return 0;
     this.#goneBelow = this.window.next;
     this.timestamps.noteSkipped(
@@ -133,7 +133,7 @@ export class SenderSession {
 
   /**
    * Sets the first sequence number to deliver, and discards any buffered events below it. This ends
-   * the `asking` state.
+   * the `requesting` state.
    */
   setStartOffset({ skippedMs = -Infinity, ...startOffset }: StartOffset): void {
     const number = Math.max(this.window.next, Math.min(startOffset.number, this.window.end));
@@ -151,7 +151,8 @@ export class SenderSession {
 
   /** Requests the start offset again if a skipped session turns out to have events up to `end`. */
   reopenIfSkipped(end: number): void {
-    if (this.state === "skipped" && end > this.window.end) this.startOffset = { state: "asking" };
+    if (this.state === "skipped" && end > this.window.end)
+      this.startOffset = { state: "requesting" };
   }
 
   /**
@@ -159,18 +160,19 @@ export class SenderSession {
    */
   markFollowing(): void {
     const { startOffset } = this;
-    if (startOffset.state !== "asking") this.startOffset = { ...startOffset, state: "following" };
+    if (startOffset.state !== "requesting")
+      this.startOffset = { ...startOffset, state: "following" };
   }
 
   /**
    * Records in which cluster and at what time the session started. A session in the state
-   * `unanswered` or `skipped` cannot be reported to peers without these two facts. Once it has
+   * `timed-out` or `skipped` cannot be reported to peers without these two facts. Once it has
    * them, it enters the normal `following` state.
    */
   setOrigin(cluster: number, beganMs: number): void {
     this.timestamps.originCluster = cluster;
     this.timestamps.beganMs = beganMs;
-    if (this.state === "unanswered" || this.state === "skipped") this.markFollowing();
+    if (this.state === "timed-out" || this.state === "skipped") this.markFollowing();
   }
 
   /** Builds the session report for a peer that joined at `sinceMs`. */
@@ -184,7 +186,7 @@ export class SenderSession {
       id: this.id,
       originCluster: timestamps.originCluster,
       proposedOffset,
-      first: startOffset.state === "asking" ? 1 : startOffset.number,
+      first: startOffset.state === "requesting" ? 1 : startOffset.number,
       next: window.next,
       end: window.end,
       goneBelow: this.#goneBelow,

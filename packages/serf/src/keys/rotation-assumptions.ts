@@ -22,7 +22,7 @@ type Option = keyof RotationDoubts;
 const WILDCARD_LIMIT = 1_024;
 
 /** Each text is completed by the words that set the option. */
-const QUESTIONS: Readonly<Record<Option, string>> = {
+const EXPLANATIONS: Readonly<Record<Option, string>> = {
   assumeKeyring:
     "Some members cannot report a keyring file, and without one a restart loses the new key. " +
     "If each has one,",
@@ -51,7 +51,7 @@ export class Assumptions {
     const lines = (["assumeKeyring", "assumeGone"] as const)
       .filter((option) => doubts[option].length > 0)
       .map(
-        (option) => `${QUESTIONS[option]} ${assume(option, doubts[option].map(literalPattern))}`,
+        (option) => `${EXPLANATIONS[option]} ${assume(option, doubts[option].map(literalPattern))}`,
       );
     if (lines.length === 0) return;
     const message = ["nothing was changed, because members could be locked out.", ...lines];

@@ -18,7 +18,7 @@ import { isDirect } from "./direct-query.ts";
 const NO_PAYLOAD = new Uint8Array(0);
 
 /** Sends an encoded ack or response to the requester. */
-export type SendReply = (kind: "ack" | "answer", encoded: Uint8Array, nowMs: number) => void;
+export type SendReply = (kind: "ack" | "response", encoded: Uint8Array, nowMs: number) => void;
 
 /** Sends the ack and at most one response to a query. */
 export class Reply {
@@ -40,14 +40,15 @@ export class Reply {
   }
 
   /**
-   * Implements `QueryEvent.respond`, which application code can call at any time. It runs `answer`
-   * through the driver, which supplies the current time and performs the resulting I/O.
+   * Implements `QueryEvent.respond`, which application code can call at any time. It runs
+   * `sendResponse` through the driver, which supplies the current time and performs the resulting
+   * I/O.
    */
   readonly respond = (payload: Payload): void => {
     const bytes = payloadBytes(payload) ?? NO_PAYLOAD;
     const { environment, nowMs } = this.#context;
-    if (environment.enter === undefined) this.answer(bytes, nowMs);
-    else environment.enter((atMs) => this.answer(bytes, atMs));
+    if (environment.enter === undefined) this.sendResponse(bytes, nowMs);
+    else environment.enter((atMs) => this.sendResponse(bytes, atMs));
   };
 
   ack(nowMs: number): void {
@@ -59,14 +60,14 @@ export class Reply {
    *
    * @throws {SerfError} `response-too-large`, `response-already-sent` or `past-deadline`.
    */
-  answer(payload: Uint8Array, nowMs: number): void {
+  sendResponse(payload: Uint8Array, nowMs: number): void {
     const { queryResponseSizeLimit } = this.#context.options;
     const bytesLimit = Math.max(queryResponseSizeLimit, this.#isDirect ? DIRECT_BYTES_LIMIT : 0);
-    this.answerEncoded(this.#encode(0, payload), nowMs, bytesLimit);
+    this.sendEncodedResponse(this.#encode(0, payload), nowMs, bytesLimit);
   }
 
-  /** Like `answer`, but takes a response message that is already encoded. */
-  answerEncoded(encoded: Uint8Array, nowMs: number, bytesLimit: number): void {
+  /** Like `sendResponse`, but takes a response message that is already encoded. */
+  sendEncodedResponse(encoded: Uint8Array, nowMs: number, bytesLimit: number): void {
     if (encoded.length > bytesLimit) {
       throw new SerfError(
         "response-too-large",
@@ -80,7 +81,7 @@ export class Reply {
       throw new SerfError("past-deadline", `${RESPOND_ERROR_PREFIX} response is past the deadline`);
     }
     this.#hasResponded = true;
-    this.#send("answer", encoded, nowMs);
+    this.#send("response", encoded, nowMs);
   }
 
   #encode(flags: number, payload: Uint8Array | undefined): Uint8Array {

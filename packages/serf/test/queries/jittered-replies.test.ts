@@ -139,11 +139,11 @@ describe("a query retransmission", () => {
   });
 
   it("to many members gets a jittered reply, with a TCP copy only in the last round", () => {
-    expect(repeatAfter(RETRANSMISSION_FLAGS | QueryFlag.askedMany | QueryFlag.notLast)).toEqual([
+    expect(repeatAfter(RETRANSMISSION_FLAGS | QueryFlag.fanOut | QueryFlag.notLast)).toEqual([
       [],
       ["ack"],
     ]);
-    expect(repeatAfter(RETRANSMISSION_FLAGS | QueryFlag.askedMany)).toEqual([
+    expect(repeatAfter(RETRANSMISSION_FLAGS | QueryFlag.fanOut)).toEqual([
       [],
       ["ack", "ack by TCP"],
     ]);
@@ -160,8 +160,8 @@ describe("a query retransmission", () => {
     });
 
     const [last, earlier] = [
-      RETRANSMISSION_FLAGS | QueryFlag.askedMany,
-      RETRANSMISSION_FLAGS | QueryFlag.askedMany | QueryFlag.notLast,
+      RETRANSMISSION_FLAGS | QueryFlag.fanOut,
+      RETRANSMISSION_FLAGS | QueryFlag.fanOut | QueryFlag.notLast,
     ];
     expect(rounds).toEqual([
       [256, earlier],

@@ -1,7 +1,7 @@
 import { once } from "node:events";
 import { type AddressInfo, createServer } from "node:net";
 import type { TaggedMember } from "@x/services";
-import { documentAnswer, type HashedDocument } from "@x/services/internal";
+import { documentResponse, type HashedDocument } from "@x/services/internal";
 import { CatalogueDriver, testTcpConnection } from "@x/services/node/internal";
 import { createTestNetwork } from "@x/serf/testing";
 import { isFullSuite } from "@x/test-support";
@@ -26,7 +26,7 @@ function start(respond: Responder, { isDirect = true, isUp = (): boolean => true
       triedMs.push(clock.nowMs());
       return isUp();
     },
-    async ask({ payload, filterNodes: [from = ""], timeoutMs }) {
+    async sendQuery({ payload, filterNodes: [from = ""], timeoutMs }) {
       askedMs.push(clock.nowMs());
       const response = respond(payload, from);
       return {
@@ -47,7 +47,7 @@ function start(respond: Responder, { isDirect = true, isUp = (): boolean => true
 
 function responder(documents: readonly HashedDocument[], byteLimit = 96_000): Responder {
   return (request) =>
-    documents.map((each) => documentAnswer(request, each, byteLimit)).find(Boolean);
+    documents.map((each) => documentResponse(request, each, byteLimit)).find(Boolean);
 }
 
 const blue = offering([{ service: "web", id: "blue", port: 80 }]);

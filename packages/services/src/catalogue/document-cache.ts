@@ -17,7 +17,7 @@ export interface MissingDocument {
 interface Slot extends MissingDocument {
   readonly members: Set<string>;
   refusal: string | undefined;
-  isAsked: boolean;
+  isRequested: boolean;
   document: ServiceDocument | undefined;
   /** The encoded document, or an empty array until the document arrives. */
   bytes: Uint8Array;
@@ -70,8 +70,8 @@ export class DocumentCache implements DocumentLookup {
     return this.#slots.get(hash)?.document;
   }
 
-  isAsked(hash: string): boolean {
-    return this.#slots.get(hash)?.isAsked === true;
+  isRequested(hash: string): boolean {
+    return this.#slots.get(hash)?.isRequested === true;
   }
 
   refusalOf(hash: string): string | undefined {
@@ -127,7 +127,7 @@ export class DocumentCache implements DocumentLookup {
   /** Updates the fetch status of a missing document, and returns the members waiting for it. */
   setFetchStatus(
     hash: string,
-    fetch: Partial<Pick<Slot, "isAsked" | "refusal">>,
+    fetch: Partial<Pick<Slot, "isRequested" | "refusal">>,
   ): readonly string[] {
     const slot = this.#slots.get(hash);
     if (slot === undefined || slot.document !== undefined) return [];
@@ -161,7 +161,7 @@ export class DocumentCache implements DocumentLookup {
   #slotOf(hash: string): Slot {
     let slot = this.#slots.get(hash);
     if (slot === undefined) {
-      const empty = { refusal: undefined, isAsked: false, document: undefined };
+      const empty = { refusal: undefined, isRequested: false, document: undefined };
       const size = { byteCount: 0, instanceCount: 0 };
       slot = { hash, members: new Set(), bytes: new Uint8Array(), size, ...empty };
       this.#slots.set(hash, slot);

@@ -55,14 +55,14 @@ export interface SerialisedCatalogue<Member extends TaggedMember> {
 
 /** Serialises a member's announcements. */
 export function serialiseAnnouncements<Member extends TaggedMember>(
-  { member, shown, waiting, askedMs, isOverdue }: MemberAnnouncements<Member>,
+  { member, shown, waiting, requestedMs, isOverdue }: MemberAnnouncements<Member>,
   nowMs: number,
 ): SerialisedMember<Member> {
   if (waiting.length === 0) return { member };
   return {
     member,
     previous: shown,
-    askedAgoMs: askedMs === undefined ? undefined : nowMs - askedMs,
+    askedAgoMs: requestedMs === undefined ? undefined : nowMs - requestedMs,
     isOverdue,
   };
 }
@@ -79,9 +79,9 @@ export function restoreAnnouncements<Member extends TaggedMember>(
   existing: MemberAnnouncements<Member> | undefined,
   { documents, nowMs }: { readonly documents: DocumentLookup; readonly nowMs: number },
 ): MemberAnnouncements<Member> {
-  const askedMs = askedAgoMs === undefined ? undefined : nowMs - askedAgoMs;
+  const requestedMs = askedAgoMs === undefined ? undefined : nowMs - askedAgoMs;
   return withRecord(
-    { member, shown: previous ?? existing?.shown, waiting: [], askedMs, isOverdue },
+    { member, shown: previous ?? existing?.shown, waiting: [], requestedMs, isOverdue },
     member,
     documents,
   );

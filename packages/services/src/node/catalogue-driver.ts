@@ -20,7 +20,7 @@ import {
   type ListStatus,
   RESTART_GRACE_MS,
 } from "../catalogue/list-state.ts";
-import { documentAnswer, requestedHash } from "../announcement/document-query.ts";
+import { documentResponse, requestedHash } from "../announcement/document-query.ts";
 import { Catalogue } from "../catalogue/catalogue.ts";
 import type { CatalogueView, MemberUpdate } from "../catalogue/catalogue-view.ts";
 import { readDocumentTag } from "../announcement/state-tags.ts";
@@ -276,12 +276,12 @@ export class CatalogueDriver<Member extends TaggedMember> {
    * that document as proof that the member's health checks are still running, and a cached copy
    * would be false proof.
    */
-  answer(request: Uint8Array, byteLimit: number): Uint8Array | undefined {
+  responseTo(request: Uint8Array, byteLimit: number): Uint8Array | undefined {
     const hash = requestedHash(request);
     const own = this.core.member(this.core.self);
     if (hash === readDocumentTag(own?.tags ?? {})?.hash) return undefined;
     const bytes = this.core.documentBytes(hash);
-    return documentAnswer(request, { hash, bytes }, byteLimit);
+    return documentResponse(request, { hash, bytes }, byteLimit);
   }
 
   /**

@@ -1,4 +1,4 @@
-import { documentAnswer } from "../../src/announcement/document-query.ts";
+import { documentResponse } from "../../src/announcement/document-query.ts";
 import { documentHash } from "@x/services/node";
 import { CACHE_BYTES_LIMIT } from "../../src/catalogue/document-cache.ts";
 import { CatalogueDriver } from "../../src/node/catalogue-driver.ts";
@@ -22,9 +22,9 @@ it.each([
       testConnection: undefined,
       warn: (message) => void warnings.push(message),
       isDirect: () => true,
-      async ask(query) {
+      async sendQuery(query) {
         queried.push(...query.filterNodes);
-        const payload = bytes && documentAnswer(query.payload, { ...document, bytes }, 1_024);
+        const payload = bytes && documentResponse(query.payload, { ...document, bytes }, 1_024);
         return {
           async *[Symbol.asyncIterator]() {
             if (payload) yield { kind: "response" as const, from: "local", payload };
@@ -58,9 +58,9 @@ it("does not stay busy during the backoff of a rejected document whose member fa
     testConnection: undefined,
     warn: (message) => void warnings.push(message),
     isDirect: () => true,
-    ask: async (query) => ({
+    sendQuery: async (query) => ({
       async *[Symbol.asyncIterator]() {
-        const payload = documentAnswer(query.payload, { hash, bytes }, 1_024);
+        const payload = documentResponse(query.payload, { hash, bytes }, 1_024);
         if (payload && query.filterNodes.includes("peer"))
           yield { kind: "response" as const, from: "peer", payload };
       },
@@ -84,11 +84,11 @@ function startReader(
   offerings: readonly Offering[],
   serve = (from: string): Offering | undefined => offerings[Number(from)],
 ) {
-  const ask = vi.fn<DocumentSource["ask"]>(async (query) => ({
+  const sendQuery = vi.fn<DocumentSource["sendQuery"]>(async (query) => ({
     async *[Symbol.asyncIterator]() {
       const [from = ""] = query.filterNodes;
       const own = serve(from)?.document;
-      const answer = own && documentAnswer(query.payload, own, 1_024);
+      const answer = own && documentResponse(query.payload, own, 1_024);
       if (answer) yield { kind: "response" as const, from, payload: answer };
     },
     close() {},
@@ -104,7 +104,7 @@ function startReader(
     testConnection: undefined,
     warn() {},
     isDirect: () => isDirect,
-    ask,
+    sendQuery,
   });
   onTestFinished(() => driver.close());
   const members = offerings.map((each, at) => ({
@@ -113,7 +113,7 @@ function startReader(
     tags: each.tags,
   }));
   driver.update({ self: "local", members });
-  return { driver, ask };
+  return { driver, sendQuery };
 }
 
 it("has a lower rate limit for gossiped queries than for direct queries", async () => {
@@ -126,8 +126,8 @@ it("has a lower rate limit for gossiped queries than for direct queries", async 
 
   await vi.advanceTimersByTimeAsync(1_000);
 
-  expect(gossiped.ask).toHaveBeenCalled();
-  expect(gossiped.ask.mock.calls.length).toBeLessThan(direct.ask.mock.calls.length);
+  expect(gossiped.sendQuery).toHaveBeenCalled();
+  expect(gossiped.sendQuery.mock.calls.length).toBeLessThan(direct.sendQuery.mock.calls.length);
 });
 
 it("yields to the event loop while it works through a backlog of documents", async () => {
@@ -136,14 +136,14 @@ it("yields to the event loop while it works through a backlog of documents", asy
   const offerings = Array.from({ length: 100 }, (_, index) =>
     offering([{ service: "web", id: `web-${index}`, port: 80 }]),
   );
-  const { driver, ask } = startReader(true, offerings);
+  const { driver, sendQuery } = startReader(true, offerings);
 
   // All fetches become due. After that, responses arrive but no timer fires.
   vi.advanceTimersByTime(5_000);
   await new Promise((resolve) => setImmediate(resolve));
 
-  expect(ask).toHaveBeenCalled();
-  expect(ask.mock.calls.length).toBeLessThan(offerings.length);
+  expect(sendQuery).toHaveBeenCalled();
+  expect(sendQuery.mock.calls.length).toBeLessThan(offerings.length);
   await vi.advanceTimersByTimeAsync(100);
   expect(driver.catalogue.service("web")?.instances).toHaveLength(offerings.length);
 });
@@ -163,9 +163,9 @@ function fillCache(driver: ReturnType<typeof startReader>["driver"]): readonly s
 it("fetches a document that did not fit again only when the cache has room for it", async () => {
   vi.useFakeTimers();
   onTestFinished(() => void vi.useRealTimers());
-  const { driver, ask } = startReader(true, [{ tags, document }]);
+  const { driver, sendQuery } = startReader(true, [{ tags, document }]);
   const fillers = fillCache(driver);
-  const fetches = () => ask.mock.calls.filter(([query]) => query.filterNodes.includes("0"));
+  const fetches = () => sendQuery.mock.calls.filter(([query]) => query.filterNodes.includes("0"));
 
   await vi.advanceTimersByTimeAsync(3_600_000);
 
@@ -199,17 +199,17 @@ it("does not stay busy if the member of a document that did not fit fails", asyn
 it("does not fetch a document that the local agent sent and that did not fit from its member", async () => {
   vi.useFakeTimers();
   onTestFinished(() => void vi.useRealTimers());
-  const { driver, ask } = startReader(true, [], () => ({ tags, document }));
+  const { driver, sendQuery } = startReader(true, [], () => ({ tags, document }));
   fillCache(driver);
   driver.update({ members: [{ name: "peer", status: "failed", tags }] });
   await vi.advanceTimersByTimeAsync(120_000);
   expect(driver.core.lacksRoomFor(document.hash)).toBe(true);
-  ask.mockClear();
+  sendQuery.mockClear();
 
   driver.update({ members: [{ name: "peer", status: "alive", tags }] });
   await vi.advanceTimersByTimeAsync(600_000);
 
-  expect(ask).not.toHaveBeenCalled();
+  expect(sendQuery).not.toHaveBeenCalled();
 });
 
 it("fetches a document that the local agent sent as soon as there is room and its member is back", async () => {
@@ -251,7 +251,7 @@ it("checks for room at most once a second, however many documents did not fit", 
 it("queries the local agent once if it is leaving and announces a failed member's document", async () => {
   vi.useFakeTimers();
   onTestFinished(() => void vi.useRealTimers());
-  const { driver, ask } = startReader(true, []);
+  const { driver, sendQuery } = startReader(true, []);
 
   driver.update({
     members: [
@@ -261,7 +261,7 @@ it("queries the local agent once if it is leaving and announces a failed member'
   });
   await vi.advanceTimersByTimeAsync(60_000);
 
-  expect(ask).toHaveBeenCalledOnce();
+  expect(sendQuery).toHaveBeenCalledOnce();
   expect(driver.isBusy).toBe(false);
 });
 
@@ -269,28 +269,30 @@ it.each([2, 3, 4])("queries each of %i announcers with and without relays", asyn
   vi.useFakeTimers();
   onTestFinished(() => void vi.useRealTimers());
   const offerings = Array.from({ length: count }, () => ({ tags, document }));
-  const { ask } = startReader(true, offerings, () => undefined);
+  const { sendQuery } = startReader(true, offerings, () => undefined);
 
   await vi.advanceTimersByTimeAsync(600_000);
 
-  const routes = ask.mock.calls.map(([query]) => `${query.filterNodes[0]} ${query.relayFactor}`);
+  const routes = sendQuery.mock.calls.map(
+    ([query]) => `${query.filterNodes[0]} ${query.relayFactor}`,
+  );
   expect(new Set(routes).size).toBe(2 * count);
 });
 
 it("suspends its retries while the driver fetches no documents", async () => {
   vi.useFakeTimers();
   onTestFinished(() => void vi.useRealTimers());
-  const { driver, ask } = startReader(true, [{ tags, document }], () => undefined);
+  const { driver, sendQuery } = startReader(true, [{ tags, document }], () => undefined);
   await vi.advanceTimersByTimeAsync(10_000);
 
   driver.setBackgroundWork({ fetches: false, hasConsumers: true });
-  ask.mockClear();
+  sendQuery.mockClear();
   await vi.advanceTimersByTimeAsync(60_000);
-  expect(ask).not.toHaveBeenCalled();
+  expect(sendQuery).not.toHaveBeenCalled();
 
   driver.setBackgroundWork({ fetches: true, hasConsumers: true });
   await vi.advanceTimersByTimeAsync(1_000);
-  expect(ask).toHaveBeenCalled();
+  expect(sendQuery).toHaveBeenCalled();
 });
 
 it("ends a wait when the driver closes", async () => {

@@ -16,7 +16,7 @@ import { QueryFlag, QueryResponseFlag } from "../../../../packages/serf/src/wire
 import { encodeTags } from "../../../../packages/serf/src/wire/tag-codec.ts";
 import {
   DOCUMENT_QUERY,
-  documentAnswer,
+  documentResponse,
   type HashedDocument,
   requestedHash,
 } from "../../../../packages/services/src/announcement/document-query.ts";
@@ -132,7 +132,7 @@ export class EmulatedMembers {
     const document = this.documents.get(requestedHash(query.payload));
     if (document === undefined) return;
     const { lamportTime, id } = query;
-    const payload = documentAnswer(query.payload, document, PAGE_BYTES);
+    const payload = documentResponse(query.payload, document, PAGE_BYTES);
     const response = { lamportTime, id, from: document.member, flags: 0, payload };
     this.#send([
       { kind: "user", payload: encodeSerfMessage({ kind: "query-response", ...response }) },

@@ -88,7 +88,7 @@ describe("HttpSource", () => {
     const base = new URL(`http://127.0.0.1:${(server.address() as AddressInfo).port}`);
     const source = new HttpSource(base, fakeSessionStorage());
 
-    const asking = source.ask(
+    const asking = source.sendQuery(
       { name: "load", payload: "", nodes: [], tags: {}, timeoutMs: undefined },
       () => {},
       new AbortController().signal,

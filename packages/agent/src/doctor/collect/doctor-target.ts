@@ -2,7 +2,7 @@
 import type { FollowedServices } from "@x/services/node";
 import type { Readiness } from "../../readiness.ts";
 import type { DoctorFacts, TcpOutcome, PathTests, ObservedMember } from "../facts/doctor-facts.ts";
-import type { Acks, Ask } from "./reachability-query.ts";
+import type { Acks, SendDoctorQuery } from "./reachability-query.ts";
 import type { Prober } from "./prober.ts";
 import type { AgentProcess } from "./host-resources.ts";
 
@@ -30,7 +30,7 @@ export interface DoctorTarget {
   readonly isOnAgentHost: boolean;
   /** The agent's operating system process. Undefined if it was not found on this machine. */
   readonly process: AgentProcess | undefined;
-  readonly ask: Ask;
+  readonly sendQuery: SendDoctorQuery;
   /** Absent if the doctor runs outside the agent's process. */
   readonly probe?: Prober;
   /** Compares the agent's files with its settings. Absent outside the agent's process. */

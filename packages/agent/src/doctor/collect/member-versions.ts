@@ -59,7 +59,7 @@ export function queryTimeoutMs(memberCount: number): number {
  * Resolves as soon as every member has responded. If a member only acknowledges the query, the call
  * waits for the query timeout of a few seconds.
  *
- * @param ask - sends a query, for example `(query) => client.query(query)`.
+ * @param sendQuery - sends a query, for example `(query) => client.query(query)`.
  * @param names - the names of the alive members.
  * @returns the details by member name, omitting members that the query did not reach.
  */
@@ -70,11 +70,11 @@ export async function fetchPrograms(
   const programs = new Map<string, MemberProgram>();
   const waiting = new Set(names);
   const timeoutMs = queryTimeoutMs(names.length);
-  for await (const answer of ask({ name: VERSION_QUERY, ack: true, timeoutMs })) {
-    if (answer.kind === "response") {
-      programs.set(answer.from, readProgram(Buffer.from(answer.payload).toString()));
-      waiting.delete(answer.from);
-    } else if (!programs.has(answer.from)) programs.set(answer.from, {});
+  for await (const reply of ask({ name: VERSION_QUERY, ack: true, timeoutMs })) {
+    if (reply.kind === "response") {
+      programs.set(reply.from, readProgram(Buffer.from(reply.payload).toString()));
+      waiting.delete(reply.from);
+    } else if (!programs.has(reply.from)) programs.set(reply.from, {});
     if (waiting.size === 0) break;
   }
   return programs;

@@ -58,11 +58,11 @@ type Ping = (options: PingOptions) => Promise<Acks>;
  * @throws the client's error if the agent does not respond.
  */
 export async function queryPaths(
-  doctorTarget: Pick<DoctorTarget, "ask" | "log">,
+  doctorTarget: Pick<DoctorTarget, "sendQuery" | "log">,
   { self, members, targets, gossipAcks, contacts }: PathTestInput,
 ): Promise<PathTests> {
   const alive = members.filter(isLiving).map(({ name }) => name);
-  const ping: Ping = (options) => pingAll(doctorTarget.ask, alive, options);
+  const ping: Ping = (options) => pingAll(doctorTarget.sendQuery, alive, options);
   // Wait for each query to finish before sending the next. Gossip would pack concurrent queries
   // into the same packet, which would then not have the size that is being tested.
   const direct = await gossipAcks;

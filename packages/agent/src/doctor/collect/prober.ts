@@ -52,11 +52,10 @@ export function createProber(serf: Pick<RunningSerf, "query">): Prober {
         const probe = { ...probeOptions, names: silent.slice(start, start + batchSize) };
         const startMs = performance.now();
         const options = { ack: true, timeoutMs, relayFactor, probe };
-        for await (const answer of serf.query(PING_QUERY, undefined, options)) {
-          if (results.has(answer.from) || !probe.names.includes(answer.from)) continue;
-          const failure =
-            answer.kind === "ack" ? undefined : Buffer.from(answer.payload).toString();
-          results.set(answer.from, { delayMs: performance.now() - startMs, failure });
+        for await (const reply of serf.query(PING_QUERY, undefined, options)) {
+          if (results.has(reply.from) || !probe.names.includes(reply.from)) continue;
+          const failure = reply.kind === "ack" ? undefined : Buffer.from(reply.payload).toString();
+          results.set(reply.from, { delayMs: performance.now() - startMs, failure });
         }
       }
     }

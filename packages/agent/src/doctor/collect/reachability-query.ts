@@ -13,7 +13,9 @@ interface DoctorQuery {
 }
 
 /** Sends a query, and yields responses until its deadline or until the caller stops iterating. */
-export type Ask = (query: DoctorQuery) => AsyncIterable<RpcAnswer> & { close(): unknown };
+export type SendDoctorQuery = (
+  query: DoctorQuery,
+) => AsyncIterable<RpcAnswer> & { close(): unknown };
 
 /** The acknowledgements of a query, by member name. */
 export type Acks = ReadonlyMap<string, Ack>;
@@ -66,7 +68,7 @@ export function isOnTime(acks: Acks, name: string): boolean {
  * @param names - the names of all alive members.
  */
 export async function pingAll(
-  ask: Ask,
+  sendQuery: SendDoctorQuery,
   names: readonly string[],
   { only, timeFactor = 1, ...queryOptions }: PingOptions = {},
 ): Promise<Acks> {
@@ -80,7 +82,7 @@ export async function pingAll(
     if (attempt >= ATTEMPTS && !awaited.every((name) => acks.has(name))) break;
     const startMs = performance.now();
     const query = { name: PING_QUERY, ack: true, timeoutMs, ...queryOptions };
-    for await (const { kind, from } of ask(query)) {
+    for await (const { kind, from } of sendQuery(query)) {
       const delayMs = performance.now() - startMs;
       if (kind !== "ack") continue;
       if (delayMs < (acks.get(from)?.delayMs ?? Infinity)) {

@@ -40,10 +40,10 @@ export function seedAddressFinding(facts: DoctorFacts, path: Path): Finding | un
  * no ack is needed to tell who the seed is.
  */
 function seedOfOnlyPeer({
-  answeringAddresses,
+  respondingAddresses,
   joinAttempts,
   members,
 }: DoctorFacts): string | undefined {
   if (members.filter(({ status }) => status !== "left").length !== 2) return undefined;
-  return unadvertisedSeeds(joinAttempts, members).find((seed) => answeringAddresses.has(seed));
+  return unadvertisedSeeds(joinAttempts, members).find((seed) => respondingAddresses.has(seed));
 }

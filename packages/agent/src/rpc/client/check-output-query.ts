@@ -27,7 +27,7 @@ const LOCAL_TIMEOUT_MS = 1_000;
 /** The prefix of a valid response. */
 const RESPONSE_PATTERN = /^(?:passing|warning|critical): /;
 
-/** A query about health checks or instances, as passed to an `AskCluster` function. */
+/** A query about health checks or instances, as passed to an `SendQuery` function. */
 export interface CheckQuery {
   readonly name: string;
   readonly payload: Uint8Array;
@@ -39,31 +39,31 @@ export interface CheckQuery {
 }
 
 /** Yields responses until the query's deadline or until `close` is called. */
-export interface CheckAnswers extends AsyncIterable<RpcAnswer> {
+export interface CheckReplies extends AsyncIterable<RpcAnswer> {
   close(): unknown;
 }
 
 /** A function that sends a query to the cluster, for example `(query) => client.query(query)`. */
-export type AskCluster = (query: CheckQuery) => CheckAnswers | Promise<CheckAnswers>;
+export type SendQuery = (query: CheckQuery) => CheckReplies | Promise<CheckReplies>;
 
 /**
  * Sends a query to one member.
  *
  * @returns the payload of the response, or `undefined` if the member does not respond in time.
  */
-export async function askMember(
+export async function queryMember(
   member: string,
   query: Pick<CheckQuery, "name" | "payload" | "timeoutMs">,
-  ask: AskCluster,
+  sendQuery: SendQuery,
 ): Promise<Buffer | undefined> {
-  const answers = await ask({ ...query, filterNodes: [member], filterTags: {} });
+  const replies = await sendQuery({ ...query, filterNodes: [member], filterTags: {} });
   try {
-    for await (const answer of answers) {
-      if (answer.kind === "response" && answer.from === member) return Buffer.from(answer.payload);
+    for await (const reply of replies) {
+      if (reply.kind === "response" && reply.from === member) return Buffer.from(reply.payload);
     }
     return undefined;
   } finally {
-    await answers.close();
+    await replies.close();
   }
 }
 
@@ -74,21 +74,21 @@ export async function askMember(
 export async function isChecked(
   member: string,
   service: string,
-  ask: AskCluster,
+  sendQuery: SendQuery,
 ): Promise<boolean> {
   const query = { name: CHECK_QUERY, payload: Buffer.from(service), timeoutMs: LOCAL_TIMEOUT_MS };
-  return RESPONSE_PATTERN.test(String(await askMember(member, query, ask)));
+  return RESPONSE_PATTERN.test(String(await queryMember(member, query, sendQuery)));
 }
 
 /**
  * Fetches the health check output of every instance whose check is not passing and whose member is
  * alive. Sends one query per service, for at most 32 services.
  *
- * @throws any error that `ask` throws.
+ * @throws any error that `sendQuery` throws.
  */
 export async function fetchPortTagOutputs<Instance extends ServiceInstance>(
   instances: readonly Instance[],
-  ask: AskCluster,
+  sendQuery: SendQuery,
 ): Promise<ReadonlyMap<Instance, string>> {
   const services = new Map<string, Map<string, Instance>>();
   for (const instance of instances) {
@@ -98,29 +98,29 @@ export async function fetchPortTagOutputs<Instance extends ServiceInstance>(
   }
   const outputs = new Map<Instance, string>();
   const fetchService = async (service: string, waiting: Map<string, Instance>): Promise<void> => {
-    const answers = await ask({
+    const replies = await sendQuery({
       name: CHECK_QUERY,
       payload: Buffer.from(service),
       filterTags: { [serviceTagName(service)]: ":(warning|critical)$" },
       timeoutMs: RESPONSE_TIMEOUT_MS,
     });
     try {
-      for await (const answer of answers) {
-        const instance = waiting.get(answer.from);
-        if (answer.kind !== "response" || instance === undefined) continue;
-        const text = Buffer.from(answer.payload).toString();
+      for await (const reply of replies) {
+        const instance = waiting.get(reply.from);
+        if (reply.kind !== "response" || instance === undefined) continue;
+        const text = Buffer.from(reply.payload).toString();
         // Ignore a response that is not `STATE: OUTPUT`. It may come from an unrelated event
         // handler that responds to every query.
         if (RESPONSE_PATTERN.test(text)) outputs.set(instance, text.replace(RESPONSE_PATTERN, ""));
-        waiting.delete(answer.from);
+        waiting.delete(reply.from);
         if (waiting.size === 0) break;
       }
     } finally {
-      await answers.close();
+      await replies.close();
     }
   };
-  const asked = [...services].slice(0, QUERIED_SERVICE_LIMIT);
-  await Promise.all(asked.map(([service, waiting]) => fetchService(service, waiting)));
+  const queried = [...services].slice(0, QUERIED_SERVICE_LIMIT);
+  await Promise.all(queried.map(([service, waiting]) => fetchService(service, waiting)));
   return outputs;
 }
 

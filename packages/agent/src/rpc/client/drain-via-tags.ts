@@ -21,13 +21,13 @@ import {
   restartWarnings,
   SURVIVES_KEY,
 } from "@x/services/internal";
-import { type AskCluster, isChecked } from "./check-output-query.ts";
+import { type SendQuery, isChecked } from "./check-output-query.ts";
 
 /** The subset of the RPC client that draining by tags needs. */
 export interface TagAgent {
   stats(): Promise<Readonly<Record<string, Tags>>>;
   updateTags(change: { readonly set?: Tags; readonly deleted?: readonly string[] }): Promise<void>;
-  readonly query?: AskCluster;
+  readonly query?: SendQuery;
 }
 
 /** Implements `drain` and `endDrain` with commands that every agent supports. */
@@ -77,12 +77,12 @@ async function readMember(
 export async function instancesInTags(
   { name, tags }: { readonly name: string; readonly tags: Tags },
   wanted: string | undefined,
-  ask: AskCluster | undefined,
+  sendQuery: SendQuery | undefined,
 ): Promise<readonly NamedInstance[]> {
   const inPortTags = instancesOf({ name, status: "alive", tags });
-  if (ask === undefined || wanted === undefined || !(DOCUMENT_TAG in tags)) return inPortTags;
+  if (sendQuery === undefined || wanted === undefined || !(DOCUMENT_TAG in tags)) return inPortTags;
   if (inPortTags.some((each) => covers({ service: wanted }, each))) return inPortTags;
-  return (await isChecked(name, wanted, ask))
+  return (await isChecked(name, wanted, sendQuery))
     ? [...inPortTags, { service: wanted, id: wanted }]
     : inPortTags;
 }

@@ -4,7 +4,7 @@
  * previous process.
  */
 import type { Tags } from "@x/serf";
-import { type AskCluster, askMember, isChecked } from "../../rpc/client/check-output-query.ts";
+import { type SendQuery, queryMember, isChecked } from "../../rpc/client/check-output-query.ts";
 import {
   type Announcement,
   DOCUMENT_QUERY,
@@ -72,16 +72,16 @@ export class TagOwnership {
   async takeOver(
     member: { readonly name: string; readonly tags: Tags },
     own: { readonly names: readonly string[]; readonly hash: string },
-    ask: AskCluster,
+    sendQuery: SendQuery,
   ): Promise<readonly string[]> {
     const { name, tags } = member;
     for (const each of own.names) this.#portTags.add(serviceTagName(each));
     // Query twice, because a `serf check` process that is starting at the same moment misses the
     // first query.
-    const isSilent = async (hasAnswered: () => Promise<boolean>): Promise<boolean> =>
-      !(await hasAnswered()) && !(await hasAnswered());
+    const isSilent = async (hasResponded: () => Promise<boolean>): Promise<boolean> =>
+      !(await hasResponded()) && !(await hasResponded());
     const findPortTag = async (service: string): Promise<readonly string[]> => {
-      if (!(await isSilent(() => isChecked(name, service, ask)))) return [];
+      if (!(await isSilent(() => isChecked(name, service, sendQuery)))) return [];
       this.#portTags.add(serviceTagName(service));
       return [serviceTagName(service)];
     };
@@ -89,9 +89,9 @@ export class TagOwnership {
       if (hash === undefined) return [];
       const payload = Buffer.from(`${hash} 0`);
       const query = { name: DOCUMENT_QUERY, payload, timeoutMs: RESPONSE_TIMEOUT_MS };
-      const answers = async (): Promise<boolean> =>
-        String(await askMember(name, query, ask)).startsWith(hash);
-      if (hash === own.hash || (await isSilent(answers))) this.#hashes = [hash];
+      const responds = async (): Promise<boolean> =>
+        String(await queryMember(name, query, sendQuery)).startsWith(hash);
+      if (hash === own.hash || (await isSilent(responds))) this.#hashes = [hash];
       return [];
     };
     const found = await Promise.all([

@@ -34,7 +34,8 @@ async function findingsIfOther(
   const facts = await examine({
     isOnAgentHost: true,
     process: undefined,
-    ask: ({ name, payload, timeoutMs }) => serf.query(name, payload, { timeoutMs, ack: true }),
+    sendQuery: ({ name, payload, timeoutMs }) =>
+      serf.query(name, payload, { timeoutMs, ack: true }),
     members: async () => [
       { ...place, name: "own", port: ownPort },
       ...(hasJoined ? [{ ...place, name: "other", port }] : []),
@@ -74,7 +75,7 @@ it("rejects an examination whose ping fails early, without an unhandled rejectio
   const examined = examine({
     isOnAgentHost: false,
     process: undefined,
-    ask() {
+    sendQuery() {
       throw new Error("connection lost");
     },
     members: async () => [{ name: "own", address: "127.0.0.1", port, status: "alive", tags: {} }],

@@ -23,7 +23,7 @@ it.each<[string, TcpOutcome, "alone" | "with a neighbour", "key" | undefined]>([
     const neighbours = company === "alone" ? [] : [{ ...failed, name: "neighbour", port: 7947 }];
     const agent = {
       log: () => [`2026/01/01 00:00:00 [ERR] memberlist: ${line}`],
-      ask: () => expect.unreachable("the only live member has acked"),
+      sendQuery: () => expect.unreachable("the only live member has acked"),
     };
 
     const { paths } = await queryPaths(agent, {

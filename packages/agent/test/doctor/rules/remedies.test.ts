@@ -15,7 +15,7 @@ describe("the doctor's remedy", () => {
     (kind, command) => {
       const unwritable = [{ kind, path: "/data/snapshot", place: "/data", text: "error" }];
       const fileErrors = {
-        unwritten: [{ path: "/data/snapshot.drain", fault: "error" }],
+        unwritten: [{ path: "/data/snapshot.drain", errorMessage: "error" }],
         quarantined: [],
       };
 
@@ -26,7 +26,7 @@ describe("the doctor's remedy", () => {
   );
 
   it("inspects the directory of an unwritten file, which may not exist", () => {
-    const unwritten = [{ path: "/data/snapshot.drain", fault: "no space left on device" }];
+    const unwritten = [{ path: "/data/snapshot.drain", errorMessage: "no space left on device" }];
 
     expect(brief({ host, stateFileErrors: { unwritten, quarantined: [] } })).toEqual([
       "file-not-writable a: ls -la /data && df -h /data && df -i /data",

@@ -27,7 +27,7 @@ beforeEach(() => {
   kept = new CatalogueDriver({
     clock,
     // Every query times out without a response.
-    ask: async ({ timeoutMs }) => ({
+    sendQuery: async ({ timeoutMs }) => ({
       close() {},
       async *[Symbol.asyncIterator]() {
         yield* await new Promise<never[]>((end) => clock.startTimer(() => end([]), timeoutMs));

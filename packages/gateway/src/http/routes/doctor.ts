@@ -80,7 +80,7 @@ export const doctorRoutes: readonly Route[] = [
         schema: diagnosisSchema,
       },
     },
-    async answer({ agent, query }) {
+    async handle({ agent, query }) {
       // Waiting for the expiry keeps the rate limit, which even the read token cannot bypass.
       if (query.fresh) await cache.get(agent)?.expired;
       const { memberCount, services = [], findings, unchecked = [] } = await cachedDiagnosis(agent);

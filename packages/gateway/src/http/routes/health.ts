@@ -43,7 +43,7 @@ const statusRoute = route({
       schema: statusSchema,
     },
   },
-  async answer({ agent, permissions }) {
+  async handle({ agent, permissions }) {
     const list = await withFallback(agent.serviceList(), undefined);
     const { link, stats, missing } = await agentState(agent);
     return jsonResponse({
@@ -69,7 +69,7 @@ const healthRoute = route({
   needs: "nothing",
   summary: "Liveness probe",
   replies: { 200: { description: "The process is running", type: "text/plain" } },
-  answer: () => Promise.resolve(textResponse("ok\n")),
+  handle: () => Promise.resolve(textResponse("ok\n")),
 });
 
 const readyRoute = route({
@@ -84,7 +84,7 @@ const readyRoute = route({
     },
     503: { description: "The agent is not responding, or is still waiting to join its cluster" },
   },
-  async answer({ agent: { link } }) {
+  async handle({ agent: { link } }) {
     if (!link.isReady) throw new HttpProblem(503, `Not ready: ${publicNotReadyReason(link)}`);
     return textResponse("ready\n");
   },

@@ -34,7 +34,7 @@ const membersRoute = route({
       schema: z.object({ members: z.array(memberSchema).nullable() }),
     },
   },
-  async answer({ agent, waitForTimeSlice, query: { name, status, tag } }) {
+  async handle({ agent, waitForTimeSlice, query: { name, status, tag } }) {
     const filter = { name, status, tags: tag };
     const all = await agent.members();
     await waitForTimeSlice();
@@ -52,7 +52,7 @@ const memberRoute = route({
     200: { description: "The member", schema: memberSchema },
     404: { description: "The member does not exist" },
   },
-  async answer({ agent, params: { name = "" } }) {
+  async handle({ agent, params: { name = "" } }) {
     const member = memberNamed(await agent.members(), name);
     if (member === undefined) {
       throw new HttpProblem(
@@ -99,7 +99,7 @@ const rttRoute = route({
     200: { description: "The estimate", schema: z.object({ seconds: z.number() }) },
     404: { description: "One of the members has no coordinate; the error says which" },
   },
-  async answer({ agent, query }) {
+  async handle({ agent, query }) {
     const to = query.to ?? (await agent.stats())["agent"]?.["name"] ?? "";
     const [source, target] = [await agent.coordinate(query.from), await agent.coordinate(to)];
     const missing = source === undefined ? query.from : to;
@@ -129,14 +129,14 @@ const coordinatesRoute = route({
       schema: z.object({ coordinates: z.array(coordinateSchema) }),
     },
   },
-  answer({ agent }) {
-    const answer =
+  handle({ agent }) {
+    const response =
       pendingCoordinates.get(agent) ??
       allCoordinates(agent)
         .then((coordinates) => jsonResponse({ coordinates }))
         .finally(() => pendingCoordinates.delete(agent));
-    pendingCoordinates.set(agent, answer);
-    return answer;
+    pendingCoordinates.set(agent, response);
+    return response;
   },
 });
 

@@ -43,7 +43,7 @@ const targetsRoute = route({
     },
     503: { description: "The result would be empty, and the list state is unknown" },
   },
-  async answer({ agent, query: { service, port, tag, "port-tag": portTag } }) {
+  async handle({ agent, query: { service, port, tag, "port-tag": portTag } }) {
     const choice = { service, port, portTag, tags: tag };
     const list = await readyList(agent);
     const body = await serialiseArray(() => {
@@ -61,7 +61,7 @@ const metricsRoute = route({
   needs: "read",
   summary: "Metrics of the agent and its cluster, for Prometheus",
   replies: { 200: { description: "Prometheus text format", type: "text/plain" } },
-  async answer({ agent, waitForTimeSlice, certificateExpiryMs }) {
+  async handle({ agent, waitForTimeSlice, certificateExpiryMs }) {
     const catalogue = (await withFallback(listForMonitoring(agent), undefined))?.catalogue;
     const { link, stats, missing } = await agentState(agent);
     await waitForTimeSlice();

@@ -72,7 +72,7 @@ const servicesRoute = route({
     },
     503: { description: "The result would be empty, and the list state is unknown" },
   },
-  async answer({ agent }) {
+  async handle({ agent }) {
     const list = await currentList(agent);
     if (list.catalogue.services().length === 0) requireKnown(list, agent);
     const body = await serialiseServices(list.catalogue.services());
@@ -96,7 +96,7 @@ const serviceRoute = route({
     404: { description: "No member offers the service" },
     503: { description: "The result would be empty, and the list state is unknown" },
   },
-  async answer({ agent, waitForTimeSlice, params: { name: serviceName = "" }, query }) {
+  async handle({ agent, waitForTimeSlice, params: { name: serviceName = "" }, query }) {
     const list = await (query.usable ? readyList(agent) : currentList(agent));
     const { catalogue } = list;
     const service = catalogue.service(serviceName);

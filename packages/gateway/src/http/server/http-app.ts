@@ -112,7 +112,7 @@ export class HttpApp {
     // expensive requests.
     if (!isOpen) await gate.waitForTimeSlice();
     const lastEventId = readLastEventId(headerValue(headers, "last-event-id"));
-    return route.answer({
+    return route.handle({
       // Ignore the query string of health probes, because load balancers add cache-busting
       // parameters that validation would reject.
       ...readInput(route, isOpen ? "" : search, bodyText),

@@ -53,7 +53,7 @@ export function serveParentThread(root: object): void {
   let lastRequestId = 0;
   const callParent = async (id: number, option: string, signal?: AbortSignal): Promise<unknown> => {
     const requestId = (lastRequestId += 1);
-    postToParent({ kind: "question", id, option, requestId });
+    postToParent({ kind: "request", id, option, requestId });
     const abort = (): void => {
       pendingRequests.get(requestId)?.({ error: serializeError(signal?.reason) });
       postToParent({ kind: "abort" });
@@ -88,7 +88,7 @@ export function serveParentThread(root: object): void {
   };
   parentPort?.on("message", (call: ParentMessage) => {
     if (call.kind === "abort") return running.get(call.id)?.abort();
-    if (call.kind === "answer") return pendingRequests.get(call.requestId)?.(call.result);
+    if (call.kind === "response") return pendingRequests.get(call.requestId)?.(call.result);
     if (call.kind === "later") return void runAsync(call);
     try {
       results.postMessage({

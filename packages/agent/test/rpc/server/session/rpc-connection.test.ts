@@ -591,7 +591,7 @@ describe("RpcConnection queries (RPC specification §8)", () => {
       header,
       { From: "", Payload: null, Type: "done" },
     ]);
-    expect(bench.connection.awaitsAnswers(stream)).toBe(false);
+    expect(bench.connection.awaitsReplies(stream)).toBe(false);
   });
 
   it("keeps a query running after a stop command", () => {

@@ -9,9 +9,9 @@ import type { LamportTime } from "../serf-event.ts";
 import type { QueryAnswer, RunningQuery } from "./running-serf.ts";
 
 /** A running query that stores every ack and response received so far. */
-export class QueryAnswerStream implements RunningQuery {
+export class QueryReplyStream implements RunningQuery {
   readonly #signal: AbortSignal | undefined;
-  readonly #answers: QueryAnswer[] = [];
+  readonly #replies: QueryAnswer[] = [];
   #handle: QueryHandle | undefined;
   #close: () => void = () => undefined;
   #isEnded = false;
@@ -34,8 +34,8 @@ export class QueryAnswerStream implements RunningQuery {
     if (!this.#isEnded) this.#signal?.addEventListener("abort", this.#abort, { once: true });
   }
 
-  push(answer: QueryAnswer): void {
-    this.#answers.push(answer);
+  push(reply: QueryAnswer): void {
+    this.#replies.push(reply);
     this.#wakeAll();
   }
 
@@ -72,14 +72,14 @@ export class QueryAnswerStream implements RunningQuery {
 
   async *[Symbol.asyncIterator](): AsyncGenerator<QueryAnswer, void, undefined> {
     for (let index = 0; ; index += 1) {
-      while (index >= this.#answers.length) {
+      while (index >= this.#replies.length) {
         this.#signal?.throwIfAborted();
         if (this.#isEnded) return;
         await new Promise<void>((resolve) => this.#wake.push(resolve));
       }
       this.#signal?.throwIfAborted();
-      const answer = this.#answers[index];
-      if (answer !== undefined) yield answer;
+      const reply = this.#replies[index];
+      if (reply !== undefined) yield reply;
     }
   }
 
