@@ -1,6 +1,6 @@
 /** Browser test with 2,000 members, covering responsiveness and the escaping of hostile strings. */
 import type { Page } from "playwright-core";
-import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
 import { PANEL, violations } from "./support/accessibility.ts";
 import { chromiumPath, closePanel, headline, TestBrowser } from "@x/test-support/browser";
 import { crowd, FakeGateway } from "./support/fake-gateway.ts";
@@ -102,6 +102,28 @@ describe.skipIf(chromiumPath === undefined)("the dashboard with 2,000 members", 
     expect(await panel.locator(".tag-whole").textContent()).toBe(`${name}=${name}`);
     expect(await page.locator("img").count()).toBe(0);
     await page.keyboard.press("Escape");
+  });
+
+  it("shows in rows of fixed height that a drained instance still gets traffic", async () => {
+    const tags = { "service.payments-api": "80:passing", "serf.drain.payments-api": "systemd" };
+    const gateway = await FakeGateway.start(crowd(101).map((each) => ({ ...each, tags })));
+    onTestFinished(() => gateway.close());
+    const tab = await browser.open(gateway.url);
+    onTestFinished(() => tab.context().close());
+    const row = tab.getByRole("row").nth(2);
+    const mark = row.getByText("draining, still gets traffic").filter({ visible: true });
+    // An intersection observer takes account of every ancestor that clips the mark.
+    const visibleShare = (element: Element): Promise<number | undefined> =>
+      new Promise((resolve) => {
+        element.closest("table")?.querySelector("thead")?.scrollIntoView();
+        new IntersectionObserver(([entry]) => resolve(entry?.intersectionRatio)).observe(element);
+      });
+
+    for (const width of [1440, 390, 320]) {
+      await tab.setViewportSize({ width, height: 844 });
+      expect.soft(await mark.evaluate(visibleShare), `at ${width} px`).toBeCloseTo(1, 1);
+      expect((await row.boundingBox())?.height).toBe(36);
+    }
   });
 
   it("prompts for a token and remembers it across a reload", async () => {
