@@ -1,7 +1,14 @@
+import { Catalogue, serviceJson } from "@x/services";
 import { describe, expect, it } from "vitest";
 import { ClusterModel } from "../../src/model/cluster-model.ts";
 import { memberFilter } from "../../src/model/member-filter.ts";
-import { detailsKey, problemsOf } from "../../src/model/services.ts";
+import {
+  dependsOn,
+  detailsKey,
+  isEmptiedBy,
+  problemsOf,
+  ServiceList,
+} from "../../src/model/services.ts";
 import { caveatsOf, factsOf, serviceFactsOf, titleOf } from "../../src/model/cluster-summary.ts";
 import { record, servicesJson, type TestMember } from "../support/member-records.ts";
 
@@ -230,5 +237,28 @@ describe("the status summary", () => {
     );
 
     expect(caveatsOf(model).join().includes("may be partitioned")).toBe(warns);
+  });
+});
+
+describe("the warning that a drain leaves no usable instance", () => {
+  it.each<[string, Fields, boolean]>([
+    ["passing", passing, false],
+    ["suspected", { ...passing, isSuspect: true }, false],
+    ["critical", critical, true],
+    ["restarting", restarting, true],
+    ["failed", { ...passing, status: "failed" }, true],
+  ])("is the same before and after the drain if the other one is %s", (_, other, expected) => {
+    const webWith = (own: Fields) => {
+      const catalogue = new Catalogue();
+      const members = [record("own", own), record("other", other), record("balancer")].map(
+        (member) => ({ ...member, address: "10.0.0.1" }),
+      );
+      catalogue.update({ self: "own", members, suspects: other?.isSuspect ? ["other"] : [] }, 0);
+      const listed = catalogue.services().map((service) => serviceJson(service));
+      return new ServiceList(listed, new Map()).all;
+    };
+
+    expect(webWith(passing).map((web) => dependsOn(web, "own"))).toEqual([expected]);
+    expect(webWith(drained).map((web) => isEmptiedBy(web, "own"))).toEqual([expected]);
   });
 });
