@@ -33,11 +33,11 @@ export async function checkFiles(
   hostName: string,
 ): Promise<ValidFiles | "invalid" | "unknown"> {
   const read = await rereadConfig(commandLine, () => hostName, readUnlessPipe);
-  const { config, faults, fileErrors, keyError } = read;
+  const { config, errors, fileErrors, keyError } = read;
   if (keyError !== undefined && !isInconclusive(keyError)) return "invalid";
   // Without one of the files, the remaining settings can seem to be wrong.
   if (fileErrors.length > 0) return verdictOf(fileErrors);
-  if (faults.length > 0) return "invalid";
+  if (errors.length > 0) return "invalid";
 
   const diagnostics = new Diagnostics("start");
   const verdict = () => verdictOf(diagnostics.errors.map(({ cause }) => cause));

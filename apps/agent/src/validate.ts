@@ -39,7 +39,7 @@ export async function validateConfig(
   // Warn that there is no configuration file only if loading reported no errors. `fileCount` is
   // also 0 if a file was given but could not be read, and that failure has its own error message.
   const lacksFile =
-    options.expectsFile === true && read.fileCount === 0 && read.faults.length === 0;
+    options.expectsFile === true && read.fileCount === 0 && read.errors.length === 0;
   const ignored = read.ignoredFiles.map(
     (file) =>
       `Warning: '${file}' is ignored, because only *.json and *.hcl files are loaded from a directory`,

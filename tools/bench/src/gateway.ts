@@ -106,7 +106,7 @@ async function requestRates(): Promise<Pair> {
 async function requestRate(connections: readonly RawRpc[], request: Uint8Array): Promise<number> {
   const [first] = connections;
   if (first === undefined) throw new RangeError("no connection");
-  const length = await first.answerBytes(request);
+  const length = await first.responseBytes(request);
   const requests = Array.from({ length: CALL_COUNT / connections.length }, () => request);
   const startMs = performance.now();
   await Promise.all(connections.map((connection) => connection.rate(requests, length, 1)));

@@ -7,9 +7,9 @@
 import type { FlagSpec } from "./flag-syntax.ts";
 
 /** Returns the flags that the words look like, in order. */
-export function flagsIn(words: readonly string[], specs: readonly FlagSpec[]): FlagSpec[] {
-  return words.flatMap((word) => {
-    const given = /^--?([^=]+)/.exec(word)?.[1];
+export function flagsIn(args: readonly string[], specs: readonly FlagSpec[]): FlagSpec[] {
+  return args.flatMap((arg) => {
+    const given = /^--?([^=]+)/.exec(arg)?.[1];
     return specs.filter(({ name }) => name === given);
   });
 }
@@ -21,11 +21,11 @@ export function flagsIn(words: readonly string[], specs: readonly FlagSpec[]): F
  * @param options - `hasTrailingFlags` continues past positional arguments.
  */
 export function missingValueWarnings(
-  words: readonly string[],
+  args: readonly string[],
   specs: readonly FlagSpec[],
   options: { readonly hasTrailingFlags?: boolean } = {},
 ): string[] {
-  const warnings = swallowedFlags(words, specs, options).map(
+  const warnings = swallowedFlags(args, specs, options).map(
     ({ flag, taken }) =>
       `-${flag.name} takes the following -${taken.name} as its value, not as a flag. ` +
       `Check for an empty variable after -${flag.name}, or write -${flag.name}=VALUE.`,
@@ -43,18 +43,18 @@ interface SwallowedFlag {
 
 /** Finds the flags that `missingValueWarnings` warns about. */
 export function swallowedFlags(
-  words: readonly string[],
+  args: readonly string[],
   specs: readonly FlagSpec[],
   { hasTrailingFlags = false }: { readonly hasTrailingFlags?: boolean } = {},
 ): SwallowedFlag[] {
   const swallowed: SwallowedFlag[] = [];
-  for (let index = 0; index < words.length; index += 1) {
-    const word = words[index] ?? "";
-    const [flag] = flagsIn([word], specs);
-    if (word === "--" || (flag === undefined && !hasTrailingFlags)) break;
-    if (flag === undefined || flag.kind === "boolean" || word.includes("=")) continue;
+  for (let index = 0; index < args.length; index += 1) {
+    const arg = args[index] ?? "";
+    const [flag] = flagsIn([arg], specs);
+    if (arg === "--" || (flag === undefined && !hasTrailingFlags)) break;
+    if (flag === undefined || flag.kind === "boolean" || arg.includes("=")) continue;
     index += 1;
-    const [taken] = flagsIn([words[index] ?? ""], specs);
+    const [taken] = flagsIn([args[index] ?? ""], specs);
     if (taken !== undefined) swallowed.push({ flag, taken, index });
   }
   return swallowed;

@@ -13,11 +13,11 @@ const SECRET_PAIR = /^(--?(?:encrypt|install|use|remove|rpc-auth|http-read-token
 const MASK = "***";
 
 /** Masks literal keys and tokens. `@PATH` and `-` are left unchanged. */
-export function maskSecrets(words: readonly string[]): string[] {
-  return words.map((word, index) => {
-    const pair = SECRET_PAIR.exec(word);
-    if (pair !== null) return isSecretSource(pair[2] ?? "") ? word : `${pair[1]}${MASK}`;
-    return SECRET_FLAG.test(words[index - 1] ?? "") && !isSecretSource(word) ? MASK : word;
+export function maskSecrets(args: readonly string[]): string[] {
+  return args.map((arg, index) => {
+    const pair = SECRET_PAIR.exec(arg);
+    if (pair !== null) return isSecretSource(pair[2] ?? "") ? arg : `${pair[1]}${MASK}`;
+    return SECRET_FLAG.test(args[index - 1] ?? "") && !isSecretSource(arg) ? MASK : arg;
   });
 }
 
@@ -28,14 +28,14 @@ export function maskSecrets(words: readonly string[]): string[] {
  */
 export function hideSecrets(): void {
   const given = process.argv.slice(2);
-  if (maskSecrets(given).every((word, index) => word === given[index])) return;
+  if (maskSecrets(given).every((arg, index) => arg === given[index])) return;
   const name = readProcSelf("comm");
-  const words = readProcSelf("cmdline")?.split("\0").slice(0, -1) ?? [
+  const args = readProcSelf("cmdline")?.split("\0").slice(0, -1) ?? [
     process.argv0,
     ...process.execArgv,
     ...process.argv.slice(1),
   ];
-  process.title = maskSecrets(words).join(" ");
+  process.title = maskSecrets(args).join(" ");
   // Setting the title also overwrites the short process name. Restore that name, so that `pidof`
   // and `killall` still find the process.
   try {
@@ -62,15 +62,15 @@ function readProcSelf(file: "cmdline" | "comm"): string | undefined {
  * @throws if the key cannot be read, is empty, or is neither UTF-8 nor UTF-16.
  */
 export async function readEncryptArg(
-  words: readonly string[],
+  args: readonly string[],
   readFile?: (path: string, limitBytes: number) => Promise<Uint8Array>,
 ): Promise<readonly string[]> {
-  const index = words.findLastIndex((word) => /^--?encrypt(?:=|$)/.test(word));
-  const [flag = "", ...rest] = (words[index] ?? "").split("=");
-  if (index < 0) return words;
+  const index = args.findLastIndex((arg) => /^--?encrypt(?:=|$)/.test(arg));
+  const [flag = "", ...rest] = (args[index] ?? "").split("=");
+  if (index < 0) return args;
   const isPair = rest.length > 0;
-  const value = isPair ? rest.join("=") : (words[index + 1] ?? "");
-  if (!isSecretSource(value)) return words;
-  const tail = words.slice(index + (isPair ? 1 : 2));
-  return [...words.slice(0, index), `${flag}=${await readSecret(value, readFile)}`, ...tail];
+  const value = isPair ? rest.join("=") : (args[index + 1] ?? "");
+  if (!isSecretSource(value)) return args;
+  const tail = args.slice(index + (isPair ? 1 : 2));
+  return [...args.slice(0, index), `${flag}=${await readSecret(value, readFile)}`, ...tail];
 }

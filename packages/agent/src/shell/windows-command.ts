@@ -22,10 +22,10 @@ export async function windowsCommand(
   env: NodeJS.ProcessEnv,
 ): Promise<Command> {
   const [program = ""] = args;
-  const quote = (word: string): string => shellWord(word, { platform: "win32", env });
+  const quote = (arg: string): string => shellWord(arg, { platform: "win32", env });
   // Builtins do not remove quotes from their name, switches or numbers.
   if (BUILTINS.has(program.toLowerCase())) {
-    return args.map((word) => (/^[\w./:\\-]+$/.test(word) ? word : quote(word))).join(" ");
+    return args.map((arg) => (/^[\w./:\\-]+$/.test(arg) ? arg : quote(arg))).join(" ");
   }
   const file = await findProgram(program, env);
   if (file === undefined) throw new Error(`${program}: program not found`);

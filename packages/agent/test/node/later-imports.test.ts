@@ -75,7 +75,7 @@ describe.skipIf(process.platform === "win32")("Node still resolves symbolic link
   });
 
   it("after the configuration has been read from a pipe", () => {
-    expect(readConfigFiles([pipe()]).faults).toEqual([]);
+    expect(readConfigFiles([pipe()]).errors).toEqual([]);
 
     expect(resolve("link/later.js")).toBe(path("real/later.js"));
   });

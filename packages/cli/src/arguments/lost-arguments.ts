@@ -45,10 +45,10 @@ function lateTextFlagError(invocation: Invocation): string | undefined {
 
 /** An empty word, as from a quoted variable that is unset, loses nothing. */
 function strayError({ command, positional }: Invocation): string | undefined {
-  const { name, usageWords, strayAdvice, ignoresStrayWords } = command;
+  const { name, usageWords, strayAdvice, ignoresStrayArgs } = command;
   const takesOnlyFlags = usageWords === "[options]" || strayAdvice !== undefined;
-  if (!takesOnlyFlags || ignoresStrayWords === true) return undefined;
-  if (positional.every((word) => word === "")) return undefined;
+  if (!takesOnlyFlags || ignoresStrayArgs === true) return undefined;
+  if (positional.every((arg) => arg === "")) return undefined;
   const advice = strayAdvice ?? `Remove the argument, or find its flag with: serf ${name} -help`;
   return `${name} takes only flags. ${advice}`;
 }

@@ -25,7 +25,7 @@ export const eventCommand: Command = {
   async run(invocation) {
     const { terminal, flags } = invocation;
     const given = await readNamedPayload(eventCommand, "An event", invocation);
-    if (given.fault !== undefined) return fail(terminal, given.fault);
+    if (given.error !== undefined) return fail(terminal, given.error);
     const { name, payload } = given;
     const coalesce = booleanFlag(flags, "coalesce", true);
     return withAgent(invocation, "Error sending event", async (client) => {

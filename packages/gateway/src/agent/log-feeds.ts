@@ -28,14 +28,14 @@ export class LogFeeds {
   }
 
   /**
-   * Returns the feed of log lines at this level and above. `fault` says why the log's source is
-   * disconnected, and is empty while the source is connected.
+   * Returns the feed of log lines at this level and above. `errorMessage` says why the log's source
+   * is disconnected, and is empty while the source is connected.
    */
-  async read(level: string): Promise<{ readonly feed: RecordFeed; readonly fault: string }> {
+  async read(level: string): Promise<{ readonly feed: RecordFeed; readonly errorMessage: string }> {
     const log = this.#logs.get(level) ?? this.#start(level);
     // A client that polls has no open reader between its requests.
     log.unreadSinceMs = performance.now();
-    return { feed: log.feed, fault: (await log.source).disconnectReason };
+    return { feed: log.feed, errorMessage: (await log.source).disconnectReason };
   }
 
   async close(): Promise<void> {

@@ -9,12 +9,12 @@ export interface QueryTally {
   readonly acks: ReadonlySet<string>;
   readonly responses: ReadonlyMap<string, ReturnType<typeof payloadFields>>;
   /** Why acks or responses may be missing, or `undefined` if none has been lost. */
-  readonly fault: string | undefined;
+  readonly errorMessage: string | undefined;
 }
 
 /** Converts a query's acks and responses to records, only as fast as the client reads them. */
 export class QueryRecords implements RecordSource {
-  readonly #answers: ClusterAnswers;
+  readonly #replies: ClusterAnswers;
   readonly #iterator: AsyncIterator<RpcAnswer>;
   readonly #acks = new Set<string>();
   readonly #responses = new Map<string, ReturnType<typeof payloadFields>>();
@@ -23,15 +23,15 @@ export class QueryRecords implements RecordSource {
   #error: string | undefined;
   #isDone = false;
 
-  constructor(answers: ClusterAnswers) {
-    this.#answers = answers;
-    this.#iterator = answers[Symbol.asyncIterator]();
+  constructor(replies: ClusterAnswers) {
+    this.#replies = replies;
+    this.#iterator = replies[Symbol.asyncIterator]();
   }
 
   get tally(): QueryTally {
     const overflow =
       this.#lostCount > 0 ? `the gateway dropped ${this.#lostCount} acks and responses` : undefined;
-    return { acks: this.#acks, responses: this.#responses, fault: this.#error ?? overflow };
+    return { acks: this.#acks, responses: this.#responses, errorMessage: this.#error ?? overflow };
   }
 
   /** Returns the next records, or `undefined` once the final `done` record has been returned. */
@@ -52,28 +52,28 @@ export class QueryRecords implements RecordSource {
 
   close(): void {
     this.#isDone = true;
-    this.#answers.close();
+    this.#replies.close();
   }
 
   #gap(): readonly FeedRecord[] {
-    const lost = this.#answers.droppedCount - this.#lostCount;
+    const lost = this.#replies.droppedCount - this.#lostCount;
     this.#lostCount += lost;
     return lost === 0 ? [] : [this.#record("gap", { lost, reason: "slow-reader" })];
   }
 
-  #replyRecord(answer: RpcAnswer): FeedRecord {
-    const { from } = answer;
-    if (answer.kind === "ack") {
+  #replyRecord(reply: RpcAnswer): FeedRecord {
+    const { from } = reply;
+    if (reply.kind === "ack") {
       this.#acks.add(from);
       return this.#record("ack", { from });
     }
-    const payload = payloadFields(answer.payload);
+    const payload = payloadFields(reply.payload);
     this.#responses.set(from, payload);
     return this.#record("response", { from, ...payload });
   }
 
   #summary(): Readonly<Record<string, unknown>> {
-    const withoutResponse = this.#answers.asked.filter((name) => !this.#responses.has(name));
+    const withoutResponse = this.#replies.asked.filter((name) => !this.#responses.has(name));
     return {
       acks: this.#acks.size,
       responses: this.#responses.size,

@@ -16,7 +16,7 @@ export async function findUnresponsiveMembers(
   nodes: readonly string[] = [],
 ): Promise<readonly string[]> {
   try {
-    const answers = await agent.query({
+    const replies = await agent.query({
       name: "_serf_ping",
       payload: undefined,
       nodes,
@@ -25,12 +25,12 @@ export async function findUnresponsiveMembers(
       relayFactor: 0,
       timeoutMs: ACK_TIMEOUT_MS,
     });
-    const silent = new Set(answers.asked);
-    for await (const { from } of answers) {
+    const silent = new Set(replies.asked);
+    for await (const { from } of replies) {
       silent.delete(from);
       if (silent.size === 0) break;
     }
-    answers.close();
+    replies.close();
     return [...silent];
   } catch (error) {
     if (error instanceof RpcError) return [];

@@ -73,7 +73,7 @@ export class OpenApiCheckedClient {
     headers: RequestHeaders = {},
   ): Promise<TextResponse> {
     const sent = typeof body === "string" ? body : (JSON.stringify(body) ?? "");
-    const response = await this.#app.answer({
+    const response = await this.#app.handle({
       method,
       target,
       headers: { host: "127.0.0.1:8373", ...headers },

@@ -10,7 +10,7 @@ describe.skipIf(process.platform === "win32")("a template's command", () => {
     for (let count = 0; count < 10; count += 1) {
       const outcome = await runCommand("echo a; echo b >&2; exit 3", { onLaterOutput() {} });
 
-      expect(outcome).toEqual({ fault: "exit code 3", output: "a\nb" });
+      expect(outcome).toEqual({ errorMessage: "exit code 3", output: "a\nb" });
     }
   });
 
@@ -25,7 +25,7 @@ describe.skipIf(process.platform === "win32")("a template's command", () => {
     const outcome = await runCommand(command, { onLaterOutput: (text) => later.push(text) });
     rmSync(hold);
 
-    expect(outcome).toEqual({ fault: undefined, output: "now" });
+    expect(outcome).toEqual({ errorMessage: undefined, output: "now" });
     await until("the daemon's output arrives", () => later.includes("later"));
   });
 });

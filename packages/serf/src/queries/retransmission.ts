@@ -33,8 +33,8 @@ export function runsOnce(name: string, { rerunsAfterRestart }: QueryParameters):
 
 /** The message to retransmit to a member whose ack or response is missing. */
 export function retransmissionTo(member: string, query: OutstandingQuery): QueryMessage {
-  const { acked, answered, message } = query;
-  if (!acked.has(member) && !answered.has(member)) return message;
+  const { acked, responded, message } = query;
+  if (!acked.has(member) && !responded.has(member)) return message;
   const flags = acked.has(member) ? message.flags & ~QueryFlag.ack : message.flags;
   if (!query.runsOnce) return { ...message, flags };
   const filters = encodeFilters({ nodes: [message.sourceNode] });

@@ -6,7 +6,7 @@ describe("a query filtered to a few member names", () => {
   it("is sent directly to each target in one datagram, and is not gossiped", () => {
     const parts = new SerfParts().joined("bar").joined("baz").joined("bystander");
 
-    parts.queries.ask("load", undefined, { filterNodes: ["bar", "baz", "bar"] }, {}, 0);
+    parts.queries.send("load", undefined, { filterNodes: ["bar", "baz", "bar"] }, {}, 0);
 
     expect(parts.takeSent().map(({ to }) => to)).toEqual(["bar", "baz"]);
     expect(parts.packet()).toEqual([]);
@@ -19,7 +19,7 @@ describe("a query filtered to a few member names", () => {
   ])("is gossiped if it involves %s", (_, parameters) => {
     const parts = new SerfParts().joined("bar").joined("gone").departed("gone");
 
-    parts.queries.ask("load", undefined, parameters, {}, 0);
+    parts.queries.send("load", undefined, parameters, {}, 0);
 
     expect(parts.packet()).toMatchObject([{ kind: "query" }]);
   });
@@ -27,7 +27,7 @@ describe("a query filtered to a few member names", () => {
   it("stays direct beside a failed target, which is also tried through a relay", () => {
     const parts = new SerfParts().joined("bar").joined("gone").departed("gone");
 
-    parts.queries.ask("load", undefined, { filterNodes: ["bar", "gone"] }, {}, 0);
+    parts.queries.send("load", undefined, { filterNodes: ["bar", "gone"] }, {}, 0);
 
     expect(parts.takeSent().map(({ to, message }) => `${message.kind} ${to}`)).toEqual([
       "query bar",
@@ -41,7 +41,7 @@ describe("a query filtered to a few member names", () => {
     const parts = new SerfParts().joined("bar");
     let isEnded = false;
     const listener = { handleEnd: () => (isEnded = true) };
-    parts.queries.ask("load", undefined, { filterNodes: ["bar"], timeoutMs: 60_000 }, listener, 0);
+    parts.queries.send("load", undefined, { filterNodes: ["bar"], timeoutMs: 60_000 }, listener, 0);
 
     parts.advance(5_000).departed("bar").advance(1_000);
 
@@ -53,7 +53,13 @@ describe("a query filtered to a few member names", () => {
     const before = parts.context.clocks.query.time;
 
     for (let call = 0; call < 600; call += 1) {
-      const query = parts.queries.ask("load", undefined, { filterNodes: ["bar"] }, {}, parts.nowMs);
+      const query = parts.queries.send(
+        "load",
+        undefined,
+        { filterNodes: ["bar"] },
+        {},
+        parts.nowMs,
+      );
       const { lamportTime, id } = query;
       const response = { lamportTime, id, from: "bar", flags: 0, payload: undefined };
       parts.receive({ kind: "query-response", ...response }).advance(100);

@@ -81,7 +81,7 @@ describe("the CPU budget for incoming query filters", () => {
 
 describe("the CPU budget for computing the expected responders", () => {
   const expected = (member: SerfParts, role: string): readonly string[] =>
-    member.queries.ask("load", undefined, { filterTags: { role } }, {}, member.nowMs).expected;
+    member.queries.send("load", undefined, { filterTags: { role } }, {}, member.nowMs).expected;
   const cluster = (role: (index: number) => string): SerfParts => {
     const member = new SerfParts();
     for (let index = 0; index < 500; index += 1) {

@@ -151,7 +151,13 @@ describe("a query retransmission", () => {
 
   it("targets a quarter of a large cluster per round, and flags the last round", () => {
     const requester = memberAmong(1_024);
-    requester.queries.ask("load", undefined, { ack: true, timeoutMs: 10_000 }, {}, requester.nowMs);
+    requester.queries.send(
+      "load",
+      undefined,
+      { ack: true, timeoutMs: 10_000 },
+      {},
+      requester.nowMs,
+    );
 
     const rounds = [4_000, 2_000, 2_000].map((passedMs) => {
       const copies = requester.advance(passedMs).takeSent();

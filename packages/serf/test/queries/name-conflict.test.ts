@@ -137,7 +137,7 @@ describe("NameConflicts (Serf specification §11.1)", () => {
 
   it("tries again later if too many queries are running", () => {
     const vote = new Vote({ options: { outstandingQueryLimit: 1 } });
-    const other = vote.parts.queries.ask("load", undefined, {}, {}, 0);
+    const other = vote.parts.queries.send("load", undefined, {}, {}, 0);
     vote.notice();
     other.close();
     vote.parts.context.queues.clear();

@@ -18,7 +18,7 @@ class SentQuery {
 
   constructor(parts: SerfParts, parameters: QueryParameters = {}, name: string = "load") {
     this.parts = parts;
-    this.handle = parts.queries.ask(
+    this.handle = parts.queries.send(
       name,
       undefined,
       parameters,
@@ -102,7 +102,7 @@ describe("Queries, sending (Serf specification §10.1)", () => {
 
   it("rejects an oversized query, and accepts it with a higher limit", () => {
     const send = (parts: SerfParts, bytes: number): void => {
-      parts.queries.ask("n", new Uint8Array(bytes), {}, {}, 0);
+      parts.queries.send("n", new Uint8Array(bytes), {}, {}, 0);
     };
     expect(() => send(withTwoPeers(), 1_024)).toThrow("query exceeds limit of 1024 bytes");
     expect(() => send(withTwoPeers({ options: { querySizeLimit: 4_096 } }), 1_100)).not.toThrow();
@@ -149,7 +149,7 @@ describe("Queries, sending (Serf specification §10.1)", () => {
     const payload = new Uint8Array([1, 2]);
     const filters = { filterNodes: ["bar"], filterTags: { role: "^" } };
 
-    parts.queries.ask("load", payload, { ...filters, relayFactor: 255, ack: true }, {}, 0);
+    parts.queries.send("load", payload, { ...filters, relayFactor: 255, ack: true }, {}, 0);
     payload.fill(9);
     parts.advance(2_000);
 
@@ -165,12 +165,12 @@ describe("Queries, sending (Serf specification §10.1)", () => {
         payload: new Uint8Array([1, 2]),
       },
     ]);
-    expect(parts.queries.ask("load", undefined, {}, {}, 0).expected).toEqual([
+    expect(parts.queries.send("load", undefined, {}, {}, 0).expected).toEqual([
       "self",
       "bar",
       "baz",
     ]);
-    expect(() => parts.queries.ask("load", undefined, { filterNodes: [] }, {}, 0)).toThrow(
+    expect(() => parts.queries.send("load", undefined, { filterNodes: [] }, {}, 0)).toThrow(
       "filterNodes is empty",
     );
   });
@@ -178,12 +178,12 @@ describe("Queries, sending (Serf specification §10.1)", () => {
   it("enforces querySizeLimit exactly", () => {
     const lengthOf = (bytes: number): number => {
       const parts = withTwoPeers();
-      parts.queries.ask("n", new Uint8Array(bytes), {}, {}, 0);
+      parts.queries.send("n", new Uint8Array(bytes), {}, {}, 0);
       return parts.context.queues.take(0, 65_535)[0]?.length ?? 0;
     };
     const limit = lengthOf(500);
     const send = (querySizeLimit: number): unknown =>
-      withTwoPeers({ options: { querySizeLimit } }).queries.ask(
+      withTwoPeers({ options: { querySizeLimit } }).queries.send(
         "n",
         new Uint8Array(500),
         {},
@@ -198,7 +198,7 @@ describe("Queries, sending (Serf specification §10.1)", () => {
 
   it("enforces the packet size limit exactly", () => {
     const send = (bytes: number): unknown =>
-      withTwoPeers({ options: { querySizeLimit: 4_096 } }).queries.ask(
+      withTwoPeers({ options: { querySizeLimit: 4_096 } }).queries.send(
         "n",
         new Uint8Array(bytes),
         {},
@@ -209,7 +209,7 @@ describe("Queries, sending (Serf specification §10.1)", () => {
     while (fits(() => send(most + 1))) most += 1;
     const parts = withTwoPeers({ options: { querySizeLimit: 4_096 } });
 
-    parts.queries.ask("n", new Uint8Array(most), {}, {}, 0);
+    parts.queries.send("n", new Uint8Array(most), {}, {}, 0);
 
     expect(parts.context.queues.take(0, 65_535)[0]?.length).toBe(
       parts.context.queues.payloadBytesLimit,
@@ -245,7 +245,13 @@ describe("Queries, collecting (Serf specification §10.5)", () => {
 
   it("works without listener callbacks", () => {
     const parts = withTwoPeers();
-    const handle = parts.queries.ask("load", undefined, { ack: true, filterNodes: ["bar"] }, {}, 0);
+    const handle = parts.queries.send(
+      "load",
+      undefined,
+      { ack: true, filterNodes: ["bar"] },
+      {},
+      0,
+    );
     const message = {
       kind: "query-response",
       lamportTime: handle.lamportTime,
@@ -336,7 +342,7 @@ describe("Queries, collecting (Serf specification §10.5)", () => {
 
     for (let count = 0; count < 3; count += 1) {
       parts.context.queues.clear();
-      const query = parts.queries.ask("load", undefined, {}, {}, parts.nowMs);
+      const query = parts.queries.send("load", undefined, {}, {}, parts.nowMs);
       expect(parts.packet()).toMatchObject([{ id: query.id, flags: QueryFlag.ack }]);
       query.close();
     }
@@ -625,7 +631,7 @@ describe("Queries, expected responders", () => {
   it("retransmits a key operation to all silent members", () => {
     const parts = new SerfParts();
     for (let index = 0; index < 20; index += 1) parts.joined(`m${index}`);
-    parts.queries.ask("_serf_list-keys", undefined, { timeoutMs: 1_000 }, {}, parts.nowMs);
+    parts.queries.send("_serf_list-keys", undefined, { timeoutMs: 1_000 }, {}, parts.nowMs);
     parts.takeSent();
 
     expect(parts.advance(400).takeSent()).toHaveLength(20);
@@ -661,7 +667,7 @@ it("copies a query's payload, so the caller may reuse its Buffer", () => {
   const payload = Buffer.from([1]);
   const listener = { handleAck() {}, handleResponse() {}, handleEnd() {} };
 
-  parts.queries.ask("load", payload, {}, listener, parts.nowMs);
+  parts.queries.send("load", payload, {}, listener, parts.nowMs);
   payload[0] = 2;
 
   expect(parts.settle().events.at(-1)).toMatchObject({ kind: "query", payload: Uint8Array.of(1) });
@@ -732,7 +738,7 @@ describe("a query before the first sync", () => {
     const parts = newcomer();
     const ends: QueryEnd[] = [];
     const listener = { handleEnd: (reason: QueryEnd) => ends.push(reason) };
-    parts.queries.ask(
+    parts.queries.send(
       "load",
       new Uint8Array(5_000),
       { filterNodes: ["baz"] },
@@ -767,7 +773,7 @@ it("measures acks and responses, delivers a missing payload as empty, and leaks 
   const payloads: Uint8Array[] = [];
   const listener = { handleResponse: (_: string, payload: Uint8Array) => payloads.push(payload) };
   const timerCount = parts.context.timers.size;
-  const query = parts.queries.ask(
+  const query = parts.queries.send(
     "load",
     undefined,
     { ack: true, filterNodes: ["bar", "baz"] },
@@ -805,7 +811,7 @@ it("a direct query may exceed a packet, and runs locally only if it names the se
   const deliveries = [["bar"], ["bar", "self"]].map((filterNodes) => {
     const parts = withTwoPeers();
     parts.events.length = 0;
-    parts.queries.ask("load", new Uint8Array(5_000), { filterNodes }, {}, 0);
+    parts.queries.send("load", new Uint8Array(5_000), { filterNodes }, {}, 0);
     return parts.settle().story();
   });
 
@@ -834,7 +840,7 @@ it("a direct query for other members bypasses the local responder", () => {
   let localCount = 0;
   const queries = new Queries(withTwoPeers().context, () => (localCount += 1));
 
-  queries.ask("load", undefined, { filterNodes: ["bar"] }, {}, 0);
+  queries.send("load", undefined, { filterNodes: ["bar"] }, {}, 0);
 
   expect(localCount).toBe(0);
 });

@@ -11,7 +11,7 @@ const restoreRequester = (): SerfParts => new SerfParts().joined("bar");
 
 function ask(requester: SerfParts, name: string, parameters: QueryParameters = {}) {
   const all = { filterNodes: ["bar"], timeoutMs: TIMEOUT_MS, ...parameters };
-  const { id, lamportTime } = requester.queries.ask(name, undefined, all, {}, requester.nowMs);
+  const { id, lamportTime } = requester.queries.send(name, undefined, all, {}, requester.nowMs);
   const reply = (flags: number): SerfParts => {
     const payload = undefined;
     return requester.receive({

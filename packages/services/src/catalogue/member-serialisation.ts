@@ -117,10 +117,10 @@ export function restoreFailure(
  * @param areInherited - whether the state was saved under another node name.
  */
 export function afterRestart<Member extends TaggedMember>(
-  memories: SerialisedCatalogue<Member>,
+  serialised: SerialisedCatalogue<Member>,
   { ageMs, areInherited }: { readonly ageMs: number; readonly areInherited: boolean },
 ): SerialisedCatalogue<Member> {
-  const members = memories.members
+  const members = serialised.members
     .filter(({ member }) => mayBeRemembered(member))
     .map(({ member, previous, failedAgoMs, forgotten, refused, isInherited }) => {
       const hasFailed = member.status === "failed" && failedAgoMs !== undefined;
@@ -134,7 +134,7 @@ export function afterRestart<Member extends TaggedMember>(
         isInherited: areInherited || isInherited,
       };
     });
-  return { ...memories, members };
+  return { ...serialised, members };
 }
 
 /** Whether to retain a member across a restart. Members that left gracefully are dropped. */

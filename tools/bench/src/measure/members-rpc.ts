@@ -15,7 +15,7 @@ export const memberCalls: Measurement = {
       await wait(scaled(SETTLE_MS));
       const rpc = await RawRpc.connect(cluster.first.agent.rpcPort);
       const request = rpcRequest("members");
-      const responseBytes = await rpc.answerBytes(request);
+      const responseBytes = await rpc.responseBytes(request);
       const requests = Array.from({ length: scaled(CALL_COUNT) }, () => request);
       const rate = (): Promise<number> => rpc.rate(requests, responseBytes, 1);
       // Discard the first batch as a warm-up, so that the result is the steady-state rate that a

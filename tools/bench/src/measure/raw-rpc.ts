@@ -79,14 +79,14 @@ export class RawRpc {
   /** Connects to an agent and performs the RPC handshake. */
   static async connect(port: number): Promise<RawRpc> {
     const rpc = await RawRpc.open(port);
-    await rpc.answerBytes(
+    await rpc.responseBytes(
       rpcRequest("handshake", Uint8Array.from([0x81, ...fixstr("Version"), 1])),
     );
     return rpc;
   }
 
   /** Sends a request and returns the length of its response in bytes. */
-  async answerBytes(request: Uint8Array): Promise<number> {
+  async responseBytes(request: Uint8Array): Promise<number> {
     let received = 0;
     const complete = new Promise<void>((resolve) => {
       let timer: ReturnType<typeof setTimeout> | undefined;

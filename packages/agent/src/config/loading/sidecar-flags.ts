@@ -26,7 +26,7 @@ export function sidecarFlags(
  * @throws {RangeError} if a duration is invalid.
  */
 export function sidecarConfig(flags: ParsedFlags): AgentConfig {
-  const { config, faults } = readSettings(flags);
-  if (faults.length > 0) throw new RangeError(faults.join("\n").replace(/^Error: /, ""));
+  const { config, errors } = readSettings(flags);
+  if (errors.length > 0) throw new RangeError(errors.join("\n").replace(/^Error: /, ""));
   return mergeConfig(defaultAgentConfig, config);
 }

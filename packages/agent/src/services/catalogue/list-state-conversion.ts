@@ -23,12 +23,12 @@ export interface ListVerdict {
  * Converts the readiness that an agent reports to `AgentFacts`, from which a `CatalogueDriver`
  * derives its list state.
  *
- * @param knowledge - the agent's readiness, or `undefined` if the agent does not report it. Such an
+ * @param readiness - the agent's readiness, or `undefined` if the agent does not report it. Such an
  *   agent is assumed to be ready. It is also assumed to have completed a push/pull if `memberCount`
  *   is above 1.
  */
-export function agentFacts(knowledge: ReadinessSummary | undefined, memberCount = 0): AgentFacts {
-  if (knowledge === undefined) {
+export function agentFacts(readiness: ReadinessSummary | undefined, memberCount = 0): AgentFacts {
+  if (readiness === undefined) {
     const exchange = memberCount > 1 ? "done" : "only-itself";
     return { exchange, isReady: true, hasReachedNoPeer: false, reason: "" };
   }
@@ -37,7 +37,7 @@ export function agentFacts(knowledge: ReadinessSummary | undefined, memberCount 
     isInDoubt: hasReachedNoPeer,
     reason,
     hasExchanged = isReady && !hasReachedNoPeer,
-  } = knowledge;
+  } = readiness;
   return { exchange: hasExchanged ? "done" : "no-exchange", isReady, hasReachedNoPeer, reason };
 }
 

@@ -23,7 +23,7 @@ describe.each(Object.entries({ readConfigFiles, readConfigFilesAsync }))("%s", (
     expect(files.configs.map(({ file }) => basename(file))).toEqual(["B.json", "a.json", "d.hcl"]);
     expect(files).toMatchObject({
       fileCount: 5,
-      faults: [
+      errors: [
         expect.stringMatching(/^Error decoding .*c\.json/),
         expect.stringMatching(/^Error reading .*f\.json.*dangling symbolic link/),
         expect.stringMatching(/missing: no such file or directory$/),
@@ -49,9 +49,9 @@ describe.each(Object.entries({ readConfigFiles, readConfigFilesAsync }))("%s", (
     );
     mkdirSync(join(directory, "directory.conf"));
 
-    const { faults, ignoredFiles } = await read([directory]);
+    const { errors, ignoredFiles } = await read([directory]);
 
-    expect([faults, ignoredFiles.map((file) => basename(file))]).toEqual([[], suspects]);
+    expect([errors, ignoredFiles.map((file) => basename(file))]).toEqual([[], suspects]);
   });
 
   it.each(["._web.hcl", "._web.json"])(
@@ -59,9 +59,9 @@ describe.each(Object.entries({ readConfigFiles, readConfigFilesAsync }))("%s", (
     async (name) => {
       const appleDouble = Buffer.from("00051607000200004d6163204f532058", "hex");
 
-      const { faults } = await read([directoryWith({ [name]: appleDouble })]);
+      const { errors } = await read([directoryWith({ [name]: appleDouble })]);
 
-      expect(faults).toEqual([expect.stringMatching(/': it is a metadata file .* delete it$/)]);
+      expect(errors).toEqual([expect.stringMatching(/': it is a metadata file .* delete it$/)]);
     },
   );
 });

@@ -25,11 +25,11 @@ describe.each(["-config-dir", "-config-file"])("an .hcl file that is given with 
       { check: { name: "c", ttl: "5s" } },
     ];
 
-    expect(load(text)).toMatchObject({ config: { services }, faults: [], notices: [] });
+    expect(load(text)).toMatchObject({ config: { services }, errors: [], notices: [] });
   });
 
   it.each(["", '# datacenter = "dc1"\n'])("may define nothing: %j", (text) => {
-    expect(load(text)).toMatchObject({ faults: [], notices: [], fileCount: 1 });
+    expect(load(text)).toMatchObject({ errors: [], notices: [], fileCount: 1 });
   });
 
   it.each([
@@ -48,10 +48,10 @@ describe.each(["-config-dir", "-config-file"])("an .hcl file that is given with 
     ["is in Windows-1252", Buffer.from(CHECK, "latin1"), /line 2 is not UTF-8/],
     ["is too large", "\n".repeat(2 ** 21) + CHECK, /1 MiB/],
   ])("is an error if it %s", (_, text, cause) => {
-    const { faults } = load(text);
+    const { errors } = load(text);
 
-    expect(faults).toEqual([expect.stringMatching(/^Error decoding '.*a\.hcl': /)]);
-    expect(faults[0]).toMatch(cause);
-    expect(faults[0]).not.toContain("SECRET");
+    expect(errors).toEqual([expect.stringMatching(/^Error decoding '.*a\.hcl': /)]);
+    expect(errors[0]).toMatch(cause);
+    expect(errors[0]).not.toContain("SECRET");
   });
 });

@@ -123,22 +123,22 @@ function examine(files: Record<string, string>) {
 
 describe("a Consul agent configuration file", () => {
   it("gets advice on only_passing, and on a role in node_meta", () => {
-    const { faults } = examine({
+    const { errors } = examine({
       "consul.json": '{"dns_config": {"only_passing": true}, "node_meta": {"role": "web"}}',
     });
 
-    expect(faults.join()).toMatch(/'dns_only_passing'.*rename a 'role' key/);
+    expect(errors.join()).toMatch(/'dns_only_passing'.*rename a 'role' key/);
   });
 
   it("is rejected with advice for each Consul setting", () => {
-    const { faults } = examine({
+    const { errors } = examine({
       "consul.json":
         '{"bind_addr": "::", "data_dir": "/opt/consul", "server": true, "watches": []}',
     });
 
-    expect(faults.join()).toMatch(
+    expect(errors.join()).toMatch(
       /'bind_addr' is a Consul agent setting: use 'bind'\..*'snapshot_path'.*no servers.*'consul watch'/,
     );
-    expect(faults.join()).not.toContain("Did you mean");
+    expect(errors.join()).not.toContain("Did you mean");
   });
 });

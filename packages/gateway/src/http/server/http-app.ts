@@ -80,7 +80,7 @@ export class HttpApp {
   }
 
   /** Handles a request. Errors are returned as HTTP responses, so this never rejects. */
-  async answer(request: HttpRequest): Promise<HttpResponse> {
+  async handle(request: HttpRequest): Promise<HttpResponse> {
     try {
       const { method, headers } = request;
       const target = parseTarget(request.target);

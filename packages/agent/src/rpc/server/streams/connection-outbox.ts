@@ -59,7 +59,7 @@ export class ConnectionOutbox {
       this.#replyBytes -= reply.length;
       return reply;
     }
-    for (let tries = this.#streams.length; tries > 0; tries -= 1) {
+    for (let remaining = this.#streams.length; remaining > 0; remaining -= 1) {
       this.#turn = (this.#turn + 1) % this.#streams.length;
       const stream = this.#streams[this.#turn];
       const record = stream?.source.takeRecord(nowMs);

@@ -3,24 +3,24 @@ import type { RpcAnswer, RpcClient, Subscription } from "@x/agent/rpc-client";
 import type { ClusterAnswers } from "../cluster-agent.ts";
 
 /** The acks and responses to a query. Closes the query's RPC connection when iteration ends. */
-export class RemoteAnswers implements ClusterAnswers {
+export class RemoteReplies implements ClusterAnswers {
   readonly asked: readonly string[];
-  readonly #answers: Subscription<RpcAnswer>;
+  readonly #replies: Subscription<RpcAnswer>;
   readonly #client: RpcClient;
 
-  constructor(asked: readonly string[], answers: Subscription<RpcAnswer>, client: RpcClient) {
+  constructor(asked: readonly string[], replies: Subscription<RpcAnswer>, client: RpcClient) {
     this.asked = asked;
-    this.#answers = answers;
+    this.#replies = replies;
     this.#client = client;
   }
 
   get droppedCount(): number {
-    return this.#answers.droppedCount;
+    return this.#replies.droppedCount;
   }
 
   async *[Symbol.asyncIterator](): AsyncIterator<RpcAnswer, undefined> {
     try {
-      yield* this.#answers;
+      yield* this.#replies;
     } finally {
       this.close();
     }
