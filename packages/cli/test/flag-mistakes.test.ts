@@ -143,6 +143,13 @@ describe("an argument to a command that takes only flags", () => {
     expect(stderr).not.toContain("secret");
   });
 
+  it("is rejected although an empty one precedes it", async () => {
+    const { exitCode, stdout, stderr } = await agent.serf(["tags", "-set", "a=1", "", "b=2"]);
+
+    expect([exitCode, agent.asked]).toEqual([1, []]);
+    expect(stdout + stderr).toContain("tags takes only flags");
+  });
+
   it("may be empty, except where it would widen a drain", async () => {
     expect((await agent.serf(["tags", "-set", "a=1", ""])).exitCode).toBe(0);
     expect((await agent.serf(["drain", ""])).stdout).toContain("takes no arguments");

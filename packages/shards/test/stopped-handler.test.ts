@@ -1,5 +1,6 @@
 import { expect, it } from "vitest";
 import { createTestNetwork } from "@x/serf/testing";
+import { defineQuery } from "@x/serf/typed";
 import { followShards, type Shards } from "@x/shards";
 
 const keysOf = (shards: Shards, owner: string): string[] =>
@@ -67,6 +68,22 @@ it("a request that arrives between two handlers is answered by the second", asyn
   void work.answer(() => "new");
 
   expect(await pair.network.until(answer)).toBe("new");
+});
+
+it("a stopped handler's stand-in releases the query name after a minute", async () => {
+  await using pair = await startPair();
+  const { network, owner } = pair;
+  const plain = defineQuery("work");
+  void plain.answer(owner, () => "plain");
+  const shards = followShards(owner);
+  await shards.query("work").answer(() => "old", { signal: AbortSignal.abort() });
+  const request = [keysOf(shards, "caller")[0], null];
+  const ask = () => network.until(plain.askMember(owner, "owner", request));
+
+  await network.advance(50_000);
+  expect(await ask()).toEqual({ owner: "caller" });
+  await network.advance(10_000);
+  expect(await ask()).toBe("plain");
 });
 
 it("an older handler takes over from a stopped one", async () => {

@@ -61,3 +61,20 @@ it.each([
   expect(tally.unheard.map(({ name }) => name)).toEqual(names);
   expect(tally.expectedCount).toBe(expectedCount);
 });
+
+it.each([
+  [[], ["m0"]],
+  [
+    ["m0", "going"],
+    ["m0", "going"],
+  ],
+])("expects a leaving member only if the query names it: %j", (nodes, names) => {
+  const model = new ClusterModel();
+  model.membersListed([...records(1), record("going", { status: "leaving" })], 0);
+  const query = { name: "load", payload: "", nodes, tags: {}, timeoutMs: undefined };
+
+  const tally = new QueryTally(query, model.members);
+
+  expect(new Set(tally.unheard.map(({ name }) => name))).toEqual(new Set(names));
+  expect(tally.expectedCount).toBe(names.length);
+});

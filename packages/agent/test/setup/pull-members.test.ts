@@ -27,4 +27,19 @@ describe("pullMembers", () => {
     expect(members.map((member) => endpointText(member))).toEqual([address]);
     expect(agent.serf.members).toHaveLength(1);
   });
+
+  it("omits a member that has left, whose network may no longer be the cluster's", async () => {
+    const encryptKey = KEY.toString("base64");
+    const seed = await agents.start("seed", { encryptKey });
+    const gone = await agents.start("gone", { encryptKey, startJoin: [seed.address] });
+    await expect.poll(seed.alive).toEqual(["gone", "seed"]);
+    await gone.agent.serf.leave();
+    await expect.poll(() => seed.agent.serf.member("gone")?.status).toBe("left");
+    const invitation = { seeds: [seed.address], keys: [KEY], label: "", readToken: "" };
+    const responses = await pingSeeds(invitation, defaultAgentConfig, waitTimeoutMs);
+
+    const members = await pullMembers(invitation, defaultAgentConfig, responses);
+
+    expect(members.map((member) => endpointText(member))).toEqual([seed.address]);
+  });
 });

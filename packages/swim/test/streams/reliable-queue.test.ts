@@ -56,6 +56,23 @@ describe("reliable messages", () => {
     expect(outcomes.length).toBeLessThan(16);
   });
 
+  it("are settled by sendUntilRead only once the receiver has closed the connection", () => {
+    const core = new CoreHarness();
+    const target = { endpoint: endpoint(2) };
+    const outcomes: unknown[] = [];
+    core.call(() =>
+      core.swim.sendUntilRead(target, Uint8Array.of(1), core.nowMs, (each) => outcomes.push(each)),
+    );
+    const streamId = core.dialled()[0]?.streamId ?? 0;
+
+    core.opened(streamId);
+    core.advance(1_000);
+    expect(outcomes).toEqual([]);
+
+    core.call(() => core.swim.handleStream({ kind: "ended", streamId }, core.nowMs));
+    expect(outcomes).toEqual([{}]);
+  });
+
   it("use at most 128 connections across all receivers", () => {
     const core = new CoreHarness();
 

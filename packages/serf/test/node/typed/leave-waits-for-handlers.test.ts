@@ -109,6 +109,19 @@ describe("a leave", () => {
     expect(new Set(await network.until(answers))).toEqual(new Set(["x".repeat(60_000)]));
   });
 
+  it("keeps waiting while the caller reads a backlog of large responses", async () => {
+    await using pair = await startPair(150);
+    const { network, server } = pair;
+    const handled = Promise.withResolvers<void>();
+    const response = "x".repeat(5_000);
+    pair.handle(() => (pair.sleep(1).then(handled.resolve), response));
+    const answers = Promise.all(Array.from({ length: 60 }, () => pair.ask()));
+
+    await network.until(handled.promise.then(() => server.leave()).then(() => server.close()));
+
+    expect((await network.until(answers)).filter((each) => each !== response)).toEqual([]);
+  });
+
   it("gives up on a large response whose caller cannot be reached", async () => {
     await using pair = await startPair();
     pair.handle(() => (pair.network.partition(["caller"]), "x".repeat(5_000)));
@@ -184,6 +197,34 @@ describe("a leave", () => {
     }
 
     expect(intentCounts).toEqual([1, 2]);
+  });
+
+  it("also repeats its intent for such a peer after waiting only for a large response", async () => {
+    await using pair = await startPair();
+    const { network, server } = pair;
+    await network.start({ name: "peer", join: "caller", swim: { eagerGossip: false } });
+    await network.advance(5_000);
+    pair.handle(() => (network.partition(["caller"]), "x".repeat(5_000)));
+    void pair.ask();
+    await network.advance(100);
+    const timeBefore = Number(server.stats()["member_time"]);
+
+    await pair.timeLeave();
+
+    expect(Number(server.stats()["member_time"]) - timeBefore).toBe(2);
+  });
+
+  it("sends no intent for a member that joins after the leave", async () => {
+    await using pair = await startPair();
+    const { network, server } = pair;
+    await pair.timeLeave();
+    const timeBefore = Number(server.stats()["member_time"]);
+
+    await network.start({ name: "late", join: "server" });
+    await network.advance(1_000);
+
+    expect(server.member("late")?.status).toBe("alive");
+    expect(Number(server.stats()["member_time"]) - timeBefore).toBe(0);
   });
 
   it("waits for the handlers of a member in a worker thread, except the one that leaves", async () => {
