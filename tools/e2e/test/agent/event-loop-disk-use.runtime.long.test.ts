@@ -10,7 +10,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { freePort, until } from "@x/test-support";
 import { writeCa, writeCertificate } from "@x/test-support/certificates";
-import { ourCommand, programOnPath } from "@x/test-support/programs";
+import { ourBinary, ourCommand, programOnPath } from "@x/test-support/programs";
 import { cleanEnvironment } from "@x/test-support/running-program";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { RpcSession } from "../../../../packages/agent/src/rpc/client/rpc-session.ts";
@@ -153,6 +153,10 @@ describe.runIf(programOnPath("strace"))("the event loop uses none of the agent's
 
     await until("the script was looked up", () => log().includes("which does not exist"));
     await until("the HTTPS check has run", () => /site.*critical/.test(log()));
-    expect(newCalls()).toEqual([]);
+    const calls = newCalls();
+    // Bun itself reads the default CA file once, when it creates the process's first TLS context.
+    const byRuntime = calls.filter((call) => ourBinary() !== undefined && call.includes("/ca.crt"));
+    expect(byRuntime.filter((call) => call.startsWith("open")).length).toBeLessThanOrEqual(1);
+    expect(calls).toEqual(byRuntime);
   });
 });
