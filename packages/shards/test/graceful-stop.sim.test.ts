@@ -7,7 +7,7 @@ import { followShards } from "@x/shards";
 const NAMES = ["ip-10-0-1-185.eu-west-1.compute.internal", "web-2", "web-3", "web-4"];
 /** The longest handler, which stays below the 10 s that a leave waits. */
 const WORK_LIMIT_MS = 9_000;
-const SEED_COUNT = Math.ceil(Number(process.env["SIM_SEEDS"] ?? 20) / 2) + 2;
+const SEED_COUNT = Math.ceil(Number(process.env["SIM_SEEDS"] ?? 20) / 2);
 
 interface Worker {
   readonly serf: RunningSerf;

@@ -64,7 +64,7 @@ describe.each(SEEDS)("a graceful leave (seed %i)", (seed) => {
 });
 
 it("a leave does not overtake the gossip about the member's own join", () => {
-  const joined = new JoinedCluster(100, 5_000);
+  const joined = new JoinedCluster(workload({ local: 30, full: 100 }), 5_000);
   const { cluster } = joined;
 
   for (const stayMs of [5, 50, 200]) {
