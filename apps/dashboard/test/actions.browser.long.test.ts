@@ -119,14 +119,18 @@ describe.skipIf(chromiumPath === undefined)("the dashboard's actions", () => {
 
   it("shows no success under a name that was typed after the event was sent", async () => {
     const { page, panel, enter } = await open("panel=event");
-    const held = Promise.withResolvers<Route>();
-    await page.route("**/v1/events", held.resolve);
+    await page.evaluate(`{
+      const { fetch } = window;
+      const held = new Promise((resolve) => (window.release = resolve));
+      window.fetch = (url, init) =>
+        init.method === "POST" ? held.then(() => fetch(url, init)) : fetch(url, init);
+    }`);
     await page.keyboard.type("a");
     await enter(0);
     await panel.getByText("Working").waitFor();
 
     await page.keyboard.type("b");
-    await (await held.promise).continue();
+    await page.evaluate("release()");
 
     await expect.poll(() => panel.locator("[role=status]").textContent()).toBe("");
   });

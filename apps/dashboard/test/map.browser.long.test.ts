@@ -9,6 +9,7 @@ import { ourProgram } from "@x/test-support/programs";
 import { estimatedRttSeconds } from "@x/vivaldi";
 import type { Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { isMeasured } from "../src/model/member-view.ts";
 import { readCoordinates } from "../src/source/http/gateway-records.ts";
 import { DelayingProxy } from "./support/delaying-proxy.ts";
 
@@ -71,7 +72,8 @@ describe.skipIf(chromiumPath === undefined)("the map of two sites", () => {
       const coordinates = readCoordinates(json);
       const [own, remote] = [coordinates.get("near-1"), coordinates.get("far")];
       if (own === undefined || remote === undefined || coordinates.size < 4) return false;
-      // The map leaves out a member whose error is more than twice the median.
+      // The map leaves out a member that is unmeasured, or whose error exceeds twice the median.
+      if (![...coordinates.values()].every(isMeasured)) return false;
       const errors = [...coordinates.values()].map(({ error }) => error);
       const [worst = 0, median = 0] = errors.toSorted((one, other) => other - one);
       return worst <= 2 * median && estimatedRttSeconds(own, remote) * 1_000 > 0.7 * DELAY_MS;
