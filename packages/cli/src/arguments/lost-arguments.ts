@@ -33,7 +33,7 @@ function detachedBooleanError({ command, positional, words }: Invocation): strin
 }
 
 /**
- * A flag with a text, such as a filter or an address, selects what the command acts on. A switch,
+ * A string flag, such as a filter or an address, selects what the command acts on. A switch,
  * number or duration does not, so it only causes a warning.
  */
 function lateTextFlagError(invocation: Invocation): string | undefined {
