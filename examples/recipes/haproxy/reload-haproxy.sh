@@ -8,6 +8,7 @@ attempt=/run/reload-haproxy.attempt
 # A failing reload refuses connections for seconds, so do not repeat it when serf render retries.
 sum=$(cksum < /etc/haproxy/haproxy.cfg)
 if ! grep -qsxF "$sum" $attempt; then
+  rm -f $attempt
   old=$(pgrep haproxy) || [ $? = 1 ]
   systemctl reload haproxy
   printf '%s\n' "$sum" "$old" > $attempt

@@ -72,7 +72,14 @@ async function startSite(changes: Readonly<Record<string, string>> = {}) {
     while grep -q '^SigIgn:.*[89a-f]..$' /proc/${haproxy.pid}/status; do sleep 0.05; done
     printf x >> ${path("reloads")}; kill -USR2 ${haproxy.pid}`;
   writeFileSync(path("systemctl"), systemctl, { mode: 0o755 });
-  const env = { PATH: `${directory}:${process.env["PATH"]}` };
+  /** Runs the reload script, for which the named programs fail. Returns its exit code. */
+  const reload = (...failing: string[]) => {
+    const stubs = mkdtempSync(path("stubs-"));
+    for (const name of failing)
+      writeFileSync(join(stubs, name), "#!/bin/sh\nexit 1", { mode: 0o755 });
+    const env = { PATH: `${stubs}:${directory}:${process.env["PATH"]}` };
+    return new RunningProgram("sh", [script], env).ends();
+  };
   const connect = async (): Promise<DistantClient> => {
     const client = await DistantClient.open("127.0.0.1", port);
     onTestFinished(() => client[Symbol.dispose]());
@@ -89,7 +96,7 @@ async function startSite(changes: Readonly<Record<string, string>> = {}) {
     client,
     connect,
     render,
-    reload: () => new RunningProgram("sh", [script], env).ends(),
+    reload,
     reloadCount: (): number => readFileSync(path("reloads"), "utf8").length,
   };
 }
@@ -135,6 +142,20 @@ describe.runIf(canRun)("the HAProxy recipe", () => {
     site.haproxy.signal("SIGUSR2");
     expect(await site.reload()).toBe(0);
     expect(site.reloadCount()).toBe(1);
+  });
+
+  it("reloads an unconfirmed file again if HAProxy may since have loaded another one", async () => {
+    const { config, reload, reloadCount } = await startSite();
+    const first = readFileSync(config);
+    expect(await reload("socat", "sleep")).toBe(1);
+    // While HAProxy is stopped, `systemctl reload` fails, and the next start loads this file.
+    appendFileSync(config, "# Another list of servers\n");
+    expect(await reload("systemctl")).toBe(1);
+
+    writeFileSync(config, first);
+
+    expect(await reload()).toBe(0);
+    expect(reloadCount()).toBe(2);
   });
 
   it("prefers its own zone with the README's changes", async () => {
