@@ -1,6 +1,7 @@
 /**
- * Tracks the responses that are on their way over TCP. A leave waits for them, because its datagrams
- * would overtake them, and the requester would then take the request to another member.
+ * Tracks the responses that are on their way over TCP or to this member itself. A leave waits for
+ * them, because it would overtake them, and the requester would then take the request to another
+ * member.
  */
 import type { SerfContext } from "../serf-context.ts";
 

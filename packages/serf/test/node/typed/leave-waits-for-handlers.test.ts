@@ -97,6 +97,27 @@ describe("a leave", () => {
     expect(pair.caller.member("server")?.status).toBe("left");
   });
 
+  it("waits until the member's own request has its response", async () => {
+    await using pair = await startPair();
+    const { network, server } = pair;
+    const result = Promise.withResolvers<string>();
+    pair.handle(() => result.promise);
+    const answer = work.askMember(server, "server", null).catch((error) => error.code);
+    await network.advance(100);
+    const left = server.leave();
+    await network.advance(10);
+
+    // The handler blocks the event loop until the request's retransmission is overdue.
+    network.pause("server");
+    await network.advance(200);
+    result.resolve("done");
+    await network.advance(1);
+    network.resume("server");
+
+    await network.until(left);
+    expect(await network.until(answer)).toBe("done");
+  });
+
   it("waits until the caller has read a large response", async () => {
     await using pair = await startPair(150);
     const { network, server } = pair;
