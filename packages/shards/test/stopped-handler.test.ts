@@ -58,17 +58,21 @@ it("the handler of open shards takes over from that of newer, closed ones", asyn
   await answering;
 });
 
-it("a request that arrives between two handlers is answered by the second", async () => {
-  await using pair = await startPair();
-  const work = followShards(pair.owner).query("work");
-  await work.answer(() => "old", { signal: AbortSignal.abort() });
-  const answer = pair.query.ask(pair.key, null);
-  await pair.network.advance(50);
+it.each(["the same", "other"])(
+  "a request between handlers waits for one of %s shards",
+  async (which) => {
+    await using pair = await startPair();
+    const work = followShards(pair.owner).query("work");
+    await work.answer(() => "old", { signal: AbortSignal.abort() });
+    const answer = pair.query.ask(pair.key, null);
+    await pair.network.advance(50);
 
-  void work.answer(() => "new");
+    const next = which === "other" ? followShards(pair.owner).query("work") : work;
+    void next.answer(() => "new");
 
-  expect(await pair.network.until(answer)).toBe("new");
-});
+    expect(await pair.network.until(answer)).toBe("new");
+  },
+);
 
 it("a stopped handler's stand-in releases the query name after a minute", async () => {
   await using pair = await startPair();
