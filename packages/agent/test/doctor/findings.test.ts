@@ -349,6 +349,27 @@ describe("a cluster that was joined over a VPN", () => {
       "unreachable-address a:",
     );
   });
+
+  describe("whose seed is reached over IPv6", () => {
+    const overIpv6 = { ...vpn, seedSource: "fd00::1" };
+    const paths = [path(b), path(c, silent), path(d, silent)];
+    const joined = (...addresses: string[]): JoinAttempt[] =>
+      addresses.map((address) => ({ text: "seed", address, kind: "joined", message: "" }));
+
+    it("names the LAN address if the seed has no IPv4 address", () => {
+      const joinAttempts = joined("[fd00::2]:7946");
+
+      expect(find({ paths, network: overIpv6, joinAttempts })).toMatchObject([
+        { kind: "unreachable-address", member: "a" },
+      ]);
+    });
+
+    it("reports the partition if the seed's name is merely dual-stack", () => {
+      const joinAttempts = joined("[fd00::2]:7946", `${b.address}:7946`);
+
+      expect(find({ paths, network: overIpv6, joinAttempts })).toMatchObject([{ kind: "split" }]);
+    });
+  });
 });
 
 describe("IP family diagnosis", () => {

@@ -12,8 +12,21 @@ export function overlaySource(facts: DoctorFacts, silent: readonly Path[]): stri
   const source = facts.network?.seedSource;
   const isExplained =
     facts.settings?.advertise === "" &&
+    source !== undefined &&
     source !== facts.self.address &&
+    !isDualStackSeed(facts, source) &&
     silent.length > 0 &&
     silent.every(({ tcp, seedAddress }) => tcp === "unanswered" && seedAddress === undefined);
   return isExplained ? source : undefined;
+}
+
+/** A seed's name can have an address in each IP family, while the seed advertises only one. */
+function isDualStackSeed({ joinAttempts, self }: DoctorFacts, source: string): boolean {
+  const isIpv6 = self.address.includes(":");
+  return (
+    source.includes(":") !== isIpv6 &&
+    joinAttempts.some(
+      ({ address, kind }) => kind === "joined" && address.startsWith("[") === isIpv6,
+    )
+  );
 }
