@@ -59,7 +59,7 @@ export function queryTimeoutMs(memberCount: number): number {
  * Resolves as soon as every member has responded. If a member only acknowledges the query, the call
  * waits for the query timeout of a few seconds.
  *
- * @param sendQuery - sends a query, for example `(query) => client.query(query)`.
+ * @param ask - sends a query, for example `(query) => client.query(query)`.
  * @param names - the names of the alive members.
  * @returns the details by member name, omitting members that the query did not reach.
  */

@@ -27,7 +27,7 @@ const LOCAL_TIMEOUT_MS = 1_000;
 /** The prefix of a valid response. */
 const RESPONSE_PATTERN = /^(?:passing|warning|critical): /;
 
-/** A query about health checks or instances, as passed to an `SendQuery` function. */
+/** A query about health checks or instances, as passed to a `SendQuery` function. */
 export interface CheckQuery {
   readonly name: string;
   readonly payload: Uint8Array;
