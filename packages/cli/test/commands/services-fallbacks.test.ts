@@ -58,6 +58,11 @@ describe("serf services", () => {
 
     agent.memberList = [member("a", { tags: web("passing") }), ...ignored];
     expect(await strict("web")).toBe(0);
+    agent.memberList = [member("a", { tags: web("critical") }), ...ignored];
+    expect(await agent.serf(["services", "web", "-strict"])).toMatchObject({
+      exitCode: 1,
+      stderr: 'Error: "web" has unusable instances: a (critical).\n',
+    });
     agent.memberList = ignored;
     expect([await strict("web"), await strict("unknown"), await strict()]).toEqual([1, 1, 1]);
   });
