@@ -3,12 +3,12 @@
  * saves `docs/internals/benchmarks/cluster.json` after each measurement, and updates the docs at
  * the end.
  *
- *     npm run bench cluster -- restart leave   # reruns these measurements, keeps other results
+ *     npm run bench cluster -- join restart    # reruns these measurements, keeps other results
  *     npm run bench cluster -- --report        # only regenerates the docs from saved results
  *     npm run bench cluster -- --short         # quick trial run: prints tables, saves nothing
  *
- * `resources`, `detection` and `handlers` do the same for resource usage, failure detection and
- * handler latency, and each saves a file of its own.
+ * `resources`, `detection`, `handlers` and `leaves` do the same for resource usage, failure
+ * detection, handler latency and graceful leaves, and each saves a file of its own.
  */
 import { spawnSync } from "node:child_process";
 import { join } from "node:path";

@@ -15,7 +15,6 @@ const clusterMeasurements: readonly Measurement[] = [
   spread,
   eventDelivery,
   join,
-  leave,
   restart,
   memberCalls,
   randomTraffic,
@@ -24,12 +23,13 @@ const clusterMeasurements: readonly Measurement[] = [
 
 /** Each suite's measurements, in the order in which they run. */
 export const suites: Readonly<
-  Record<"cluster" | "resources" | "detection" | "handlers", readonly Measurement[]>
+  Record<"cluster" | "resources" | "detection" | "handlers" | "leaves", readonly Measurement[]>
 > = {
   cluster: clusterMeasurements,
   resources: [start, memory, runningCost],
   detection: detectionMeasurements,
   handlers: [handlerLatency],
+  leaves: [leave],
 };
 
 /** Estimates a measurement's duration on two idle cores. */

@@ -9,6 +9,7 @@ export interface Figure {
   readonly section:
     | "dissemination"
     | "handlers"
+    | "leaves"
     | "detection"
     | "services"
     | "members"
@@ -97,7 +98,7 @@ const FIGURES = {
   },
   join: { section: "members", unit: "ms", title: "Convergence after 16 members join" },
   leave: {
-    section: "members",
+    section: "leaves",
     unit: "ms",
     title: "Graceful leave propagation",
     limitMs: GONE_LIMIT_MS,

@@ -20,7 +20,7 @@ export type Subject = "ours" | "tuned" | "one-file" | "reference" | "consul" | "
  * A group of measurements that run together. Each suite has a JSON file in
  * `docs/internals/benchmarks`.
  */
-type Suite = "cluster" | "resources" | "detection" | "handlers" | "fault-injection";
+type Suite = "cluster" | "resources" | "detection" | "handlers" | "leaves" | "fault-injection";
 
 export type AllResults = Readonly<Record<Suite, Results>>;
 
@@ -55,6 +55,7 @@ export function readAllResults(): AllResults {
     resources: readResults("resources"),
     detection: readResults("detection"),
     handlers: readResults("handlers"),
+    leaves: readResults("leaves"),
     "fault-injection": readResults("fault-injection"),
   };
 }

@@ -16,6 +16,7 @@ function blocksOf(values: Values) {
     resources: results,
     detection: results,
     handlers: results,
+    leaves: results,
     "fault-injection": results,
   };
   return pagesOf(all)["docs/internals/benchmarks/cluster.md"] ?? {};
@@ -50,7 +51,7 @@ describe("the benchmark documentation", () => {
     const small = on("2 cores (A)");
     const all = { cluster: small, resources: small, detection: small, "fault-injection": small };
     const text = (machine: string) =>
-      pagesOf({ ...all, handlers: on(machine) })["README.md"]?.["headline"];
+      pagesOf({ ...all, leaves: small, handlers: on(machine) })["README.md"]?.["headline"];
 
     expect(text("2 cores (B)")).toContain("one machine with 2 cores.");
     expect(text("16 cores (B)")).toContain("one machine with 2 or 16 cores.");
@@ -99,7 +100,7 @@ describe("the benchmark documentation", () => {
     },
   );
 
-  it.each(["detection", "handlers", "fault-injection"] as const)(
+  it.each(["detection", "handlers", "leaves", "fault-injection"] as const)(
     "has enough runs for each result in %s.json",
     (suite) => {
       expect(runCount(saved[suite])).toBeGreaterThanOrEqual(DETECTION_RUNS_MIN);

@@ -10,7 +10,7 @@ const PAUSE_MS = 2_000;
 
 export const leave: Measurement = {
   name: "leave",
-  runs: 1,
+  runs: 7,
   runSeconds: 3 * (2 + LEAVER_COUNT * (2 + PAUSE_MS / 1_000)) + LEAVER_COUNT * 2,
   measure: ({ program, scaled }) =>
     BenchCluster.during({ program, memberCount: MEMBER_COUNT }, async (cluster) => {
