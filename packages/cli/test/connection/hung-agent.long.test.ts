@@ -175,7 +175,9 @@ describe.concurrent("a stall that ends within the command's own time", () => {
   });
 });
 
-it("serf drain -confirm-node fails if the agent hangs during the wait", async () => {
+it.concurrent("serf drain -confirm-node fails if the agent hangs during the wait", async ({
+  expect,
+}) => {
   await using proxy = await StallingProxy.start(await startAgent());
   const { terminal, exitCode } = serf("drain -confirm-node=a -wait=3s", proxy);
   await until("the command waits", () => terminal.stdout.includes("Waiting"));
@@ -186,7 +188,7 @@ it("serf drain -confirm-node fails if the agent hangs during the wait", async ()
   expect(terminal.stdout).toMatch(/cannot verify the drain: .*not responded.*\nAny drain stays/);
 });
 
-it("serf top outlasts a long stall at any request of its first view", () =>
+it.concurrent("serf top outlasts a long stall at any request of its first view", ({ expect }) =>
   atEveryRequest("top", async (proxy, _, label) => {
     const { terminal, exitCode } = serf("top", proxy, { isInteractive: true });
     await until("it stalls or draws", () => proxy.isStalled || terminal.stdout.includes("healthy"));
