@@ -3,7 +3,13 @@ import { existsSync } from "node:fs";
 import { reportMissing } from "./index.ts";
 import { chromium, type Browser, type Page } from "playwright-core";
 
-const places = ["/usr/bin/chromium", "/usr/bin/chromium-browser", "/usr/bin/google-chrome"];
+/** The headless shell comes first, because it builds no browser window for each test. */
+const places = [
+  "/usr/bin/chromium-headless-shell",
+  "/usr/bin/chromium",
+  "/usr/bin/chromium-browser",
+  "/usr/bin/google-chrome",
+];
 
 /** The path of the Chromium executable, if it is installed. */
 export const chromiumPath: string | undefined = places.find((path) => existsSync(path));
